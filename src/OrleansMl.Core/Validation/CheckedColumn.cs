@@ -12,6 +12,9 @@ internal sealed class CheckedColumn
     /// <summary>So many times the whole range beyond its ends lies no value by chance.</summary>
     private const double FarRanges = 10;
 
+    /// <summary>The range of some thousand normal values, in standard deviations.</summary>
+    private const double UsualDeviations = 7;
+
     private const double MicrosecondsPerYear = 366 * 24 * 3600 * 1e6;
 
     private readonly HashSet<string>? _known;
@@ -40,9 +43,13 @@ internal sealed class CheckedColumn
             };
             var range = Math.Max(most - least, double.Epsilon);
             (Least, Most) = (expected.Least ?? least, expected.Most ?? most);
+            // A long tail, as of incomes or towns, brings values far beyond all before.
+            var tail = statistics.StandardDeviation is > 0 and var deviation
+                ? range / deviation / UsualDeviations
+                : 1;
             // Dates go on by themselves.
             var far = Math.Max(
-                FarRanges * range,
+                FarRanges * range * Math.Clamp(tail * tail, 1, FarRanges),
                 column.Kind is ColumnKind.Date ? MicrosecondsPerYear : 0
             );
             (FarBelow, FarAbove) = (least - far, most + far);
@@ -80,6 +87,13 @@ internal sealed class CheckedColumn
 
     /// <summary>Whether a text is one of those that the document lists, else of those that came before; true where not all are known.</summary>
     public bool Knows(string value) => _known?.Contains(value) ?? true;
+
+    /// <summary>A number, or a category's bin, as people read it; null for NaN.</summary>
+    public string? Show(double value) =>
+        double.IsNaN(value) ? null
+        : IsCategory ? Profile.Label((int)value)
+        : Column.Kind is ColumnKind.Date ? DatasetDates.Format((long)value)
+        : $"{value}";
 
     /// <summary>A row's value as a number; NaN where there is none.</summary>
     public static double NumberOf(ColumnBatch values, int row) =>

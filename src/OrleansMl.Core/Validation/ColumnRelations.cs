@@ -1,100 +1,137 @@
+using System.Numerics.Tensors;
+using OrleansMl.Contracts.Datasets;
+
 namespace OrleansMl.Core.Validation;
 
 /// <summary>
-/// Which columns go together: the correlation of each two columns' bins, or of their frequent categories. A column whose values
-/// were moved against the others, or were given to other rows, looks as before by itself, and stands out here.
+/// Finds columns that no longer go with the others. One whose values were moved by a row, or were given to other rows, looks as before
+/// by itself, and stands out here.
 /// </summary>
-internal sealed class ColumnRelations
+internal sealed class ColumnRelations(
+    IReadOnlyList<CheckedColumn> columns,
+    RowSample rows,
+    RowSample before
+)
 {
-    /// <summary>Rows that are looked at; more tell no more.</summary>
-    public const int MostRows = 20_000;
+    private const int LeastRows = 20;
+    private const int MostNamed = 5;
 
-    private const int MostAspects = 200;
-    private const int MostCategories = 3;
-    private const double LeastShare = 0.05;
+    // In rows: the more aspects there are, the more of them fit a few rows by chance.
+    private const double LeastRidge = 5;
+    private const double RidgePerAspect = 0.3;
 
-    private readonly List<(int Column, int Category)> _aspects = [];
-    private readonly double[] _sums;
-    private readonly double[,] _products;
-    private readonly double[] _row;
+    // Time grows with the square of the aspects that are looked at together: a wider table is taken part by part.
+    private const int MostAspects = 400;
 
-    public ColumnRelations(IReadOnlyList<CheckedColumn> columns)
+    /// <summary>Those that stand out among some columns.</summary>
+    public IEnumerable<DataAnomaly> Compare(IReadOnlyList<int> places) =>
+        Math.Min(rows.Rows, before.Rows) < LeastRows
+            ? []
+            : Parts(places)
+                .SelectMany(part => Compare(part, Chance.Alarm / places.Count))
+                .Take(MostNamed);
+
+    private IEnumerable<List<ColumnAspects>> Parts(IReadOnlyList<int> places)
     {
-        for (var i = 0; i < columns.Count && _aspects.Count < MostAspects; i++)
+        List<ColumnAspects> part = [];
+        foreach (var place in places)
         {
-            var (column, profile) = (columns[i], columns[i].Profile);
-            if (!column.IsSingle || column.Expected.Moves || profile.BinCount < 2)
+            if (ColumnAspects.Of(place, columns[place], rows, before) is { Told: > 0 } column)
+                part.Add(column);
+            if (part.Sum(one => one.Values.Count) < MostAspects)
                 continue;
-            if (!column.IsCategory)
-            {
-                _aspects.Add((i, -1));
-                continue;
-            }
-            var all = Math.Max(1, profile.Expected.Sum());
-            var frequent = Enumerable
-                .Range(0, Math.Min(MostCategories, profile.Expected.Count))
-                .Where(category =>
-                    (double)profile.Expected[category] / all is >= LeastShare and <= 1 - LeastShare
+            yield return part;
+            part = [];
+        }
+        yield return part;
+    }
+
+    private IEnumerable<DataAnomaly> Compare(List<ColumnAspects> part, double alarm)
+    {
+        // The column that has lost most explains what others lost with it: they are looked at again without it.
+        while (part.Count > 1)
+        {
+            var ridge = LeastRidge + (RidgePerAspect * part.Sum(column => column.Values.Count));
+            List<(ColumnAspects Column, double[][] Said)> all =
+            [
+                .. part.Zip(MutualRegression.Predict(part, before.Rows, ridge)),
+            ];
+            var lost = all.Select(one =>
+                    LostRelation.Find(one.Column, one.Said[..one.Column.Told], before.Rows, alarm)
                 )
-                .ToList();
-            // Of two categories one says it all.
-            if (profile.Expected.Count(count => count > 0) == 2)
-                frequent = [.. frequent.Take(1)];
-            _aspects.AddRange(frequent.Select(category => (i, category)));
-        }
-        _sums = new double[_aspects.Count];
-        _products = new double[_aspects.Count, _aspects.Count];
-        _row = new double[_aspects.Count];
-    }
-
-    public long Rows { get; private set; }
-
-    /// <summary>Adds a row by the bins of its values; -1: it has none.</summary>
-    public void Add(ReadOnlySpan<int> bins)
-    {
-        Rows++;
-        for (var i = 0; i < _row.Length; i++)
-        {
-            var (column, category) = _aspects[i];
-            _row[i] =
-                category >= 0 ? (bins[column] == category ? 1 : 0)
-                : bins[column] < 0 ? 0
-                : bins[column] + 1;
-        }
-        for (var i = 0; i < _row.Length; i++)
-        {
-            if (_row[i] == 0)
-                continue;
-            _sums[i] += _row[i];
-            for (var j = i; j < _row.Length; j++)
-                _products[i, j] += _row[i] * _row[j];
-        }
-    }
-
-    /// <summary>Each two aspects of different columns with their correlation here and there.</summary>
-    public IEnumerable<(int Column, int Other, double Here, double There)> CompareWith(
-        ColumnRelations there
-    )
-    {
-        for (var i = 0; i < _aspects.Count; i++)
-        {
-            for (var j = i + 1; j < _aspects.Count; j++)
+                .MaxBy(one => one?.Loss);
+            var stray = all.SelectMany(one => StrayGaps.Find(one.Column, one.Said, before.Rows))
+                .MinBy(one => one.ByChance);
+            if (lost is not null)
             {
-                if (
-                    _aspects[i].Column != _aspects[j].Column
-                    && Correlation(i, j) is { } here
-                    && there.Correlation(i, j) is { } other
-                )
-                    yield return (_aspects[i].Column, _aspects[j].Column, here, other);
+                part.Remove(lost.Column);
+                yield return Tell(lost, part.MaxBy(other => Lost(lost.Column, other))!);
             }
+            else if (stray?.ByChance < alarm)
+            {
+                part.Remove(stray.Column);
+                yield return Tell(stray);
+            }
+            else
+                yield break;
         }
     }
 
-    /// <summary>Null where one of the two never varies.</summary>
-    private double? Correlation(int i, int j)
+    /// <summary>How much two columns have lost of what they shared.</summary>
+    private double Lost(ColumnAspects one, ColumnAspects other) =>
+        (
+            from a in one.Values.Take(one.Told)
+            from b in other.Values.Take(other.Told)
+            let was = TensorPrimitives.Dot<double>(a.AsSpan(..before.Rows), b.AsSpan(..before.Rows))
+                / before.Rows
+            let now = TensorPrimitives.Dot<double>(a.AsSpan(before.Rows), b.AsSpan(before.Rows))
+                / rows.Rows
+            select was * (was - now)
+        ).Max();
+
+    private DataAnomaly Tell(StrayGaps stray)
     {
-        var (x, y) = (_sums[i] / Rows, _sums[j] / Rows);
-        var spread = ((_products[i, i] / Rows) - (x * x)) * ((_products[j, j] / Rows) - (y * y));
-        return spread > 1e-12 ? ((_products[i, j] / Rows) - (x * y)) / Math.Sqrt(spread) : null;
+        var name = columns[stray.Column.Column].Column.Name;
+        return new DataAnomaly
+        {
+            Kind = AnomalyKind.Relation,
+            Column = name,
+            Text =
+                $"'{name}' {stray.What} in {stray.Share * 100:0.#} % of the rows, before in {stray.ShareBefore * 100:0.#} %, and now where the other columns speak against it: were values lost?",
+            Figure = stray.Share,
+            Limit = stray.ShareBefore,
+            Examples = rows.Show(
+                stray.Column.Column,
+                Enumerable
+                    .Range(0, rows.Rows)
+                    .Where(row => stray.Now[row] > 0)
+                    .OrderByDescending(row => stray.Now[row])
+            ),
+        };
+    }
+
+    private DataAnomaly Tell(LostRelation lost, ColumnAspects other)
+    {
+        var name = columns[lost.Column.Column].Column.Name;
+        var cause = lost.Moved switch
+        {
+            > 0 => "its values fit the rows above theirs: was it moved down by a row?",
+            < 0 => "its values fit the rows below theirs: was it moved up by a row?",
+            _ => "were its values given to other rows?",
+        };
+        var influences = lost.Now.Influences(lost.Before.Correlation);
+        return new DataAnomaly
+        {
+            Kind = AnomalyKind.Relation,
+            Column = name,
+            Text =
+                $"'{name}' no longer goes with '{columns[other.Column].Column.Name}' and the other columns (correlation {lost.Now.Correlation:0.00}, before {lost.Before.Correlation:0.00}): {cause}",
+            Figure = lost.Now.Correlation,
+            Limit = lost.Before.Correlation,
+            Examples = rows.Show(
+                lost.Column.Column,
+                Enumerable.Range(0, rows.Rows).OrderBy(row => influences[row])
+            ),
+        };
     }
 }

@@ -9,6 +9,7 @@ public static class ExpectationsWriter
 {
     private const int MostValues = 30;
     private const int LeastUnique = 100;
+    private const int LeastEqualPairs = 7;
 
     // What a document may have as a bound.
     private const double MostNumber = 1e15;
@@ -90,10 +91,15 @@ public static class ExpectationsWriter
         if (
             column.Kind is ColumnKind.Text or ColumnKind.Integer
             && known is { Count: >= LeastUnique, Values: [{ Count: 1 }, ..] }
+            && (column.Kind is ColumnKind.Text || IsCrowded(known))
         )
             keys.Add(Key("unique", Plain("true")));
         return new MappingNode(1, 1, keys);
     }
+
+    /// <summary>Whether whole numbers lie so close that chance would have made some equal: sums of money all differ, too, and are no ids.</summary>
+    private static bool IsCrowded(ColumnStatistics known) =>
+        Math.Pow(known.Count, 2) / 2 > LeastEqualPairs * (known.Maximum - known.Minimum);
 
     private static KeyValuePair<ScalarNode, DocumentNode> Key(string name, DocumentNode value) =>
         new(Plain(name), value);

@@ -1,36 +1,63 @@
-using OrleansMl.Updates.Numbers;
-
 namespace OrleansMl.Core.Validation;
 
-/// <summary>Two columns' correlation before and now.</summary>
-internal sealed record LostRelation(int Column, int Other, double Before, double Now)
+/// <summary>A column that went with the others and does so no longer.</summary>
+/// <param name="Column">The column.</param>
+/// <param name="Before">How it went with them.</param>
+/// <param name="Now">How it does in the new rows.</param>
+/// <param name="Moved">1 or -1 where the values fit the rows above or below theirs; else 0.</param>
+internal sealed record LostRelation(
+    ColumnAspects Column,
+    Agreement Before,
+    Agreement Now,
+    int Moved
+)
 {
-    /// <summary>With fewer rows nothing can be told.</summary>
-    public const int LeastRows = 20;
-
-    // Columns that hardly went together before tell nothing.
-    private const double LeastBefore = 0.1;
-
     private const double LeastLoss = 0.1;
 
-    // Values that are spread unevenly let correlations vary more than Fisher's formula for normal ones has it.
-    private const double Unevenness = 1.3;
+    // Relations grow weaker and stronger with the seasons; a fault takes much away.
+    private const double MostKept = 0.75;
 
-    /// <summary>How much is gone.</summary>
-    public double Loss => Math.Max(0, Before > 0 ? Before - Now : Now - Before);
+    public double Loss => Before.Correlation - Now.Correlation;
 
-    public bool Has(int column) => column == Column || column == Other;
-
-    /// <summary>Whether so much is lost that chance doesn't explain it, by Fisher's transformation.</summary>
-    public bool IsLost(long rows, long rowsBefore, double alarm)
+    /// <summary>Null unless much is lost, and more than chance takes.</summary>
+    /// <param name="column">The column.</param>
+    /// <param name="said">What the others say of it.</param>
+    /// <param name="rowsBefore">How many of the rows, the first, are those before.</param>
+    /// <param name="alarm">How often rows like those before may be reported.</param>
+    public static LostRelation? Find(
+        ColumnAspects column,
+        double[][] said,
+        int rowsBefore,
+        double alarm
+    )
     {
-        if (Math.Abs(Before) < LeastBefore || Loss < LeastLoss)
-            return false;
-        var variance = Unevenness * ((1.0 / (rows - 3)) + (1.0 / (rowsBefore - 3)));
-        var distance = Bounded(Before) - Bounded(Now);
-        return SpecialFunctions.TwoSidedNormal(distance / Math.Sqrt(variance)) < alarm;
+        var before = new Agreement(column.Values.Take(column.Told), said, ..rowsBefore);
+        var now = new Agreement(column.Values.Take(column.Told), said, rowsBefore..);
+        var lost = new LostRelation(column, before, now, 0);
+        if (
+            !before.IsKnown
+            || !now.IsKnown
+            || Math.Min(before.Correlation, lost.Loss) < LeastLoss
+            || now.Correlation > MostKept * before.Correlation
+        )
+            return null;
+        foreach (var moved in new[] { 1, -1 })
+        {
+            if (
+                now.Products(moved).Average()
+                    > Math.Max(now.Correlation + LeastLoss, before.Correlation / 2)
+                && Chance.OfLess(Lead(now, moved), Lead(before, moved)) < alarm
+            )
+                return lost with { Moved = moved };
+        }
+        var both = new Agreement(column.Values.Take(column.Told), said, ..);
+        var influences = both.Influences(both.Correlation);
+        return Chance.OfLess(influences[rowsBefore..], influences[..rowsBefore]) < alarm
+            ? lost
+            : null;
     }
 
-    private static double Bounded(double correlation) =>
-        Math.Atanh(Math.Clamp(correlation, -0.999, 0.999));
+    /// <summary>By how much each row's own value fits it better than its neighbour's.</summary>
+    private static double[] Lead(Agreement rows, int below) =>
+        [.. rows.Products(0).Zip(rows.Products(below), (own, other) => own - other)];
 }

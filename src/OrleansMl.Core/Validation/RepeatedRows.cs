@@ -11,6 +11,15 @@ internal sealed class RepeatedRows
     /// <summary>Rows whose hashes are followed.</summary>
     public long Rows { get; private set; }
 
+    /// <summary>Those of them that equal another one.</summary>
+    public long Shared => _counts.Values.Where(count => count > 1).Sum(count => (long)count);
+
+    /// <summary>How likely two rows are equal; never 0.</summary>
+    public double Likeness =>
+        (2 + _counts.Values.Sum(count => count * (count - 1.0))) / Math.Max(2, (double)Rows * Rows);
+
+    public bool Has(ulong hash) => _counts.ContainsKey(hash);
+
     /// <summary>Adds a row; true where an equal one is known.</summary>
     public bool Add(ulong hash)
     {

@@ -50,8 +50,13 @@ public sealed class RowCheck : IDisposable
     /// <summary>Counts rows.</summary>
     /// <param name="schema">Their columns.</param>
     /// <param name="rows">How many come.</param>
+    /// <param name="appendedTo">The rows that they are added to; null: they stand by themselves, and may repeat others.</param>
     /// <exception cref="Contracts.InvalidInputException">A condition can't be computed from them.</exception>
-    public RowCounts Count(IReadOnlyList<DatasetColumn> schema, long rows)
+    public RowCounts Count(
+        IReadOnlyList<DatasetColumn> schema,
+        long rows,
+        RowCounts? appendedTo = null
+    )
     {
         IRowProgram? program = null;
         if (_expected.Conditions.Count > 0)
@@ -67,7 +72,14 @@ public sealed class RowCheck : IDisposable
                     ]
                 )
             );
-        return new RowCounts(_columns, schema, rows, program, _expected.Conditions.Count);
+        return new RowCounts(
+            _columns,
+            schema,
+            rows,
+            program,
+            _expected.Conditions.Count,
+            appendedTo?.Repeated
+        );
     }
 
     /// <summary>Compares new rows with those before.</summary>

@@ -5,8 +5,7 @@ using OrleansMl.Core.Watching;
 namespace OrleansMl.Core.Validation;
 
 /// <summary>
-/// Says in what new rows differ from those before, beyond what chance brings: of rows drawn alike, a check reports a difference about
-/// once in a thousand times, whatever their number.
+/// Says in what new rows differ from those before, beyond what chance brings (<see cref="Chance.Alarm"/>), whatever their number.
 /// </summary>
 internal sealed class RowComparison(
     DataExpectations expected,
@@ -20,12 +19,23 @@ internal sealed class RowComparison(
     // A smaller change of a share of missing values matters to nobody.
     private const double LeastMissing = 0.01;
 
-    // So many times as many equal rows as before.
-    private const double LeastRepeated = 1.5;
+    // Of a column that has moved on further, as dates do, the rows before say nothing.
+    private const double MostRelated = 0.3;
+
+    // With more values a column holds names or ids, and new ones come all the time.
+    private const int ManyValues = 20;
+
+    // A category that came so often is frequent by more than chance.
+    private const int SteadyCount = 100;
 
     private readonly List<DataAnomaly> _anomalies = [];
     private readonly List<ColumnDistance> _distances = [];
     private readonly IReadOnlyDictionary<string, ColumnStatistics> _statistics = rows.Statistics();
+
+    // Only in these columns can chance bring more missing values.
+    private readonly int _withGaps = rows
+        .Missing.Zip(before.Missing)
+        .Count(pair => pair.First.Count + pair.Second.Count > 0);
 
     /// <summary>What differs, and how far each column is from before.</summary>
     public DataReport Compare()
@@ -38,21 +48,43 @@ internal sealed class RowComparison(
                 rows.Rows,
                 expected.LeastRows
             );
-        var sound = new bool[columns.Count];
+        List<int> sound = [];
         for (var i = 0; i < columns.Count; i++)
         {
-            var found = _anomalies.Count;
+            var (found, measured) = (_anomalies.Count, _distances.Count);
             CompareColumn(i, columns[i]);
-            sound[i] = _anomalies.Count == found;
+            if (
+                _anomalies.Count == found
+                && columns[i] is { IsSingle: true, Expected.Moves: false }
+                && _distances.ElementAtOrDefault(measured) is { LInfinity: < MostRelated }
+            )
+                sound.Add(i);
         }
-        CompareRelations(sound);
-        CompareRepeated();
+        _anomalies.AddRange(
+            new ColumnRelations(columns, rows.Sample, before.Sample).Compare(sound)
+        );
+        // Without one of their columns more rows are alike.
+        if (
+            Enumerable.Range(0, columns.Count).All(rows.IsCounted)
+            && Repetitions.Find(rows, before) is { } repeated
+        )
+            _anomalies.Add(repeated);
         for (var i = 0; i < expected.Conditions.Count; i++)
             CompareCondition(expected.Conditions[i], rows.Broken[i], before.Broken[i]);
         return new DataReport
         {
             Rows = rows.Rows,
-            Anomalies = [.. _anomalies.OrderByDescending(anomaly => anomaly.Blocks)],
+            Anomalies =
+            [
+                .. _anomalies
+                    .Select(anomaly =>
+                        anomaly with
+                        {
+                            Blocks = !expected.Warn.Contains(anomaly.Kind),
+                        }
+                    )
+                    .OrderByDescending(anomaly => anomaly.Blocks),
+            ],
             Columns = _distances,
         };
     }
@@ -101,8 +133,10 @@ internal sealed class RowComparison(
             column.Expected.Moves
             || column.Column.Kind is ColumnKind.Date
             || (!column.IsCategory && before.Rising[index] && before.Rows > MostNamed);
-        var hasMoved = CompareBins(index, column, here, there, isUnknown || moves);
-        if (!hasMoved && !column.IsCategory)
+        var hasMoved =
+            CompareBins(index, column, here, AsNewRows(column, there), isUnknown || moves)
+            || (!moves && !column.IsCategory && CompareShares(index, name));
+        if (!column.IsCategory && (!hasMoved || column.Expected.Strict))
             CompareRange(index, column, here, there, moves);
     }
 
@@ -116,7 +150,9 @@ internal sealed class RowComparison(
         var isMore = column.Expected.Strict
             ? share > limit
             : share > Math.Max(limit, shareBefore) + LeastMissing
-                && IsNoChance(missing, rows.Rows, there.Missing, before.Rows);
+                && Chance.Of(missing, rows.Rows, there.Missing, before.Rows)
+                    * Math.Max(1, _withGaps)
+                    < Chance.Alarm;
         if (isMore)
             Add(
                 AnomalyKind.MissingValues,
@@ -219,24 +255,79 @@ internal sealed class RowComparison(
         _distances.Add(distance);
         if (isTold || Past(distance) is not var (measure, figure, limit))
             return false;
-        var tests = 2 * here.Bins.Count;
+        var tests =
+            2 * (column.IsCategory ? Math.Max(2, column.Statistics.Values.Count) : here.Bins.Count);
+        // Where chance chose which categories have a bin of their own, all the others together grow by themselves.
+        var others =
+            column.IsCategory && there.Bins is [.., < SteadyCount, _, _] ? here.Bins.Count - 2 : -1;
         var changed = Enumerable
             .Range(0, here.Bins.Count)
             .Any(bin =>
-                IsNoChance(here.Bins[bin], here.Count, there.Bins[bin], there.Count, tests)
-                || IsNoChance(there.Bins[bin], there.Count, here.Bins[bin], here.Count, tests)
+                bin != others
+                && (
+                    IsNoChance(here.Bins[bin], here.Count, there.Bins[bin], there.Count, tests)
+                    || IsNoChance(there.Bins[bin], there.Count, here.Bins[bin], here.Count, tests)
+                )
             );
         if (!changed)
             return false;
         Add(
             AnomalyKind.Distribution,
             name,
-            $"'{name}' is spread otherwise than before ({measure} {figure:0.###}, at most {limit:0.###}): {ChangeText.Of(column, _statistics[name], here, there)}",
+            $"{Spread(name, measure, figure, limit)}: {ChangeText.Of(column, _statistics[name], here, there)}",
             figure,
             limit,
             rows.Binned[index][ChangeText.Grown(here, there)].Examples
         );
         return true;
+    }
+
+    /// <summary>The counts before as new rows of the same source would have them: as many values never came as came just once (Good and Turing).</summary>
+    private static FeatureCounts AsNewRows(CheckedColumn column, FeatureCounts there)
+    {
+        if (!column.IsCategory || column.Statistics.Values.Count <= ManyValues)
+            return there;
+        long[] bins = [.. there.Bins];
+        foreach (var value in column.Statistics.Values.Where(value => value.Count == 1))
+        {
+            bins[column.Profile.BinOf(value.Value)]--;
+            bins[column.Profile.CategoriesComplete ? ^1 : ^2]++;
+        }
+        return there with { Bins = bins };
+    }
+
+    /// <summary>Looks closer at numbers than bins do; true where that finds an anomaly.</summary>
+    private bool CompareShares(int index, string name)
+    {
+        var sample = rows.Sample;
+        foreach (
+            var grown in GrownShare.Find(
+                sample.Sorted(index),
+                before.Sample.Sorted(index),
+                Chance.Alarm / columns.Count
+            )
+        )
+        {
+            if (Past(Distance(name, grown.Here, grown.There)) is not var (measure, figure, limit))
+                continue;
+            Add(
+                AnomalyKind.Distribution,
+                name,
+                $"{Spread(name, measure, figure, limit)}: {grown.Text}",
+                figure,
+                limit,
+                sample.Show(
+                    index,
+                    Enumerable
+                        .Range(0, sample.Rows)
+                        .Where(row =>
+                            sample[index][row] is not double.NaN and var value && grown.Holds(value)
+                        )
+                )
+            );
+            return true;
+        }
+        return false;
     }
 
     private void CompareRange(
@@ -283,83 +374,6 @@ internal sealed class RowComparison(
             distance.JensenShannonDivergence,
             expected.Distances.JensenShannon
         );
-    }
-
-    private void CompareRelations(bool[] sound)
-    {
-        if (rows.Relations.Rows <= LostRelation.LeastRows)
-            return;
-        var lost = rows
-            .Relations.CompareWith(before.Relations)
-            .Where(pair => sound[pair.Column] && sound[pair.Other])
-            .Select(pair => new LostRelation(pair.Column, pair.Other, pair.There, pair.Here))
-            .ToList();
-        var broken = lost.FindAll(relation =>
-            relation.IsLost(rows.Relations.Rows, before.Relations.Rows, Chance.Alarm / lost.Count)
-        );
-        while (broken.Count > 0)
-        {
-            // A column that has lost most of what it had explains what others lost with it.
-            var culprit = broken
-                .SelectMany(relation => new[] { relation.Column, relation.Other })
-                .Distinct()
-                .MaxBy(column =>
-                {
-                    var own = lost.FindAll(relation => relation.Has(column));
-                    return own.Sum(relation => relation.Loss)
-                        / own.Sum(relation => Math.Abs(relation.Before));
-                });
-            var worst = broken.Where(relation => relation.Has(culprit)).MaxBy(r => r.Loss)!;
-            var (name, other) = (
-                columns[culprit].Column.Name,
-                columns[worst.Column == culprit ? worst.Other : worst.Column].Column.Name
-            );
-            Add(
-                AnomalyKind.Relation,
-                name,
-                $"'{name}' no longer goes with '{other}' (correlation {worst.Now:0.00}, before {worst.Before:0.00}): were its values given to other rows?",
-                Math.Abs(worst.Now),
-                Math.Abs(worst.Before)
-            );
-            broken.RemoveAll(relation => relation.Has(culprit));
-        }
-    }
-
-    private void CompareRepeated()
-    {
-        // Without one of their columns more rows are alike.
-        if (!Enumerable.Range(0, columns.Count).All(rows.IsCounted))
-            return;
-        foreach (
-            var (here, there) in new[]
-            {
-                (rows.Repeated, before.Repeated),
-                (rows.Threes, before.Threes),
-            }
-        )
-        {
-            var size = Math.Min(here.Rows, there.Rows);
-            var (repeated, usual) = (here.RepeatedOf(size), there.RepeatedOf(size));
-            // Equal rows are pairs, of which there are as many as the square of the rows.
-            var chance = Chance.Of(
-                (long)here.RepeatedOf(here.Rows),
-                here.Rows * here.Rows,
-                (long)there.RepeatedOf(there.Rows),
-                there.Rows * there.Rows
-            );
-            if (repeated < LeastRepeated * usual || chance > Chance.Alarm)
-                continue;
-            var share = rows.Repeated.RepeatedOf(rows.Repeated.Rows) / rows.Repeated.Rows;
-            Add(
-                AnomalyKind.RepeatedRows,
-                null,
-                $"{Count((long)(share * rows.Rows))} of {Count(rows.Rows)} rows came before among the same ones ({Percent(share)}): were some added twice?",
-                share,
-                usual / Math.Max(1, size),
-                rows.Again.Examples
-            );
-            return;
-        }
     }
 
     private void CompareCondition(string condition, RowExamples broken, RowExamples brokenBefore)
@@ -429,7 +443,6 @@ internal sealed class RowComparison(
                 Figure = figure,
                 Limit = limit,
                 Examples = examples ?? [],
-                Blocks = !expected.Warn.Contains(kind),
             }
         );
 
@@ -439,6 +452,9 @@ internal sealed class RowComparison(
         || expected is ColumnKind.Text or ColumnKind.Boolean
         || (expected, got)
             is (ColumnKind.Number or ColumnKind.Integer, ColumnKind.Number or ColumnKind.Integer);
+
+    private static string Spread(string name, string measure, double figure, double limit) =>
+        $"'{name}' is spread otherwise than before ({measure} {figure:0.###}, at most {limit:0.###})";
 
     private static string Word(ColumnKind kind) => Documents.Declarations.Write($"{kind}");
 

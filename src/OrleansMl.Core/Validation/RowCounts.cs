@@ -17,8 +17,8 @@ public sealed class RowCounts
     private readonly FeatureCounter[] _counters;
     private readonly DatasetStatistics _statistics;
     private readonly IRowProgram? _conditions;
-    private readonly long _every;
     private readonly double[] _last;
+    private readonly RepeatedRows? _earlier;
     private ulong _before;
     private ulong _beforeThat;
 
@@ -27,12 +27,14 @@ public sealed class RowCounts
     /// <param name="rows">How many rows come.</param>
     /// <param name="conditions">What holds in each row; null: nothing is asked.</param>
     /// <param name="count">How many conditions there are.</param>
+    /// <param name="earlier">The rows that they are appended to; null: none.</param>
     internal RowCounts(
         IReadOnlyList<CheckedColumn> columns,
         IReadOnlyList<DatasetColumn> schema,
         long rows,
         IRowProgram? conditions,
-        int count
+        int count,
+        RepeatedRows? earlier
     )
     {
         (_columns, _schema, _conditions) = (columns, schema, conditions);
@@ -49,7 +51,6 @@ public sealed class RowCounts
         ];
         _counters = [.. columns.Select(column => new FeatureCounter(column.Profile))];
         _statistics = new DatasetStatistics(schema, new StatisticsLimits());
-        _every = Math.Max(1, rows / ColumnRelations.MostRows);
         _last = new double[columns.Count];
         Array.Fill(_last, double.NegativeInfinity);
         Rising = Enumerable.Repeat(true, columns.Count).ToArray();
@@ -66,7 +67,8 @@ public sealed class RowCounts
             ),
         ];
         Broken = [.. Enumerable.Range(0, count).Select(_ => new RowExamples())];
-        Relations = new ColumnRelations(columns);
+        Sample = new RowSample(columns, rows);
+        _earlier = earlier;
     }
 
     /// <summary>How many rows were counted.</summary>
@@ -96,7 +98,10 @@ public sealed class RowCounts
     /// <summary>Whether a column's numbers never went down, as those of a counter.</summary>
     internal bool[] Rising { get; }
 
-    internal ColumnRelations Relations { get; }
+    /// <summary>Rows that equal one of those that they are appended to.</summary>
+    internal RowExamples Known { get; } = new();
+
+    internal RowSample Sample { get; }
 
     internal RepeatedRows Repeated { get; } = new();
 
@@ -123,23 +128,26 @@ public sealed class RowCounts
     {
         ArgumentNullException.ThrowIfNull(batch);
         _statistics.Add(batch with { Splits = new byte[batch.Rows] });
-        var bins = new int[_columns.Count];
+        var values = new double[_columns.Count];
         for (var row = 0; row < batch.Rows; row++)
         {
             var hash = 0UL;
             for (var i = 0; i < _columns.Count; i++)
             {
-                bins[i] = -1;
+                values[i] = double.NaN;
                 if (_places[i] < 0 || !_columns[i].IsSingle)
                     continue;
-                (bins[i], var value) = Add(i, batch, batch.Columns[_places[i]], row);
-                hash = Mix(hash, value);
+                (values[i], var own) = Add(i, batch, batch.Columns[_places[i]], row);
+                hash = Mix(hash, own);
             }
-            if (Rows++ % _every == 0)
-                Relations.Add(bins);
+            Rows++;
+            Sample.Offer(batch, row, values);
+            if (_earlier?.Has(hash) == true)
+                Known.Add(batch, row, null);
             if (Repeated.Add(hash))
                 Again.Add(batch, row, null);
-            if (Rows > 2)
+            // In a sorted table equal rows stand together by nature.
+            if (Rows > 2 && hash != _before)
                 Threes.Add(Mix(Mix(_beforeThat, _before), hash));
             (_beforeThat, _before) = (_before, hash);
         }
@@ -161,7 +169,12 @@ public sealed class RowCounts
         }
     }
 
-    private (int Bin, ulong Value) Add(int index, DatasetBatch batch, ColumnBatch values, int row)
+    private (double Value, ulong Hash) Add(
+        int index,
+        DatasetBatch batch,
+        ColumnBatch values,
+        int row
+    )
     {
         var (column, counter) = (_columns[index], _counters[index]);
         if (column.IsCategory)
@@ -170,7 +183,7 @@ public sealed class RowCounts
             {
                 counter.AddMissing();
                 Missing[index].Add(batch, row, null);
-                return (-1, 1);
+                return (double.NaN, 1);
             }
             counter.Add(text);
             if (
@@ -191,25 +204,22 @@ public sealed class RowCounts
         {
             counter.AddMissing();
             Missing[index].Add(batch, row, null);
-            return (-1, 1);
+            return (double.NaN, 1);
         }
         counter.Add(number);
         Rising[index] &= number >= _last[index];
         _last[index] = number;
         if (number < column.FarBelow || number > column.FarAbove)
-            Far[index].Add(batch, row, TextOf(column, number));
+            Far[index].Add(batch, row, column.Show(number));
         if (number < column.Least || number > column.Most)
-            Beyond[index].Add(batch, row, TextOf(column, number));
+            Beyond[index].Add(batch, row, column.Show(number));
         if (column.Profile.BinCount == 0)
-            return (-1, BitConverter.DoubleToUInt64Bits(number));
+            return (number, BitConverter.DoubleToUInt64Bits(number));
         var bin = column.Profile.BinOf(number);
         if (Binned[index][bin].IsWanted)
-            Binned[index][bin].Add(batch, row, TextOf(column, number));
-        return (bin, BitConverter.DoubleToUInt64Bits(number));
+            Binned[index][bin].Add(batch, row, column.Show(number));
+        return (number, BitConverter.DoubleToUInt64Bits(number));
     }
-
-    private static string TextOf(CheckedColumn column, double number) =>
-        column.Column.Kind is ColumnKind.Date ? DatasetDates.Format((long)number) : $"{number}";
 
     private static bool Fits(CheckedColumn column, DatasetColumn own) =>
         column.IsSingle

@@ -30,11 +30,18 @@ internal sealed class RowExamples
     }
 
     /// <summary>A row as people find it; null where nothing tells them.</summary>
-    public static string? Show(DatasetBatch batch, int row, string? value)
-    {
-        var place = batch.Lines?[row] is > 0 and var line
+    public static string? Show(DatasetBatch batch, int row, string? value) =>
+        Show(PlaceOf(batch, row), value);
+
+    /// <summary>A row's file and line; null where they aren't known.</summary>
+    public static string? PlaceOf(DatasetBatch batch, int row) =>
+        batch.Lines?[row] is > 0 and var line
             ? $"{(batch.File is null ? "" : $"{batch.File}, ")}line {line}"
             : null;
+
+    /// <summary>A value with its place.</summary>
+    public static string? Show(string? place, string? value)
+    {
         var shown = value is { Length: > MaxLength } ? $"{value[..MaxLength]}…" : value;
         return shown is null || place is null ? shown ?? place : $"{shown} ({place})";
     }

@@ -175,6 +175,7 @@ public sealed class ImportWork(
             await grain.GetAsync(stop),
             result.Schema,
             result.Shards,
+            areAppended: parent is not null,
             stop
         );
         var commit = new DatasetCommit

@@ -25,17 +25,26 @@ public sealed class DataValidation(
     /// <param name="dataset">The data set; null: it is new.</param>
     /// <param name="schema">The rows' columns.</param>
     /// <param name="rows">Their files.</param>
+    /// <param name="areAppended">Whether they are added to those before, so that they must not repeat them.</param>
     /// <param name="cancellationToken">Ends it.</param>
     public async Task<DatasetVerdict?> JudgeAsync(
         DatasetSnapshot? dataset,
         IReadOnlyList<DatasetColumn> schema,
         IReadOnlyList<DatasetShard> rows,
+        bool areAppended,
         CancellationToken cancellationToken
     ) =>
         Expected(dataset) is { } expected
             ? VerdictOf(
                 0,
-                await CheckAsync(schema, rows, dataset!.Latest, expected, cancellationToken)
+                await CheckAsync(
+                    schema,
+                    rows,
+                    areAppended,
+                    dataset!.Latest,
+                    expected,
+                    cancellationToken
+                )
             )
             : null;
 
@@ -61,6 +70,7 @@ public sealed class DataValidation(
     /// <summary>Checks rows.</summary>
     /// <param name="schema">Their columns.</param>
     /// <param name="rows">Their files.</param>
+    /// <param name="areAppended">Whether they are added to those before, so that they must not repeat them.</param>
     /// <param name="before">What they are compared with; null: nothing, so that only what the document says counts.</param>
     /// <param name="expected">The document.</param>
     /// <param name="cancellationToken">Ends it.</param>
@@ -68,6 +78,7 @@ public sealed class DataValidation(
     public async Task<DataReport> CheckAsync(
         IReadOnlyList<DatasetColumn> schema,
         IReadOnlyList<DatasetShard> rows,
+        bool areAppended,
         DatasetManifest? before,
         DataExpectations expected,
         CancellationToken cancellationToken
@@ -86,6 +97,7 @@ public sealed class DataValidation(
                     Check(
                         schema,
                         news,
+                        areAppended && before is not null,
                         before?.Schema ?? schema,
                         olds,
                         expected,
@@ -165,6 +177,7 @@ public sealed class DataValidation(
     private DataReport Check(
         IReadOnlyList<DatasetColumn> schema,
         List<(string Path, long Rows)> news,
+        bool areAppended,
         IReadOnlyList<DatasetColumn> schemaBefore,
         List<(string Path, long Rows)> olds,
         DataExpectations expected,
@@ -181,7 +194,7 @@ public sealed class DataValidation(
         var before = check.Count(schemaBefore, most);
         foreach (var batch in Read(olds, schemaBefore, MostBefore, cancellationToken))
             before.Add(batch);
-        var counted = check.Count(schema, news.Sum(file => file.Rows));
+        var counted = check.Count(schema, news.Sum(file => file.Rows), areAppended ? before : null);
         foreach (var batch in Read(news, schema, long.MaxValue, cancellationToken))
             counted.Add(batch);
         return check.Compare(counted, schema, before);

@@ -33,10 +33,12 @@ public sealed class ValidateWork(IGrainFactory grains, DataValidation validation
         List<string> inputs = [Things.Of(checkedVersion)];
         if (document.Against is { } against)
             inputs.Add(Things.Of(await FindAsync(against, cancellationToken)));
-        else if (Before(dataset!, checkedVersion.Version) is { } before)
+        else if (Before(dataset!, checkedVersion.Version, document.Mark) is { } before)
             inputs.Add(Things.Of(new DatasetVersionId(checkedVersion.Name, before)));
         if (document.Expect is null && dataset!.Expectations is { } kept)
             inputs.Add($"expectations/{Derivations.HashOf(kept)}");
+        if (IsBlessed(document, dataset, checkedVersion.Version))
+            inputs.Add("verdict/blessed");
         return inputs;
     }
 
@@ -58,37 +60,74 @@ public sealed class ValidateWork(IGrainFactory grains, DataValidation validation
         var grain = grains.GetGrain<IDatasetGrain>(versions[0].Name);
         var dataset = await Patience.CallAsync(() => grain.GetAsync(stop), time, stop);
         var manifest = await GetAsync(versions[0], stop);
+        var before = versions.Length > 1 ? await GetAsync(versions[1], stop) : null;
+        var since =
+            work.Document.Against is null && before is not null
+                ? before.Id.Version
+                : manifest.Id.Version - 1;
+        var rows = manifest.Parent is null
+            ? manifest.Shards
+            : [.. manifest.Shards.Where(shard => shard.SinceVersion > since)];
         var report = await validation.CheckAsync(
             manifest.Schema,
-            manifest.Parent is null
-                ? manifest.Shards
-                : [.. manifest.Shards.Where(shard => shard.SinceVersion == manifest.Id.Version)],
-            versions.Length > 1 ? await GetAsync(versions[1], stop) : null,
+            rows,
+            areAppended: work.Document.Against is null && rows.Count < manifest.Shards.Count,
+            before,
             work.Document.Expect ?? DataValidation.Expected(dataset) ?? new DataExpectations(),
             stop
         ) with
         {
             Dataset = manifest.Id,
         };
-        if (work.Document.Mark)
+        if (IsBlessed(work.Document, dataset, manifest.Id.Version))
+            return report with
+            {
+                Anomalies =
+                [
+                    .. report.Anomalies.Select(anomaly => anomaly with { Blocks = false }),
+                ],
+            };
+        if (!work.Document.Mark)
+            return report;
+        // The oldest first, so that none of them is the newest in between. What a person has decided stands.
+        var judged = rows.Select(shard => shard.SinceVersion)
+            .Where(version => version > since)
+            .Append(manifest.Id.Version)
+            .Intersect(dataset!.Versions)
+            .Except(
+                dataset
+                    .Verdicts.Where(verdict => verdict.By.Length > 0)
+                    .Select(verdict => verdict.Version)
+            );
+        foreach (var version in judged.Order())
             await Patience.CallAsync(
-                () => grain.JudgeAsync(DataValidation.VerdictOf(manifest.Id.Version, report), stop),
+                () => grain.JudgeAsync(DataValidation.VerdictOf(version, report), stop),
                 time,
                 stop
             );
         return report;
     }
 
-    private static int? Before(DatasetSnapshot dataset, int version)
+    /// <summary>Whether a person has let the version through; who compares it with another one asks something else.</summary>
+    private static bool IsBlessed(ValidateDocument ask, DatasetSnapshot? dataset, int version) =>
+        ask.Against is null
+        && dataset?.Verdicts.FirstOrDefault(verdict => verdict.Version == version)
+            is { IsBlocked: false, By.Length: > 0 };
+
+    /// <summary>The last version that is not blocked; for a check that marks, the last that passed, so that no rows in between go unchecked.</summary>
+    private static int? Before(DatasetSnapshot dataset, int version, bool marks)
     {
-        var blocked = dataset
-            .Verdicts.Where(verdict => verdict.IsBlocked)
-            .Select(verdict => verdict.Version)
-            .ToHashSet();
+        var isBlocked = dataset.Verdicts.ToDictionary(
+            verdict => verdict.Version,
+            verdict => verdict.IsBlocked
+        );
         var before = dataset
-            .Versions.Where(other => other < version && !blocked.Contains(other))
+            .Versions.Where(other => other < version && !isBlocked.GetValueOrDefault(other))
             .ToList();
-        return before.Count == 0 ? null : before[^1];
+        return marks && before.Exists(isBlocked.ContainsKey)
+                ? before.FindLast(isBlocked.ContainsKey)
+            : before.Count == 0 ? null
+            : before[^1];
     }
 
     private async Task<DatasetVersionId> FindAsync(string text, CancellationToken cancellationToken)

@@ -80,8 +80,8 @@ internal static class ValidationBench
                     fault.Value.Named,
                     null,
                     null,
-                    "≥ 75 %",
-                    fault.Value.Named >= 0.75 * fault.Value.Planted
+                    "all",
+                    fault.Value.Named == fault.Value.Planted
                 )),
             ]
         );

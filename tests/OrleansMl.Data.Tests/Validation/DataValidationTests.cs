@@ -172,10 +172,158 @@ public sealed class DataValidationTests : IDisposable
         Assert.Equal("price", Assert.Single(report.Anomalies).Column);
     }
 
+    [Theory]
+    [InlineData(150, 300)]
+    [InlineData(500, 800)]
+    [InlineData(3_000, 9_000)]
+    [InlineData(int.MaxValue, 800)]
+    [InlineData(int.MaxValue, 30_000)]
+    public async Task Names_that_never_came_before_are_usual_where_many_came_once(
+        int names,
+        int rows
+    )
+    {
+        var random = new Random(names);
+        string Customers() =>
+            Table("customer,sum", rows, () => $"c{random.Next(names)},{random.Next()}");
+
+        Assert.Equal(
+            [],
+            (await CheckAsync(Customers(), Customers())).Anomalies.Select(a => a.Text)
+        );
+    }
+
+    [Fact]
+    public async Task A_column_that_goes_with_all_others_together_is_found_where_it_was_moved()
+    {
+        var random = new Random(1);
+        var above = 0;
+        string Sums(int rows, bool isMoved) =>
+            Table(
+                $"sum,{string.Join(',', Enumerable.Range(0, 30).Select(i => $"part{i}"))}",
+                rows,
+                () =>
+                {
+                    int[] parts = [.. Enumerable.Range(0, 30).Select(_ => random.Next(100))];
+                    (var sum, above) = (isMoved ? above : parts.Sum(), parts.Sum());
+                    return $"{sum},{string.Join(',', parts)}";
+                }
+            );
+
+        var anomaly = Assert.Single(
+            (await CheckAsync(Sums(400, false), Sums(150, true))).Anomalies
+        );
+
+        Assert.Equal("sum", anomaly.Column);
+        Assert.EndsWith("was it moved down by a row?", anomaly.Text);
+        Assert.Contains("(rows.csv, line ", anomaly.Examples[0]);
+    }
+
+    [Fact]
+    public async Task Another_unit_is_found_in_a_column_that_is_mostly_zero()
+    {
+        var random = new Random(2);
+        string Refunds(int factor) =>
+            Table(
+                "refund,order",
+                2_000,
+                () => $"{(random.Next(25) == 0 ? random.Next(1, 30) * factor : 0)},{random.Next()}"
+            );
+
+        var anomaly = Assert.Single((await CheckAsync(Refunds(3), Refunds(1))).Anomalies);
+
+        Assert.Contains("of the values other than 0 are at most", anomaly.Text);
+    }
+
+    [Fact]
+    public async Task Rows_that_are_there_already_are_not_appended_but_may_replace_them()
+    {
+        var before = Orders(800, 2);
+        var overlapping = $"{Orders(270, 3)}\n{string.Join('\n', before.Split('\n')[^30..])}";
+
+        Assert.Empty((await CheckAsync(before, overlapping)).Anomalies);
+        var anomaly = Assert.Single(
+            (await CheckAsync(before, overlapping, areAppended: true)).Anomalies
+        );
+        Assert.StartsWith("30 of 300 rows are in the data set already", anomaly.Text);
+        Assert.Equal("rows.csv, line 272", anomaly.Examples[0]);
+    }
+
+    [Theory]
+    [InlineData("0", "is 0")]
+    [InlineData("", "has no value")]
+    public async Task Lost_values_stand_out_among_many_gaps_by_where_they_are(
+        string gap,
+        string told
+    )
+    {
+        var (random, row) = (new Random(3), 0);
+        string Houses(int rows, int lostEach) =>
+            Table(
+                "garage,garage_area,price",
+                rows,
+                () =>
+                    $"{++row % 2 == 0},{(row % 2 == 0 && row % lostEach != 0 ? $"{random.Next(10, 60)}" : gap)},{random.Next()}"
+            );
+
+        var anomaly = Assert.Single(
+            (await CheckAsync(Houses(800, int.MaxValue), Houses(200, 20))).Anomalies
+        );
+
+        Assert.StartsWith(
+            $"'garage_area' {told} in 55 % of the rows, before in 50 %",
+            anomaly.Text
+        );
+    }
+
+    [Theory]
+    [InlineData(PlantedFaults.Twice, AnomalyKind.RepeatedRows)]
+    [InlineData("missing in every eighth row", AnomalyKind.MissingValues)]
+    public async Task Forty_rows_of_many_columns_show_what_never_happened_before(
+        string fault,
+        AnomalyKind kind
+    )
+    {
+        var random = new Random(4);
+        var header = string.Join(',', Enumerable.Range(0, 60).Select(i => $"c{i}"));
+        string Rows(int rows) =>
+            Table(
+                header,
+                rows,
+                () => string.Join(',', Enumerable.Range(0, 60).Select(_ => random.Next()))
+            );
+        var (csv, _) = new PlantedFaults(Rows(40).Split('\n')).Plant(fault, 1)!.Value;
+
+        Assert.Equal(kind, Assert.Single((await CheckAsync(Rows(120), csv)).Anomalies).Kind);
+    }
+
+    [Fact]
+    public async Task Numbers_that_all_differ_by_chance_are_not_expected_to()
+    {
+        var (random, row) = (new Random(5), 0);
+        var result = await _import.RunAsync(
+            _import.File(
+                "rows.csv",
+                Table("id,cents", 200, () => $"{++row},{random.Next(10_000_000)}")
+            )
+        );
+        var text = await Validation().DescribeAsync(Import.Commit(result), Cancel);
+
+        Assert.True(DataExpectations.TryParse(text, out var expected, out _));
+        Assert.Equal(
+            (true, false),
+            (expected.Columns["id"].Unique, expected.Columns["cents"].Unique)
+        );
+    }
+
+    private static string Table(string header, int rows, Func<string> row) =>
+        string.Join('\n', Enumerable.Range(0, rows).Select(_ => row()).Prepend(header));
+
     private async Task<DataReport> CheckAsync(
         string before,
         string rows,
-        DataExpectations? expected = null
+        DataExpectations? expected = null,
+        bool areAppended = false
     )
     {
         var old = await _import.RunAsync(_import.File("before.csv", before));
@@ -184,6 +332,7 @@ public sealed class DataValidationTests : IDisposable
             .CheckAsync(
                 news.Schema,
                 news.Shards,
+                areAppended,
                 Import.Commit(old),
                 expected ?? new DataExpectations(),
                 Cancel

@@ -1,0 +1,51 @@
+using System.Numerics.Tensors;
+
+namespace OrleansMl.Core.Validation;
+
+/// <summary>How well a column's values in some rows go with what the other columns say of them.</summary>
+internal sealed class Agreement
+{
+    private readonly double[][] _values;
+    private readonly double[][] _said;
+
+    public Agreement(IEnumerable<double[]> values, IEnumerable<double[]> said, Range rows)
+    {
+        (_values, _said) = (Standardize(values, rows), Standardize(said, rows));
+        Correlation = Products(0).Average();
+    }
+
+    public double Correlation { get; }
+
+    /// <summary>Whether both vary; else there is no correlation.</summary>
+    public bool IsKnown => !double.IsNaN(Correlation);
+
+    /// <summary>What is said of each row times the value so many rows below it; their mean is a correlation.</summary>
+    public double[] Products(int below)
+    {
+        var turn = below < 0 ? ^-below : below;
+        return MutualRegression.RowProducts(
+            _said,
+            [.. _values.Select(double[] (aspect) => [.. aspect[turn..], .. aspect[..turn]])]
+        );
+    }
+
+    /// <summary>How far each row pulls a correlation up or down.</summary>
+    public double[] Influences(double correlation)
+    {
+        double[][] both = [.. _values, .. _said];
+        var influences = MutualRegression.RowProducts(both, both);
+        TensorPrimitives.MultiplyAdd<double>(influences, -correlation / 2, Products(0), influences);
+        return influences;
+    }
+
+    private static double[][] Standardize(IEnumerable<double[]> aspects, Range rows)
+    {
+        double[][] parts = [.. aspects.Select(aspect => aspect[rows])];
+        foreach (var part in parts)
+            TensorPrimitives.Subtract(part, part.Average(), part);
+        var spread = Math.Sqrt(MutualRegression.RowProducts(parts, parts).Average());
+        foreach (var part in parts)
+            TensorPrimitives.Divide(part, spread > 1e-9 ? spread : double.NaN, part);
+        return parts;
+    }
+}

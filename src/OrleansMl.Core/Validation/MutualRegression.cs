@@ -1,0 +1,89 @@
+using System.Numerics.Tensors;
+
+namespace OrleansMl.Core.Validation;
+
+/// <summary>
+/// Ridge regressions of each column on all others, learnt from the rows before. One inverse G of XᵀX + λ gives them all: what is left of
+/// a column B is (XG)_B times the inverse of G_BB. A row before is told as if it had not been learnt, so that it compares with a new one.
+/// </summary>
+internal static class MutualRegression
+{
+    /// <summary>Of each column its aspects, as the other columns have them.</summary>
+    /// <param name="columns">The columns.</param>
+    /// <param name="before">How many of the rows, the first, are learnt.</param>
+    /// <param name="ridge">λ.</param>
+    public static IEnumerable<double[][]> Predict(
+        IReadOnlyList<ColumnAspects> columns,
+        int before,
+        double ridge
+    )
+    {
+        double[][] x = [.. columns.SelectMany(column => column.Values)];
+        var inverse = Array.ConvertAll(x, _ => new double[x.Length]);
+        for (var i = 0; i < x.Length; i++)
+        {
+            for (var j = 0; j <= i; j++)
+                inverse[i][j] = inverse[j][i] = TensorPrimitives.Dot<double>(
+                    x[i].AsSpan(0, before),
+                    x[j].AsSpan(0, before)
+                );
+            inverse[i][i] += ridge;
+        }
+        var z = Multiply(Invert(inverse), x);
+        var leverage = RowProducts(z, x);
+        var first = 0;
+        foreach (var column in columns)
+        {
+            var own = first..(first + column.Values.Count);
+            first += column.Values.Count;
+            var left = Multiply(Invert([.. inverse[own].Select(row => row[own])]), z[own]);
+            var ownLeverage = RowProducts(left, z[own]);
+            for (var i = 0; i < left.Length; i++)
+            {
+                for (var row = 0; row < before; row++)
+                    left[i][row] /= 1 - (1.0 / before) - leverage[row] + ownLeverage[row];
+                TensorPrimitives.Subtract(column.Values[i], left[i], left[i]);
+            }
+            yield return left;
+        }
+    }
+
+    /// <summary>Of each row the sum over the aspects of the one times the other.</summary>
+    public static double[] RowProducts(double[][] one, double[][] other)
+    {
+        var sums = new double[one[0].Length];
+        for (var i = 0; i < one.Length; i++)
+            TensorPrimitives.MultiplyAdd<double>(one[i], other[i], sums, sums);
+        return sums;
+    }
+
+    private static double[][] Multiply(double[][] weights, double[][] aspects) =>
+        Array.ConvertAll(
+            weights,
+            row =>
+            {
+                var sums = new double[aspects[0].Length];
+                for (var i = 0; i < row.Length; i++)
+                    TensorPrimitives.MultiplyAdd<double>(aspects[i], row[i], sums, sums);
+                return sums;
+            }
+        );
+
+    // Gauss-Jordan, in place; a positive definite matrix needs no search for pivots.
+    private static double[][] Invert(double[][] matrix)
+    {
+        for (var i = 0; i < matrix.Length; i++)
+        {
+            (var pivot, matrix[i][i]) = (matrix[i][i], 1);
+            TensorPrimitives.Divide(matrix[i], pivot, matrix[i]);
+            for (var j = 0; j < matrix.Length; j++)
+            {
+                if (j == i)
+                    continue;
+                (var factor, matrix[j][i]) = (matrix[j][i], 0);
+                TensorPrimitives.MultiplyAdd<double>(matrix[i], -factor, matrix[j], matrix[j]);
+            }
+        }
+        return matrix;
+    }
+}

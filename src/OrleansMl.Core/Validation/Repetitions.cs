@@ -1,0 +1,73 @@
+using OrleansMl.Contracts.Datasets;
+
+namespace OrleansMl.Core.Validation;
+
+/// <summary>Finds rows that came twice: among the new ones, or once before and once now.</summary>
+internal static class Repetitions
+{
+    // So many times as many equal rows as before.
+    private const double LeastRatio = 1.5;
+    private const double LeastShare = 0.02;
+
+    /// <summary>What stands out; null: nothing.</summary>
+    public static DataAnomaly? Find(RowCounts rows, RowCounts before)
+    {
+        var (known, shared) = (rows.Known.Count, before.Repeated.Shared);
+        var usual = (double)shared / Math.Max(1, before.Repeated.Rows);
+        // Equal rows before come two at a time, and so tell half as much as their number.
+        if (
+            known > LeastRatio * usual * rows.Rows
+            && Chance.Of(known, rows.Rows, shared / 2, before.Repeated.Rows / 2) < Chance.Alarm
+        )
+            return Tell((double)known / rows.Rows, "are in the data set already", rows.Known);
+        foreach (
+            var (here, there) in new[]
+            {
+                (rows.Repeated, before.Repeated),
+                (rows.Threes, before.Threes),
+            }
+        )
+        {
+            var size = Math.Min(here.Rows, there.Rows);
+            var chance = Chance.OfPairs(
+                (long)here.RepeatedOf(here.Rows),
+                here.Rows,
+                (long)there.RepeatedOf(there.Rows),
+                there.Rows
+            );
+            if (
+                here.RepeatedOf(size) < LeastRatio * there.RepeatedOf(size)
+                || chance > Chance.Alarm / 2
+            )
+                continue;
+            usual = there.RepeatedOf(size) / Math.Max(1, size);
+            return Again();
+        }
+        // Of few rows, few came twice; but where rows are seldom equal, three in a row are never so by chance.
+        var byChance = Math.Pow(rows.Rows, 2) * Math.Pow(before.Repeated.Likeness, 3);
+        return
+            before.Threes.Shared == 0
+            && rows.Threes.Shared > LeastShare * rows.Threes.Rows
+            && byChance < Chance.Alarm
+            ? Again()
+            : null;
+
+        DataAnomaly Again() =>
+            Tell(
+                rows.Repeated.RepeatedOf(rows.Repeated.Rows) / rows.Repeated.Rows,
+                "came before among the same ones",
+                rows.Again
+            );
+
+        DataAnomaly Tell(double share, string what, RowExamples some) =>
+            new()
+            {
+                Kind = AnomalyKind.RepeatedRows,
+                Text =
+                    $"{share * rows.Rows:#,0} of {rows.Rows:#,0} rows {what} ({share * 100:0.#} %): were some added twice?",
+                Figure = share,
+                Limit = usual,
+                Examples = some.Examples,
+            };
+    }
+}

@@ -1,0 +1,72 @@
+using OrleansMl.Core.Datasets;
+
+namespace OrleansMl.Core.Validation;
+
+/// <summary>Some rows from all over a table, in runs, so that each keeps its neighbours. A value is a number, a category's bin, or NaN for none.</summary>
+internal sealed class RowSample
+{
+    private const int MostRows = 5_000;
+    private const int MostValues = 2_000_000;
+    private const int Run = 50;
+    private const int Shown = 5;
+    private readonly IReadOnlyList<CheckedColumn> _columns;
+    private readonly List<double>[] _values;
+    private readonly List<string?> _places = [];
+    private readonly double _share;
+    private readonly int _most;
+    private long _seen;
+    private bool _takes;
+
+    /// <param name="columns">As they are checked.</param>
+    /// <param name="rows">How many rows come.</param>
+    public RowSample(IReadOnlyList<CheckedColumn> columns, long rows)
+    {
+        _columns = columns;
+        _values = [.. columns.Select(_ => new List<double>())];
+        _most = Math.Clamp(MostValues / Math.Max(1, columns.Count), Run, MostRows);
+        _share = (double)_most / Math.Max(1, rows);
+    }
+
+    public int Rows => _places.Count;
+
+    public IReadOnlyList<double> this[int column] => _values[column];
+
+    /// <summary>Is shown each row, and keeps some.</summary>
+    public void Offer(DatasetBatch batch, int row, ReadOnlySpan<double> values)
+    {
+        if (_seen % Run == 0)
+            _takes = Rows <= _seen * _share && Rows < _most;
+        _seen++;
+        if (!_takes)
+            return;
+        _places.Add(RowExamples.PlaceOf(batch, row));
+        for (var i = 0; i < values.Length; i++)
+            _values[i].Add(values[i]);
+    }
+
+    /// <summary>A column's numbers in their order.</summary>
+    public double[] Sorted(int column) =>
+        [.. _values[column].Where(value => !double.IsNaN(value)).Order()];
+
+    /// <summary>The first few of some rows as people find them, with a column's value.</summary>
+    public IReadOnlyList<string> Show(int column, IEnumerable<int> rows) =>
+        [
+            .. rows.Take(Shown)
+                .Select(row =>
+                    RowExamples.Show(_places[row], _columns[column].Show(_values[column][row]))
+                )
+                .OfType<string>(),
+        ];
+
+    /// <summary>How many of some sorted numbers are at most a bound.</summary>
+    public static int UpTo(double[] sorted, double bound)
+    {
+        var (low, high) = (0, sorted.Length);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            (low, high) = sorted[middle] <= bound ? (middle + 1, high) : (low, middle);
+        }
+        return low;
+    }
+}
