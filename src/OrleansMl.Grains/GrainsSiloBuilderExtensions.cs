@@ -82,6 +82,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<DataValidation>();
         services.AddSingleton<ModelComparer>();
         services.AddSingleton<ComparedVersions>();
+        services.AddSingleton<CanaryRollout>();
         services.AddSingleton<ServedCalls>();
         services.AddSingleton<WorkRunner>();
         services.AddSingleton<IWorkSlots>(provider => provider.GetRequiredService<WorkRunner>());

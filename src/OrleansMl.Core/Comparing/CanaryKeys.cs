@@ -23,6 +23,14 @@ public sealed record CanaryKeys
     [Range(1, 1e9)]
     public long MinRequests { get; init; } = 200;
 
+    /// <summary>How long a step waits for them.</summary>
+    [Key(
+        "How long a step waits for these calls; then it is judged by those that came, even by none.",
+        Unset = "1d"
+    )]
+    [Form(typeof(SpanRule))]
+    public TimeSpan MaxWait { get; init; } = TimeSpan.FromDays(1);
+
     /// <summary>As a model's traffic has it.</summary>
     /// <param name="version">The version.</param>
     /// <param name="alias">The alias that it is to have.</param>
@@ -34,5 +42,6 @@ public sealed record CanaryKeys
             Steps = Steps,
             HoldSeconds = Hold.TotalSeconds,
             MinRequests = MinRequests,
+            MaxWaitSeconds = MaxWait.TotalSeconds,
         };
 }

@@ -1,8 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Contracts.Serving;
-using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Work;
@@ -17,14 +15,13 @@ public sealed class PromoteWork(
     ComparedVersions versions,
     ServedCalls served,
     VersionWarmUp warmUp,
-    TimeProvider time
+    CanaryRollout rollout
 ) : IWork<PromoteDocument, PromotedVersion>, IDerivedWork<PromoteDocument, PromotedVersion>
 {
     /// <summary>Its kind.</summary>
     public const string Kind = "promote";
 
     private const int MaxReason = 500;
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindInputsAsync(
@@ -66,17 +63,24 @@ public sealed class PromoteWork(
             && await AwaitsAsync(found, work.Id, stop) is { } why
         )
             return found with { IsPromoted = false, Reason = $"{found.Reason}. {why}" };
+        // It was compared with the one that had it then, or with none; whoever moved it meanwhile had a reason.
+        if (
+            ask.Against is null
+            && found.Comparison is { } compared
+            && compared.Against?.Version != there
+        )
+            throw new ConflictException(
+                $"The alias '{ask.Alias}' was moved while {found.Model} was compared with {compared.Against?.ToString() ?? "no version"}: promote it again."
+            );
         if (ask.Canary is { } canary && there is not null)
-            return await RolloutAsync(work.Id, found, canary, stop);
+            return await rollout.RunAsync(work, found, canary, stop);
         await model.MoveAliasAsync(
             new AliasMove
             {
                 CommandId = work.Id,
                 Alias = ask.Alias,
                 Version = found.Model.Version,
-                // It was compared with the one that had it then; whoever moved it meanwhile had a reason.
-                Expected =
-                    (ask.Against is null ? found.Comparison?.Against?.Version : null) ?? there ?? 0,
+                Expected = there ?? 0,
                 Reason = Short(found.Reason),
                 By = $"work/{work.Id}",
             },
@@ -178,57 +182,4 @@ public sealed class PromoteWork(
 
     private static string Short(string reason) =>
         reason.Length > MaxReason ? reason[..MaxReason] : reason;
-
-    /// <summary>Lets the model's traffic bring it in, and waits for the end.</summary>
-    private async Task<PromotedVersion> RolloutAsync(
-        string id,
-        PromotedVersion found,
-        CanaryKeys canary,
-        CancellationToken stop
-    )
-    {
-        var serving = grains.GetGrain<IModelServingGrain>(found.Model.Name);
-        var policy = await serving.GetAsync(stop);
-        var wanted = canary.ToPolicy(found.Model.Version, found.Alias);
-        if (policy.Policy.Traffic?.Canary?.Version != wanted.Version)
-            policy = await serving.SetAsync(
-                new ServingPolicyChange
-                {
-                    CommandId = $"{id}-begin",
-                    Policy = policy.Policy with
-                    {
-                        Traffic = (policy.Policy.Traffic ?? new TrafficPolicy()) with
-                        {
-                            Canary = wanted,
-                            Split = [],
-                            Bandit = null,
-                        },
-                    },
-                    Expected = policy.Revision,
-                    By = $"work/{id}",
-                },
-                stop
-            );
-        var traffic = grains.GetGrain<IModelTrafficGrain>(found.Model.Name);
-        while (true)
-        {
-            var seen = await Patience.CallAsync(() => traffic.GetAsync(stop), time, stop);
-            if (
-                seen.Experiment >= policy.Revision
-                && seen.Canary is { } now
-                && now.Candidate == found.Model.Version
-            )
-            {
-                if (now.Phase is CanaryPhase.Promoted)
-                    return found with { Reason = $"{found.Reason}. {now.Reason}" };
-                if (now.Phase is CanaryPhase.RolledBack)
-                    return found with
-                    {
-                        IsPromoted = false,
-                        Reason = $"its share of the calls was taken back: {now.Reason}",
-                    };
-            }
-            await Task.Delay(Pause, time, stop);
-        }
-    }
 }

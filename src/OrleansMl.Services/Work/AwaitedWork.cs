@@ -42,6 +42,15 @@ public static class AwaitedWork
             Patience.CallAsync(call, time, cancellationToken);
     }
 
+    /// <summary>Whether an attempt was stopped because somebody cancelled its work. Else its silo leaves, and what it has begun is to go on.</summary>
+    public static async Task<bool> IsCancelledAsync(IWorkGrain work, TimeProvider time) =>
+        await Patience.CallAsync(
+            () => work.GetAsync(CancellationToken.None),
+            time,
+            CancellationToken.None
+        )
+            is { CancelRequested: true };
+
     /// <summary>Stops work where there is any.</summary>
     public static Task CancelAsync(IWorkGrain work, TimeProvider time)
     {

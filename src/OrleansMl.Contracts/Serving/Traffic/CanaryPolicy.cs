@@ -78,4 +78,10 @@ public sealed record CanaryPolicy
     [Id(11)]
     [Range(0, 2_592_000)]
     public double WatchSeconds { get; init; }
+
+    /// <summary>The most seconds that a step waits for its calls and outcomes; then it is judged by those that came, even by none. Null: until they are there.</summary>
+    /// <value>The default is null; from 0 to 2,592,000.</value>
+    [Id(12)]
+    [Range(0, 2_592_000)]
+    public double? MaxWaitSeconds { get; init; }
 }

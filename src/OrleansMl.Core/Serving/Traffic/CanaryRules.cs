@@ -52,14 +52,24 @@ public static class CanaryRules
                 ? new(CanaryMove.Settle, $"watched for {lasted:0} s without a crossed bound")
                 : new(CanaryMove.Hold, "");
         var candidate = evidence.Candidate;
+        var lacks =
+            candidate.Requests < policy.MinRequests ? $"{policy.MinRequests} calls"
+            : policy.MaxQualityDrop is not null && !HasOutcomes(policy, evidence)
+                ? $"{policy.MinFeedback} outcomes"
+            : null;
         if (
             lasted < policy.HoldSeconds
-            || candidate.Requests < policy.MinRequests
-            || (policy.MaxQualityDrop is not null && !HasOutcomes(policy, evidence))
+            || (lacks is not null && lasted < (policy.MaxWaitSeconds ?? double.PositiveInfinity))
         )
             return new(CanaryMove.Hold, "");
-        var reason =
-            $"step {status.Step + 1} of {policy.Steps.Count} lasted {lasted:0} s with {candidate.Requests} calls, {candidate.Errors} of them failed, and no bound was crossed";
+        var seen =
+            $"step {status.Step + 1} of {policy.Steps.Count} lasted {lasted:0} s with {candidate.Requests} calls, {candidate.Errors} of them failed";
+        // No more calls are waited for, so that few count as many would.
+        if (Rate(candidate) > policy.MaxErrorRate)
+            return new(CanaryMove.RollBack, $"{seen}: more than {policy.MaxErrorRate:P1}");
+        var reason = lacks is null
+            ? $"{seen}, and no bound was crossed"
+            : $"{seen}, and it waits no longer for {lacks}";
         return new(
             status.Step + 1 < policy.Steps.Count ? CanaryMove.Advance : CanaryMove.Promote,
             reason

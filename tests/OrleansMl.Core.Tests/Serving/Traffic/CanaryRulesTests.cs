@@ -54,6 +54,21 @@ public sealed class CanaryRulesTests
     }
 
     [Fact]
+    public void A_step_that_waits_no_longer_is_judged_by_the_calls_that_came()
+    {
+        Assert.Equal(CanaryMove.Hold, Judge(requests: 0, seconds: 1e6).Move);
+        Assert.Equal(CanaryMove.Hold, Judge(requests: 0, seconds: 99, maxWait: 100).Move);
+        Assert.Equal(CanaryMove.Hold, Judge(requests: 0, seconds: 59, maxWait: 10).Move);
+        Assert.Equal(CanaryMove.RollBack, Judge(requests: 4, errors: 1, maxWait: 60).Move);
+        var verdict = Judge(requests: 0, seconds: 100, maxWait: 100);
+        Assert.Equal(CanaryMove.Advance, verdict.Move);
+        Assert.EndsWith(
+            "0 calls, 0 of them failed, and it waits no longer for 100 calls",
+            verdict.Reason
+        );
+    }
+
+    [Fact]
     public void Within_the_bounds_nothing_is_rolled_back()
     {
         Assert.Equal(CanaryMove.Advance, Judge(errors: 3, slower: 1.2, quality: 0.95).Move);
@@ -133,12 +148,14 @@ public sealed class CanaryRulesTests
         double quality = 1,
         int outcomes = 50,
         int? aliased = null,
-        double maxErrorRate = 0.05
+        double maxErrorRate = 0.05,
+        double? maxWait = null
     ) =>
         CanaryRules.Judge(
             Policy with
             {
                 MaxErrorRate = maxErrorRate,
+                MaxWaitSeconds = maxWait,
             },
             new CanaryStatus
             {

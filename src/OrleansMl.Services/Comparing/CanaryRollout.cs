@@ -1,0 +1,118 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Comparing;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Comparing;
+
+/// <summary>Lets a model's traffic bring a version in, and waits for the end. Who cancels the work ends the canary.</summary>
+public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>What became of a version that deserves its alias.</summary>
+    internal async Task<PromotedVersion> RunAsync(
+        WorkContext<PromoteDocument, PromotedVersion> work,
+        PromotedVersion found,
+        CanaryKeys keys,
+        CancellationToken stop
+    )
+    {
+        var (model, version) = (found.Model.Name, found.Model.Version);
+        try
+        {
+            // The same canary again would be the one that has ended. A later attempt repeats both commands, which change nothing then.
+            await SetAsync(model, null, work.Id, stop);
+            await FindAsync(found.Model, stop);
+            await SetAsync(model, keys.ToPolicy(version, found.Alias), work.Id, stop);
+            while (await FindAsync(found.Model, stop) is { } canary)
+            {
+                if (canary.Phase is CanaryPhase.Promoted)
+                    return found with { Reason = $"{found.Reason}. As a canary, {canary.Reason}" };
+                if (canary.Phase is CanaryPhase.RolledBack)
+                    return await EndedAsync(found, canary.Reason, stop);
+                await work.ReportAsync(canary.Step, keys.Steps.Count, "steps of the canary");
+                await Task.Delay(Pause, time, stop);
+            }
+            return await EndedAsync(
+                found,
+                "the model's serving policy has this canary no more",
+                stop
+            );
+        }
+        catch (OperationCanceledException)
+        {
+            if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(work.Id), time))
+                await RollBackAsync(found.Model, work.Id);
+            throw;
+        }
+    }
+
+    private async Task<PromotedVersion> EndedAsync(
+        PromotedVersion found,
+        string reason,
+        CancellationToken stop
+    ) =>
+        await grains.GetGrain<IModelGrain>(found.Model.Name).ResolveAsync(found.Alias, stop)
+        == found.Model.Version
+            ? found with
+            {
+                Reason = $"{found.Reason}. Its canary ended: {reason}",
+            }
+            : found with
+            {
+                IsPromoted = false,
+                Reason = $"its share of the calls was taken back: {reason}",
+            };
+
+    private async Task<CanaryStatus?> FindAsync(ModelVersionId id, CancellationToken stop)
+    {
+        var traffic = grains.GetGrain<IModelTrafficGrain>(id.Name);
+        var seen = await Patience.CallAsync(() => traffic.GetAsync(stop), time, stop);
+        return seen.Canary?.Candidate == id.Version ? seen.Canary : null;
+    }
+
+    private async Task SetAsync(
+        string model,
+        CanaryPolicy? canary,
+        string work,
+        CancellationToken stop
+    )
+    {
+        var serving = grains.GetGrain<IModelServingGrain>(model);
+        var now = await Patience.CallAsync(() => serving.GetAsync(stop), time, stop);
+        var traffic = (now.Policy.Traffic ?? new TrafficPolicy()) with { Canary = canary };
+        var change = new ServingPolicyChange
+        {
+            CommandId = $"{work}-{(canary is null ? "clear" : "begin")}",
+            Policy = now.Policy with
+            {
+                Traffic = canary is null ? traffic : traffic with { Split = [], Bandit = null },
+            },
+            Expected = now.Revision,
+            By = $"work/{work}",
+        };
+        await Patience.CallAsync(() => serving.SetAsync(change, stop), time, stop);
+    }
+
+    private async Task RollBackAsync(ModelVersionId id, string work)
+    {
+        if (await FindAsync(id, CancellationToken.None) is not { Phase: CanaryPhase.Running })
+            return;
+        var traffic = grains.GetGrain<IModelTrafficGrain>(id.Name);
+        var command = new CanaryCommand
+        {
+            CommandId = $"{work}-cancel",
+            Action = CanaryAction.RollBack,
+            Reason = "its promotion was cancelled",
+            By = $"work/{work}",
+        };
+        await Patience.CallAsync(
+            () => traffic.CommandAsync(command, CancellationToken.None),
+            time,
+            CancellationToken.None
+        );
+    }
+}
