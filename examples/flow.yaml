@@ -5,7 +5,7 @@ values: { model: parcels-late, target: late }
 steps:
   files:                                      # those that the dataset doesn't have yet, by their content
     do: import
-    with: { dataset: parcels, files: [parcels.csv, parcels-more.csv] }   # or inbox/*.csv
+    with: { dataset: parcels, files: [parcels.csv, inbox/*.csv] }   # beside this file
   check:                                      # rows that can't be right end the run here
     do: validate
     after: [files]
@@ -28,4 +28,4 @@ steps:
       if: not_worse
       slices: { heavy: "weight_kg > 5", express: express }
       latency_p99_ms: 50
-      canary: { steps: [0.1, 0.5, 1], hold: 10m }   # waits for calls: leave it out while nobody calls the model
+      canary: { steps: [0.1, 0.5, 1], hold: 2s, max_wait: 4s }   # quick, to try it out; with real callers: hold: 10m, max_wait: 1d

@@ -4,4 +4,5 @@ namespace OrleansMl.Core.Flows;
 /// <param name="Name">Its name in the run: <c>score[2]</c>.</param>
 /// <param name="Step">What is to be done.</param>
 /// <param name="Values">What it may name.</param>
-public sealed record DueStep(string Name, PlannedStep Step, StepValues Values);
+/// <param name="Tries">Tries that failed in earlier attempts at the run.</param>
+public sealed record DueStep(string Name, PlannedStep Step, StepValues Values, int Tries);

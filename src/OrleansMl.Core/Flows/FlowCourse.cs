@@ -21,6 +21,10 @@ public sealed class FlowCourse
     /// <summary>Of steps that are done for a list, how many items it has.</summary>
     private readonly Dictionary<string, int> _items = [];
     private readonly HashSet<string> _started = [];
+    private readonly Dictionary<string, int> _tries = [];
+
+    /// <summary>Steps that were skipped behind one that failed or was refused.</summary>
+    private readonly HashSet<string> _cutOff = [];
 
     /// <param name="run">What is run.</param>
     /// <param name="id">The run's id.</param>
@@ -39,7 +43,12 @@ public sealed class FlowCourse
         _values = StepValues.Begin(run, id, plan);
         foreach (var step in before?.Steps ?? [])
         {
-            if (step.Phase is not FlowStepPhase.Succeeded)
+            _tries[step.Name] = step.Tries;
+            // A list's result is not written down: it is made of its items' again.
+            if (
+                step.Phase is not FlowStepPhase.Succeeded
+                || plan.Document.Steps.GetValueOrDefault(step.Name)?.ForEach is not null
+            )
                 continue;
             _steps[step.Name] = step;
             if (step.Result is { } result)
@@ -97,16 +106,11 @@ public sealed class FlowCourse
         return due;
     }
 
-    /// <summary>Notes who does a step.</summary>
-    public void Start(DueStep due, string? by)
+    /// <summary>Notes that a try of a step begins.</summary>
+    public void Start(FlowStep step)
     {
-        ArgumentNullException.ThrowIfNull(due);
-        _steps[due.Name] = new FlowStep
-        {
-            Name = due.Name,
-            Phase = FlowStepPhase.Running,
-            By = by,
-        };
+        ArgumentNullException.ThrowIfNull(step);
+        _steps[step.Name] = step;
     }
 
     /// <summary>Notes a step's end.</summary>
@@ -131,12 +135,14 @@ public sealed class FlowCourse
         {
             if (WhyNot(step) is { } reason)
             {
+                if (step.Needs.Any(IsBroken))
+                    _cutOff.Add(step.Name);
                 End(Ended(step.Name, FlowStepPhase.Skipped) with { Reason = reason });
                 return [];
             }
             _started.Add(step.Name);
             if (step.Document.ForEach is not { } list)
-                return [new DueStep(step.Name, step, _values)];
+                return [new DueStep(step.Name, step, _values, _tries.GetValueOrDefault(step.Name))];
             return BeginList(step, list.ToJson(_values.Find));
         }
         catch (InvalidInputException error)
@@ -161,7 +167,14 @@ public sealed class FlowCourse
         {
             var name = $"{step.Name}[{index}]";
             if (!HasEnded(name))
-                due.Add(new DueStep(name, step, _values.With("item", item)));
+                due.Add(
+                    new DueStep(
+                        name,
+                        step,
+                        _values.With("item", item),
+                        _tries.GetValueOrDefault(name)
+                    )
+                );
         }
         EndList(step.Name);
         return due;
@@ -196,7 +209,7 @@ public sealed class FlowCourse
         {
             case StepCase.Succeeded when other is not null:
                 return $"'{other.Name}' {(other.Phase is FlowStepPhase.Failed ? "failed" : $"was {other.Phase.ToString().ToLowerInvariant()}")}";
-            case StepCase.Failed when other is null or { Phase: FlowStepPhase.Skipped }:
+            case StepCase.Failed when !step.Needs.Any(IsBroken):
                 return "nothing failed before it";
             default:
                 return step.Condition is { } condition && !condition.Holds(_values.Find)
@@ -204,6 +217,10 @@ public sealed class FlowCourse
                     : null;
         }
     }
+
+    private bool IsBroken(string name) =>
+        _steps[name].Phase is FlowStepPhase.Failed or FlowStepPhase.Refused
+        || _cutOff.Contains(name);
 
     private FlowStep Ended(string name, FlowStepPhase phase) =>
         new()
@@ -227,6 +244,7 @@ public sealed class FlowCourse
             ?? new FlowStep
             {
                 Name = one,
+                Tries = _tries.GetValueOrDefault(one),
                 Phase = _started.Contains(name) ? FlowStepPhase.Running : FlowStepPhase.Waiting,
             };
     }

@@ -46,9 +46,15 @@ public static class FlowOfConfiguration
             }
         }
         trained = DocumentWriter.Put(trained, "model", Word(model));
-        trained = DocumentWriter.Put(trained, "dataset", Word(dataset));
+        trained = DocumentWriter.Put(trained, "dataset", Word("${dataset}"));
         var steps = Map(
-            ("check", Map(("do", Word("validate")), ("with", Map(("dataset", Word(dataset)))))),
+            (
+                "check",
+                Map(
+                    ("do", Word("validate")),
+                    ("with", Map(("dataset", Word("${dataset}")), ("mark", Word("true"))))
+                )
+            ),
             (
                 "train",
                 Map(

@@ -35,6 +35,12 @@ public sealed class StepValues
         };
         if (run.Cause.StartsWith(Data, StringComparison.Ordinal))
             values["dataset"] = JsonSerializer.SerializeToElement(run.Cause[Data.Length..]);
+        // For another cause, as by hand, it is the newest version.
+        else if (
+            plan.Document.Triggers.Select(trigger => trigger.Dataset).OfType<string>().ToList()
+            is [var only]
+        )
+            values["dataset"] = JsonSerializer.SerializeToElement(only);
         if (run.Ask?.Event is { } received)
             values["event"] = received;
         return new StepValues(values);

@@ -18,6 +18,27 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
     )
     {
         ArgumentNullException.ThrowIfNull(work);
+        try
+        {
+            return await FillAsync(work, stop);
+        }
+        catch (OperationCanceledException)
+        {
+            if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(work.Id), time))
+                await Task.WhenAll(
+                    work.Document.Causes.Select(cause =>
+                        AwaitedWork.CancelAsync(grains.GetGrain<IWorkGrain>(cause.Run), time)
+                    )
+                );
+            throw;
+        }
+    }
+
+    private async Task<BackfillState> FillAsync(
+        WorkContext<BackfillDocument, BackfillState> work,
+        CancellationToken stop
+    )
+    {
         var (ask, state) = (work.Document, work.Checkpoint ?? new BackfillState());
         using var turn = new SemaphoreSlim(1);
         await Parallel.ForEachAsync(
@@ -27,22 +48,26 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
             new ParallelOptions { MaxDegreeOfParallelism = ask.Parallel, CancellationToken = stop },
             async (cause, cancel) =>
             {
+                var run = grains.GetGrain<IWorkGrain>(cause.Run);
+                // A run that its trigger began has another time in its ask.
+                var begun = await Patience.CallAsync(() => run.GetAsync(cancel), time, cancel);
                 var done = await AwaitedWork.DoAsync(
-                    grains.GetGrain<IWorkGrain>(cause.Run),
-                    new WorkSpec
-                    {
-                        Kind = FlowRunDocument.Kind,
-                        Document = JsonSerializer.Serialize(
-                            ask.Run with
-                            {
-                                Cause = cause.Cause,
-                                Due = cause.Due,
-                            },
-                            ContractsJson.Options
-                        ),
-                        SubmittedBy = $"flow/{ask.Run.Flow}",
-                        KeepFor = FlowRunDocument.KeptFor,
-                    },
+                    run,
+                    begun?.Spec
+                        ?? new WorkSpec
+                        {
+                            Kind = FlowRunDocument.Kind,
+                            Document = JsonSerializer.Serialize(
+                                ask.Run with
+                                {
+                                    Cause = cause.Cause,
+                                    Due = cause.Due,
+                                },
+                                ContractsJson.Options
+                            ),
+                            SubmittedBy = $"flow/{ask.Run.Flow}",
+                            KeepFor = FlowRunDocument.KeptFor,
+                        },
                     time,
                     cancel
                 );

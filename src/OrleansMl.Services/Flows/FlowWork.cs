@@ -41,7 +41,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                 foreach (var due in course.Next())
                 {
                     running++;
-                    course.Start(due, steps.DoerOf(due.Step.Document.Do, IdOf(work.Id, due.Name)));
+                    course.Start(Running(work.Id, due, due.Tries));
                     _ = Task.Run(
                         async () =>
                         {
@@ -53,6 +53,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                                         work.Document.Flow,
                                         due,
                                         turns,
+                                        ends.Writer,
                                         over.Token
                                     )
                                 );
@@ -76,11 +77,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                     writtenAt = time.GetTimestamp();
                 }
                 await end;
-                while (ends.Reader.TryRead(out var ended))
-                {
-                    running--;
-                    course.End(ended);
-                }
+                running -= Note(ends.Reader, course);
                 stop.ThrowIfCancellationRequested();
             }
         }
@@ -90,18 +87,16 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             if (error is not OperationCanceledException)
                 throw;
             // A silo that leaves hands over: what was begun goes on. Who cancels a run means its steps, too.
-            if (
-                await grains.GetGrain<IWorkGrain>(work.Id).GetAsync(CancellationToken.None) is
-                { CancelRequested: true }
-            )
+            if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(work.Id), time))
             {
+                Note(ends.Reader, course);
                 await Task.WhenAll(
                     course
                         .Run.Steps.Where(step => step.Phase is FlowStepPhase.Running)
                         .Select(step =>
                             steps.CancelAsync(
                                 plan.Document.Steps[step.Name.Split('[')[0]].Do,
-                                IdOf(work.Id, step.Name)
+                                IdOf(work.Id, step.Name, step.Tries)
                             )
                         )
                 );
@@ -157,10 +152,11 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         string flow,
         DueStep due,
         SemaphoreSlim turns,
+        ChannelWriter<FlowStep> tries,
         CancellationToken stop
     )
     {
-        var step = new FlowStep { Name = due.Name };
+        var step = Running(run, due, due.Tries);
         try
         {
             await turns.WaitAsync(stop);
@@ -172,9 +168,9 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         try
         {
             step = step with { StartedAt = time.GetUtcNow() };
-            var id = IdOf(run, due.Name);
             while (true)
             {
+                var id = IdOf(run, due.Name, step.Tries);
                 using var late = new CancellationTokenSource(
                     due.Step.Document.Within ?? Timeout.InfiniteTimeSpan,
                     time
@@ -183,7 +179,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                 try
                 {
                     var call = new StepCall(
-                        step.Tries == 0 ? id : $"{id}.{step.Tries}",
+                        id,
                         due.Step.Document.With?.Write(due.Values.Find) ?? "{}",
                         $"flow/{flow}"
                     );
@@ -209,21 +205,21 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                         ? $"it was not done within {SpanText.Format(due.Step.Document.Within!.Value)}"
                         : error.Message;
                     if (limit.IsCancellationRequested)
-                        await steps.CancelAsync(
-                            due.Step.Document.Do,
-                            step.Tries == 0 ? id : $"{id}.{step.Tries}"
-                        );
+                        await steps.CancelAsync(due.Step.Document.Do, id);
                     step = step with { Tries = step.Tries + 1, Reason = reason };
-                    if (step.Tries > due.Step.Document.Retries)
+                    // A run that goes on after the step failed gives it all its tries anew.
+                    if (step.Tries % (due.Step.Document.Retries + 1) == 0)
                         return step with
                         {
                             Phase = FlowStepPhase.Failed,
                             EndedAt = time.GetUtcNow(),
                         };
+                    step = step with { By = Running(run, due, step.Tries).By };
+                    tries.TryWrite(step);
                 }
             }
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
             return step;
         }
@@ -231,6 +227,32 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         {
             turns.Release();
         }
+    }
+
+    private FlowStep Running(string run, DueStep due, int tries) =>
+        new()
+        {
+            Name = due.Name,
+            Phase = FlowStepPhase.Running,
+            Tries = tries,
+            By = steps.DoerOf(due.Step.Document.Do, IdOf(run, due.Name, tries)),
+        };
+
+    /// <summary>Notes what steps have told; gives how many of them have ended.</summary>
+    private static int Note(ChannelReader<FlowStep> told, FlowCourse course)
+    {
+        var ended = 0;
+        while (told.TryRead(out var step))
+        {
+            if (step.Phase is FlowStepPhase.Running)
+                course.Start(step);
+            else
+            {
+                course.End(step);
+                ended++;
+            }
+        }
+        return ended;
     }
 
     private static WorkProgress Progress(FlowCourse course)
@@ -244,6 +266,6 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         };
     }
 
-    private static string IdOf(string run, string step) =>
-        $"{run}.{step.Replace('[', '.').Replace("]", "", StringComparison.Ordinal)}";
+    private static string IdOf(string run, string step, int tries) =>
+        $"{run}.{step.Replace('[', '.').Replace("]", "", StringComparison.Ordinal)}{(tries == 0 ? "" : $".{tries}")}";
 }

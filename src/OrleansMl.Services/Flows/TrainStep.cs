@@ -40,6 +40,9 @@ public sealed class TrainStep(IGrainFactory grains, RunSubmission submission, Ti
             time,
             stop
         );
+        // It was cancelled with the flow's run, which goes on now.
+        if (submitted.Phase is TrainingRunPhase.Cancelled)
+            await grains.GetGrain<ITrainingRunGrain>($"{submitted.Id}").ResumeAsync(stop);
         var run = await AwaitedRuns.EndAsync(grains, submitted.Id.ToString(), time, stop);
         if (run is not { Phase: TrainingRunPhase.Succeeded })
             throw new InvalidInputException(run?.Error ?? "the training run was cancelled");

@@ -1,47 +1,164 @@
+using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using OrleansMl.Cases.Tests.Documentation;
 
 namespace OrleansMl.Cases.Tests.Flows;
 
-public sealed class ExampleFlowTests
+/// <summary>The example's file on a fresh silo, with files that come one after another.</summary>
+public sealed class ExampleFlowTests : IAsyncDisposable
 {
-    [Fact]
-    public async Task The_example_goes_from_files_to_a_served_model_by_one_command()
-    {
-        var folder = Directory.CreateTempSubdirectory("oml-flow-").FullName;
-        try
-        {
-            var up = await CasesSilo.OmlAt(
-                "http://127.0.0.1:0",
-                "up",
-                "--detach",
-                "--data",
-                folder,
-                "--grpc-url",
-                "http://127.0.0.1:0",
-                "--flow",
-                Path.Combine(DocumentedWorld.Root(), "examples", "flow.yaml")
-            );
-            Assert.Contains("champion: succeeded", up.Done().Out);
-            using var silo = JsonDocument.Parse(
-                await File.ReadAllTextAsync(
-                    Path.Combine(folder, "silo.json"),
-                    TestContext.Current.CancellationToken
-                )
-            );
-            var url = silo.RootElement.GetProperty("url").GetString();
+    private readonly string _folder = Directory.CreateTempSubdirectory("oml-flow-").FullName;
+    private string? _url;
 
-            var model = (await CasesSilo.OmlAt(url, "model", "show", "parcels-late")).Done().Out;
-            Assert.Contains("there is none to beat yet", model);
-            // No new files: nothing is learnt, and nothing changes.
-            var again = (await CasesSilo.OmlAt(url, "flow", "run", "flow")).Done().Out;
-            Assert.Contains("train: skipped", again);
-            Assert.Contains("champion: skipped", again);
-        }
-        finally
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public async ValueTask DisposeAsync()
+    {
+        await CasesSilo.OmlAt(null, "down", "--data", PathOf("data"));
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Fact]
+    public async Task The_example_goes_from_files_to_a_served_model_and_on_to_a_better_one()
+    {
+        File.Copy(
+            Path.Combine(DocumentedWorld.Root(), "examples", "flow.yaml"),
+            PathOf("flow.yaml")
+        );
+        Directory.CreateDirectory(PathOf("inbox"));
+        Parcels("parcels.csv", rows: 200);
+        var up = await CasesSilo.OmlAt(
+            "http://127.0.0.1:0",
+            "up",
+            "--detach",
+            "--data",
+            PathOf("data"),
+            "--grpc-url",
+            "http://127.0.0.1:0",
+            "--flow",
+            PathOf("flow.yaml")
+        );
+        Assert.Contains("there is none to beat yet", up.Done().Out);
+        using var silo = JsonDocument.Parse(
+            await File.ReadAllTextAsync(PathOf("data/silo.json"), Token)
+        );
+        _url = silo.RootElement.GetProperty("url").GetString();
+        // Its clock is not to take a file from a run by hand.
+        await DoAsync("flow", "pause", "flow");
+        Assert.Contains("train: skipped", await DoAsync("flow", "run", "flow"));
+
+        Parcels("inbox/grams.csv", rows: 300, unit: 1_000);
+        Assert.Matches(
+            "check: refused.*'weight_kg'",
+            (await Oml("flow", "run", "flow")).Ended(1).Out
+        );
+
+        Parcels("inbox/more.csv", rows: 4_000);
+        Assert.Matches(
+            "champion: succeeded.*it beats parcels-late@1.*step 3 of 3.*0 calls",
+            await DoAsync("flow", "run", "flow")
+        );
+
+        await A_cancelled_promotion_ends_its_canary_and_the_next_begins_anew();
+        await Rows_between_two_runs_are_checked_and_a_person_has_the_last_word();
+        await A_resumed_run_does_the_work_again_that_failed();
+    }
+
+    private async Task A_cancelled_promotion_ends_its_canary_and_the_next_begins_anew()
+    {
+        var ask = Write("back.yaml", "{ model: parcels-late@1, if: any, canary: { hold: 1h } }");
+        using var http = new HttpClient { BaseAddress = new Uri(_url!) };
+        for (var i = 0; i < 2; i++)
         {
-            await CasesSilo.OmlAt(null, "down", "--data", folder);
-            Directory.Delete(folder, recursive: true);
+            var id = (await Oml("work", "submit", "promote", ask, "--json"))
+                .Done()
+                .Json.GetProperty("id")
+                .GetString()!;
+            while (await PhaseAsync() != "running")
+                Assert.DoesNotMatch("succeeded|failed", await DoAsync("work", "show", id));
+            await DoAsync("work", "cancel", id);
+            await Oml("work", "watch", id);
+            Assert.Equal("rolledBack", await PhaseAsync());
         }
+
+        async Task<string?> PhaseAsync() =>
+            (string?)
+                JsonNode
+                    .Parse(
+                        await http.GetStringAsync(
+                            new Uri("api/v1/models/parcels-late/traffic", UriKind.Relative),
+                            Token
+                        )
+                    )!["canary"]
+                    ?["phase"];
+    }
+
+    private async Task Rows_between_two_runs_are_checked_and_a_person_has_the_last_word()
+    {
+        await DoAsync("dataset", "append", "parcels", Parcels("wrong.csv", rows: 301, unit: 1_000));
+        await DoAsync("dataset", "append", "parcels", Parcels("right.csv", rows: 302));
+        Assert.Contains("check: refused", (await Oml("flow", "run", "flow")).Ended(1).Out);
+        Assert.Contains("parcels@3", await DoAsync("dataset", "validate", "parcels"));
+
+        await DoAsync("dataset", "bless", "parcels@5", "--reason", "they were heavy");
+        Assert.Contains("check: succeeded", await DoAsync("flow", "run", "flow"));
+    }
+
+    private async Task A_resumed_run_does_the_work_again_that_failed()
+    {
+        await DoAsync(
+            "flow",
+            "set",
+            "late",
+            Write(
+                "late.yaml",
+                "steps: { files: { do: import, with: { dataset: late, files: [late.csv] } } }"
+            )
+        );
+        Write("late.csv", "");
+        var run = (await Oml("flow", "run", "late", "--json"))
+            .Ended(1)
+            .Json.GetProperty("id")
+            .GetString()!;
+
+        Parcels("late.csv", rows: 50);
+        await DoAsync("work", "resume", run);
+        await DoAsync("work", "watch", run);
+    }
+
+    private Task<OmlRun> Oml(params string[] args) => CasesSilo.OmlAt(_url, args);
+
+    private async Task<string> DoAsync(params string[] args) => (await Oml(args)).Done().Out;
+
+    private string PathOf(string name) => Path.Combine(_folder, name);
+
+    private string Write(string name, string text)
+    {
+        File.WriteAllText(PathOf(name), text);
+        // An import waits for a file that was just written to.
+        File.SetLastWriteTimeUtc(PathOf(name), DateTime.UnixEpoch);
+        return PathOf(name);
+    }
+
+    private string Parcels(string name, int rows, int unit = 1)
+    {
+        var random = new Random(rows);
+        var lines = Enumerable
+            .Range(0, rows)
+            .Select(_ =>
+            {
+                var (weight, distance, express) = (
+                    random.NextDouble() * 10,
+                    random.Next(900),
+                    random.Next(2) == 0
+                );
+                var late = distance + (weight * 60) + random.Next(100) > (express ? 1_000 : 600);
+                return string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{weight * unit:0.00},{distance},{express},{late}"
+                );
+            });
+        return Write(name, string.Join('\n', lines.Prepend("weight_kg,distance_km,express,late")));
     }
 }

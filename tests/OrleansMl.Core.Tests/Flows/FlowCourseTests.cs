@@ -99,6 +99,31 @@ public sealed class FlowCourseTests
         Assert.Equal(["b"], Names(Course(Diamond, course.Run)));
     }
 
+    [Fact]
+    public void A_failure_is_heard_of_behind_the_steps_that_were_skipped_for_it()
+    {
+        var course = Course(
+            "steps: { a: { do: x }, b: { do: x, after: [a] }, c: { do: x, after: [b] }, tell: { do: x, after: [c], when: failed } }"
+        );
+        _ = Names(course);
+        course.End(new FlowStep { Name = "a", Phase = FlowStepPhase.Refused });
+
+        Assert.Equal(["tell"], Names(course));
+    }
+
+    [Fact]
+    public void Whoever_goes_on_has_the_results_of_a_list()
+    {
+        const string Flow =
+            "steps: { each: { do: x, for_each: [a] }, all: { do: x, with: { of: '${each}' } } }";
+        var course = Course(Flow);
+        _ = Names(course);
+        End(course, "each[0]", 7);
+
+        var last = Assert.Single(Course(Flow, course.Run).Next());
+        Assert.Equal("of: [7]\n", last.Step.Document.With!.Write(last.Values.Find));
+    }
+
     [Theory]
     [InlineData(
         "steps: { a: { do: x, after: [b] }, b: { do: x, after: [a] } }",

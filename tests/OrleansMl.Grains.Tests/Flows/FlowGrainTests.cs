@@ -73,7 +73,7 @@ public sealed class FlowGrainTests
     }
 
     [Fact]
-    public async Task A_step_that_fails_is_named_and_a_resumed_run_goes_on_there()
+    public async Task A_step_that_fails_is_named()
     {
         await using var world = await StartAsync(slots: 1);
         var flow = Flow(world);
@@ -329,6 +329,37 @@ public sealed class FlowGrainTests
         Assert.Contains("did you mean 'count'", kind.Message);
         Assert.Contains("steps.a.with: The count has", document.Message);
         Assert.Null(await Flow(world).GetAsync(GrainCluster.Cancel));
+    }
+
+    [Fact]
+    public async Task A_backfill_takes_over_the_run_that_a_trigger_began_and_is_cancelled_with_its_steps()
+    {
+        await using var world = await StartAsync(slots: 2);
+        var flow = Flow(world);
+        await flow.SetAsync(
+            "{ triggers: [{ dataset: people }], steps: { long: { do: count, with: { to: 1000, pause: 60 } } } }",
+            "ada",
+            expected: null,
+            GrainCluster.Cancel
+        );
+        var people = world.Cluster.Dataset("people");
+        await people.CommitAsync(TestDatasets.Commit("a"), GrainCluster.Cancel);
+        await RemindAsync(flow);
+        var run = (await flow.GetAsync(GrainCluster.Cancel))!.Run!;
+        await world.DriveAsync(run, seen => seen.Reached is not null);
+        await people.CommitAsync(TestDatasets.Commit("b"), GrainCluster.Cancel);
+        var fill = await flow.BackfillAsync(
+            new FlowBackfill { Dataset = "people", LastVersion = 1 },
+            GrainCluster.Cancel
+        );
+        await world.DriveAsync(fill, WorkPhase.Running);
+        await world.DriveAsync($"{run}.long", seen => seen.Progress?.Done > 0);
+
+        await world.Work(fill).CancelAsync(GrainCluster.Cancel);
+
+        await world.DriveAsync(fill, WorkPhase.Cancelled);
+        Assert.True((await world.GetAsync(run)).CancelRequested);
+        await world.DriveAsync($"{run}.long", WorkPhase.Cancelled);
     }
 
     private static T Read<T>(WorkSnapshot work) =>

@@ -1,3 +1,5 @@
+using OrleansMl.Contracts.Work;
+
 namespace OrleansMl.Grains.Tests.Operations;
 
 /// <summary>Counts the silos' grain calls under way, so that a test lets its clock run only when nothing is on its way.</summary>
@@ -9,6 +11,15 @@ internal sealed class CallsInFlight : IOutgoingGrainCallFilter
 
     public async Task Invoke(IOutgoingGrainCallContext context)
     {
+        // Work that waits for other work waits for the clock, which must not wait for it in turn.
+        if (
+            context.InterfaceMethod.DeclaringType == typeof(IWorkGrain)
+            && context.MethodName == nameof(IWorkGrain.WaitAsync)
+        )
+        {
+            await context.Invoke();
+            return;
+        }
         lock (_gate)
             _calls++;
         try
