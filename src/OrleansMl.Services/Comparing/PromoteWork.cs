@@ -15,7 +15,8 @@ public sealed class PromoteWork(
     ComparedVersions versions,
     ServedCalls served,
     VersionWarmUp warmUp,
-    CanaryRollout rollout
+    CanaryRollout rollout,
+    TimeProvider time
 ) : IWork<PromoteDocument, PromotedVersion>, IDerivedWork<PromoteDocument, PromotedVersion>
 {
     /// <summary>Its kind.</summary>
@@ -51,9 +52,20 @@ public sealed class PromoteWork(
         // What an earlier attempt has found holds for this one, too: the alias may have moved since.
         var found = work.Checkpoint?.Comparison is { } before
             ? work.Checkpoint
-            : await JudgeAsync(work, ask, stop);
-        if (!found.IsPromoted)
-            return found;
+            : await Patience.CallAsync(() => JudgeAsync(work, ask, stop), time, stop);
+        return found.IsPromoted
+            ? await Patience.CallAsync(() => HandOverAsync(work, found, stop), time, stop)
+            : found;
+    }
+
+    /// <summary>Gives the alias to a version that deserves it; may be repeated.</summary>
+    private async Task<PromotedVersion> HandOverAsync(
+        WorkContext<PromoteDocument, PromotedVersion> work,
+        PromotedVersion found,
+        CancellationToken stop
+    )
+    {
+        var ask = work.Document;
         var model = grains.GetGrain<IModelGrain>(found.Model.Name);
         var there = await model.ResolveAsync(ask.Alias, stop);
         if (there == found.Model.Version)

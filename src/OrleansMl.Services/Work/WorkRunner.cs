@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Runtime.MembershipService.SiloMetadata;
+using Orleans.Runtime.Messaging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
@@ -21,6 +22,7 @@ internal sealed partial class WorkRunner(
     ILogger<WorkRunner> logger
 ) : IWorkSlots, ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
+    private static readonly TimeSpan PauseForAbsent = TimeSpan.FromSeconds(2);
     private readonly Lock _lock = new();
     private readonly Dictionary<WorkKey, Running> _running = [];
     private readonly CancellationTokenSource _stopping = new();
@@ -163,6 +165,12 @@ internal sealed partial class WorkRunner(
             catch (Exception error)
             {
                 LogEnded(error, work, start.Attempt);
+                // Calls to a dead silo fail at once until the cluster knows of it: that is no fault of the work, whose attempts would all be spent by then.
+                var isAbsent =
+                    error is OrleansMessageRejectionException or ConnectionFailedException;
+                if (isAbsent)
+                    await Task.Delay(PauseForAbsent, time, running.Stop.Token)
+                        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 await link.EndAsync(
                     new AttemptEnd
                     {
@@ -171,6 +179,7 @@ internal sealed partial class WorkRunner(
                             error is OperationCanceledException
                             && (link.IsRefused || running.Stop.IsCancellationRequested)
                                 ? AttemptOutcome.HandedOver
+                            : isAbsent ? AttemptOutcome.LeaseLost
                             : WorkError.IsFinal(error) ? AttemptOutcome.InvalidInput
                             : AttemptOutcome.Error,
                         Error = error.Message,

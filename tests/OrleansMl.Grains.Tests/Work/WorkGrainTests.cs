@@ -195,6 +195,24 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
+    public async Task Attempts_that_call_a_dead_silo_are_not_held_against_the_work()
+    {
+        await using var world = await WorkWorld.StartAsync(services =>
+            services.AddWork<CallsTheDead>("calls")
+        );
+        await world
+            .Work("w")
+            .SubmitAsync(
+                new WorkSpec { Kind = "calls", Document = "{ to: 5 }" },
+                GrainCluster.Cancel
+            );
+
+        var done = await world.DriveAsync("w", WorkPhase.Succeeded);
+
+        Assert.Equal(5, done.Attempt);
+    }
+
+    [Fact]
     public async Task A_wrong_ask_is_refused_with_its_place_and_leaves_nothing()
     {
         await using var world = await WorkWorld.StartAsync();

@@ -1,0 +1,16 @@
+using Orleans.Runtime;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Grains.Tests.Work;
+
+/// <summary>Finds a silo gone until the attempt of the number that it is to count to.</summary>
+internal sealed class CallsTheDead : IWork<CountWork.Ask, CountWork.Reached>
+{
+    public Task<CountWork.Reached> RunAsync(
+        WorkContext<CountWork.Ask, CountWork.Reached> work,
+        CancellationToken stop
+    ) =>
+        work.Attempt < work.Document.To
+            ? throw new SiloUnavailableException("The target silo became unavailable.")
+            : Task.FromResult(new CountWork.Reached([work.Attempt]));
+}
