@@ -6,8 +6,6 @@ namespace OrleansMl.Cli.Work;
 /// <summary>Pieces of work as text.</summary>
 internal static class WorkText
 {
-    private const int LongestResult = 500;
-
     public static string Line(WorkSnapshot work) =>
         $"work {work.Id} is {Phase(work.Phase)}"
         + (work.QueuePosition is { } position ? $", number {position} in the queue" : "")
@@ -27,8 +25,8 @@ internal static class WorkText
             );
         if (work.FoundIn is { } same)
             session.Line($"the same was done before, as {same}; --again does it anew");
-        if (work.Result is { Length: <= LongestResult } result)
-            session.Line($"result {result}");
+        if (work.Result is { } result)
+            ResultText.Show(session, work.Spec.Kind, result);
         foreach (var file in work.Files)
             session.Line($"file {file.Name}, {TextFormat.Bytes(file.Bytes)}");
         if (work.ExpiresAt is { } expires)

@@ -12,6 +12,9 @@ public sealed record ModelComparison
     /// <summary>Whose rows.</summary>
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
-    /// <summary>All rows first, then the slices.</summary>
+    /// <summary>Rows that the other one answers and this version does not; they are in no slice.</summary>
+    public long Unanswered { get; init; }
+
+    /// <summary>For each output all rows first, then the slices.</summary>
     public required IReadOnlyList<SliceScore> Slices { get; init; }
 }

@@ -6,6 +6,9 @@ public sealed record SliceScore
     /// <summary>Which rows; <c>all</c>: every one.</summary>
     public required string Slice { get; init; }
 
+    /// <summary>Which output, of a model that has several; else null.</summary>
+    public string? Output { get; init; }
+
     /// <summary>How many.</summary>
     public required long Rows { get; init; }
 
@@ -17,7 +20,7 @@ public sealed record SliceScore
     public IReadOnlyDictionary<string, double> Against { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>By how much its mean loss a row is less: the negative logarithm of what came true, of numbers the squared error; null: there is no other.</summary>
+    /// <summary>By how much its mean loss a row is less: the negative logarithm of what came true, of numbers the squared error, of a quantile the pinball loss; null: there is no other.</summary>
     public double? Gain { get; init; }
 
     /// <summary>What of it chance may bring, at 95 %: a gain beyond is one.</summary>

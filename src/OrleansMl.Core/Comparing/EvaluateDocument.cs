@@ -28,10 +28,10 @@ public record EvaluateDocument
 
     /// <summary>Parts of the rows that are scored by themselves.</summary>
     [Key(
-        "Parts of the rows that are scored by themselves: a name, and a condition in SQL over the columns.",
+        "Parts of the rows that are scored by themselves: a name, and a condition in SQL over the columns, or a column, each of whose values is a slice.",
         Unset = "none"
     )]
-    [Text("a condition in SQL", 1_000)]
+    [Text("a condition in SQL or a column", 1_000)]
     [Count(1, 50, Keys = "names")]
     public IReadOnlyDictionary<string, string> Slices { get; init; } =
         new Dictionary<string, string>();

@@ -5,6 +5,8 @@ namespace OrleansMl.Core.Comparing;
 /// <summary>Decides whether a version deserves an alias.</summary>
 public static class Promotions
 {
+    private const int MostTold = 10;
+
     /// <summary>Whether it does, and why, with the figures.</summary>
     public static (bool Deserves, string Reason) Judge(
         ModelComparison comparison,
@@ -16,25 +18,37 @@ public static class Promotions
             return (true, "there is none to beat yet");
         if (comparison.Model == other)
             return (true, "it has the alias already");
-        var failed = comparison
-            .Slices.Where(
-                (slice, index) =>
-                    index > 0 && demand is PromotionDemand.NotWorse
-                        ? slice.IsWorse
-                        : !slice.IsBetter
-            )
-            .ToList();
-        return failed.Count == 0
-            ? (true, $"it beats {other}: {string.Join("; ", comparison.Slices.Select(Describe))}")
-            : (
+        if (comparison.Unanswered > 0)
+            return (
                 false,
-                $"{comparison.Model} does not beat {other}: {string.Join("; ", failed.Select(Describe))}"
+                $"{comparison.Model} has no answer to {comparison.Unanswered} rows that {other} answers"
             );
+        var failed = Failed(comparison.Slices, demand);
+        return failed.Count == 0
+            ? (true, $"it beats {other}: {Describe(comparison.Slices)}")
+            : (false, $"{comparison.Model} does not beat {other}: {Describe(failed)}");
     }
+
+    private static List<SliceScore> Failed(IReadOnlyList<SliceScore> slices, PromotionDemand demand)
+    {
+        if (demand is not PromotionDemand.NotWorse)
+            return [.. slices.Where(slice => !slice.IsBetter)];
+        var wholes = slices.DistinctBy(slice => slice.Output).ToList();
+        return
+        [
+            .. (wholes.Exists(whole => whole.IsBetter) ? [] : wholes).Union(
+                slices.Where(slice => slice.IsWorse)
+            ),
+        ];
+    }
+
+    private static string Describe(IReadOnlyList<SliceScore> slices) =>
+        string.Join("; ", slices.Take(MostTold).Select(Describe))
+        + (slices.Count > MostTold ? $"; and {slices.Count - MostTold} more slices" : "");
 
     private static string Describe(SliceScore slice)
     {
         var metric = slice.Metrics.Keys.FirstOrDefault() ?? "";
-        return $"{slice.Slice} ({slice.Rows} rows): {metric} {slice.Metrics.GetValueOrDefault(metric):0.###}, before {slice.Against.GetValueOrDefault(metric):0.###}, loss less by {slice.Gain:G3} ± {slice.Noise:G3}";
+        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {metric} {slice.Metrics.GetValueOrDefault(metric):0.###}, before {slice.Against.GetValueOrDefault(metric):0.###}, loss less by {slice.Gain:G3} ± {slice.Noise:G3}";
     }
 }

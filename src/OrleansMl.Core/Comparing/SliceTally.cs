@@ -1,13 +1,13 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Watching.Quality;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Comparing;
 
 /// <summary>Sums up two models' answers to the same rows. Not thread-safe.</summary>
 internal sealed class SliceTally(string name)
 {
-    // Both ends of a normal distribution's middle 95 %.
-    private const double Confidence = 1.96;
+    private const double Chance = 0.05;
     private QualityTally _model = QualityTally.Empty;
     private QualityTally _other = QualityTally.Empty;
     private long _pairs;
@@ -15,13 +15,13 @@ internal sealed class SliceTally(string name)
     private double _squares;
 
     /// <summary>Adds a row.</summary>
-    public void Add(QualityTally model, QualityTally? other)
+    public void Add(JudgedAnswer model, JudgedAnswer? other)
     {
-        _model += model;
-        if (other is null)
+        _model += model.Tally;
+        if (other is not { } beside)
             return;
-        _other += other;
-        var gain = LossOf(other) - LossOf(model);
+        _other += beside.Tally;
+        var gain = model.GainOver(beside);
         _pairs++;
         _sum += gain;
         _squares += gain * gain;
@@ -39,14 +39,16 @@ internal sealed class SliceTally(string name)
             Metrics = Metrics(_model),
             Against = Metrics(_other),
             Gain = _pairs == 0 ? null : mean,
-            Noise = _pairs < 2 ? null : Confidence * Math.Sqrt(variance / (_pairs - 1)),
+            Noise = _pairs < 2 ? null : Errors(_pairs - 1) * Math.Sqrt(variance / (_pairs - 1)),
         };
     }
 
-    private static double LossOf(QualityTally row) =>
-        row.Scored > 0 ? row.LogLoss
-        : row.Classes > 0 ? 1 - row.Correct
-        : row.Squares;
+    /// <summary>Standard errors that chance brings: 1.96 of many rows, more of a small slice, whose spread is hardly known.</summary>
+    private static double Errors(long degrees) =>
+        SpecialFunctions.Quantile(
+            t => SpecialFunctions.TwoSidedStudent(t, Math.Min(degrees, 100_000)),
+            Chance
+        );
 
     private static Dictionary<string, double> Metrics(QualityTally tally) =>
         QualityMeasures

@@ -6,7 +6,6 @@ using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Serving.Rows;
-using OrleansMl.Core.Watching.Quality;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Serving.Rows;
@@ -23,6 +22,7 @@ public sealed class ModelComparer(
 )
 {
     private const int BatchRows = 1_024;
+    private const int TellingRows = 30;
 
     /// <summary>Compares.</summary>
     /// <param name="model">The version.</param>
@@ -44,9 +44,12 @@ public sealed class ModelComparer(
         ArgumentNullException.ThrowIfNull(document);
         ArgumentNullException.ThrowIfNull(report);
         ArgumentNullException.ThrowIfNull(dataset);
-        var sides = new List<ComparedSide> { await SideAsync(model, dataset, cancellationToken) };
-        if (other is not null && other.Id != model.Id)
-            sides.Add(await SideAsync(other, dataset, cancellationToken));
+        ArgumentNullException.ThrowIfNull(model);
+        var sides = await SidesAsync(
+            other is null || other.Id == model.Id ? [model] : [model, other],
+            dataset,
+            cancellationToken
+        );
         var single = dataset
             .Schema.Where(column => column.Kind is not (ColumnKind.Image or ColumnKind.Vector))
             .ToList();
@@ -59,20 +62,20 @@ public sealed class ModelComparer(
                         .. document.Slices.Select(slice => new RowExpression(
                             slice.Key,
                             slice.Value,
-                            ColumnKind.Boolean
+                            ColumnKind.Text
                         )),
                     ]
                 );
-        SliceTally[] tallies =
+        var outputs = sides[0].Outputs;
+        OutputTally[] tallies =
         [
-            new("all"),
-            .. document.Slices.Keys.Select(name => new SliceTally(name)),
+            .. outputs.Select(_ => new OutputTally([.. document.Slices.Keys])),
         ];
         byte? split =
             document.Split != "all" && DatasetSplits.TryParse(document.Split, out var parsed)
                 ? parsed
                 : null;
-        var done = 0L;
+        var (done, unanswered) = (0L, 0L);
         foreach (var shard in dataset.Shards)
         {
             using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
@@ -94,64 +97,110 @@ public sealed class ModelComparer(
                     .Where(row => split is null || batch.Splits[row] == split);
                 foreach (var rows in wanted.Chunk(BatchRows))
                 {
-                    var answers = new List<Dictionary<int, QualityTally>>();
+                    var answers = new List<Dictionary<int, JudgedAnswer>[]>();
                     foreach (var side in sides)
                         answers.Add(await AskAsync(side, columns, rows, cancellationToken));
-                    foreach (var row in rows)
-                    {
-                        // Rows that either can't answer tell nothing of the two.
-                        if (!answers.TrueForAll(side => side.ContainsKey(row)))
-                            continue;
-                        var beside = answers.Count > 1 ? answers[1][row] : null;
-                        tallies[0].Add(answers[0][row], beside);
-                        for (var i = 0; i < (parts?.Count ?? 0); i++)
-                        {
-                            if (parts![i].Missing?[row] != true && parts[i].Booleans![row])
-                                tallies[i + 1].Add(answers[0][row], beside);
-                        }
-                    }
+                    unanswered += rows.Count(row => !Add(tallies, answers, parts, row));
                     await report(done += rows.Length);
                 }
             }
         }
-        var scores = tallies.Select(tally => tally.ToScore()).ToList();
-        return scores.Find(score => score.Rows == 0) is { } empty
+        var scores = tallies
+            .SelectMany(
+                (tally, i) =>
+                    tally
+                        .ToScores()
+                        .Select(score =>
+                            score with
+                            {
+                                Output = outputs.Count > 1 ? outputs[i].Name : null,
+                            }
+                        )
+            )
+            .ToList();
+        foreach (var whole in scores.DistinctBy(score => score.Output))
+        {
+            RequireFit(model.Id, whole.Metrics, whole.Rows);
+            RequireFit(sides[^1].Model, whole.Against, whole.Rows);
+        }
+        // Where the version has no answers, that is what is to be told.
+        return unanswered == 0 && scores.Find(score => score.Rows == 0) is { } empty
             ? throw new InvalidInputException(
-                $"{dataset.Id} has no rows to compare by in {(empty.Slice == "all" ? $"the split '{document.Split}'" : $"the slice '{empty.Slice}'")}: none, or none that says what is true."
+                $"{dataset.Id} has no rows to compare by in {(empty.Slice == OutputTally.All ? $"the split '{document.Split}'" : $"the slice '{empty.Slice}'")}: none, or none that says what is true.{(dataset.Splits.Test == 0 && split is not null ? " It sets none aside: import it with test rows, or name another dataset." : "")}"
             )
             : new ModelComparison
             {
                 Model = model.Id,
                 Against = other?.Id,
                 Dataset = dataset.Id,
+                Unanswered = unanswered,
                 Slices = scores,
             };
     }
 
-    private async Task<ComparedSide> SideAsync(
-        ModelVersionSnapshot model,
+    /// <summary>A version that is never right speaks another language than the data: anything would beat it.</summary>
+    private static void RequireFit(
+        ModelVersionId model,
+        IReadOnlyDictionary<string, double> metrics,
+        long rows
+    )
+    {
+        if (
+            rows >= TellingRows
+            && metrics.TryGetValue("accuracy", out var accuracy)
+            && accuracy == 0
+        )
+            throw new InvalidInputException(
+                $"{model} is right about none of {rows} rows: expected its classes to have the names that they have in the data; 'oml model import --labels' gives them."
+            );
+    }
+
+    /// <summary>Counts a row for each output that all have answered; false where the other one alone has.</summary>
+    private static bool Add(
+        OutputTally[] tallies,
+        List<Dictionary<int, JudgedAnswer>[]> answers,
+        IReadOnlyList<ColumnBatch>? parts,
+        int row
+    )
+    {
+        var isAnswered = true;
+        for (var i = 0; i < tallies.Length; i++)
+        {
+            JudgedAnswer? beside =
+                answers.Count > 1 && answers[1][i].TryGetValue(row, out var other) ? other : null;
+            if (!answers[0][i].TryGetValue(row, out var answer))
+                isAnswered &= beside is null;
+            else if (answers.Count == 1 || beside is not null)
+                tallies[i].Add(answer, beside, slice => parts![slice].Texts![row]);
+        }
+        return isAnswered;
+    }
+
+    /// <summary>The versions, each with the outputs that all have, in the same order.</summary>
+    private async Task<List<ComparedSide>> SidesAsync(
+        ModelVersionSnapshot[] models,
         DatasetManifest dataset,
         CancellationToken cancellationToken
     )
     {
-        var signature = await signatures.OfRowsAsync(model.Id, dataset.Schema, cancellationToken);
-        var outputs = TrainedColumns.SignatureOf(model).Outputs;
-        var truth =
-            dataset.Schema.FirstOrDefault(column =>
-                outputs.Any(output => (output.Column ?? output.Name) == column.Name)
-            )
-            ?? throw new InvalidInputException(
-                $"{dataset.Id} has no column that says what is true of {model.Id}, which predicts {string.Join(", ", outputs.Select(output => $"'{output.Column ?? output.Name}'"))}."
+        var outputs = ComparedOutputs.Pair(models, dataset);
+        List<ComparedSide> sides = [];
+        foreach (var (i, model) in models.Index())
+        {
+            var signature = await signatures.OfRowsAsync(
+                model.Id,
+                dataset.Schema,
+                cancellationToken
             );
-        return new ComparedSide(
-            model.Id,
-            signature,
-            DatasetInputs.Of(signature, dataset.Schema),
-            truth
-        );
+            sides.Add(
+                new ComparedSide(model.Id, DatasetInputs.Of(signature, dataset.Schema), outputs[i])
+            );
+        }
+        return sides;
     }
 
-    private async Task<Dictionary<int, QualityTally>> AskAsync(
+    /// <summary>For each output, the judged answers by their rows.</summary>
+    private async Task<Dictionary<int, JudgedAnswer>[]> AskAsync(
         ComparedSide side,
         Dictionary<string, ColumnBatch> columns,
         int[] rows,
@@ -162,15 +211,17 @@ public sealed class ModelComparer(
             side.Inputs.Read([.. side.Inputs.Columns.Select(column => columns[column.Name])], rows),
             inputs => calls.CallAsync(side.Model, inputs, cancellationToken)
         );
-        var values = PredictedValues.Read(side.Signature, answered.Outputs);
-        var truths = columns[side.Truth.Name];
-        var judged = new Dictionary<int, QualityTally>();
-        for (var i = 0; i < values.Count; i++)
+        return [.. side.Outputs.Select(Judge)];
+
+        Dictionary<int, JudgedAnswer> Judge(ComparedOutput output)
         {
-            var row = answered.Rows[i];
-            if (side.Judge(values[i], truths, row) is { } tally)
-                judged[row] = tally;
+            var judged = new Dictionary<int, JudgedAnswer>();
+            foreach (var (value, row) in output.Read(answered.Outputs).Zip(answered.Rows))
+            {
+                if (output.Judge(value, columns[output.Truth.Name], row) is { } answer)
+                    judged[row] = answer;
+            }
+            return judged;
         }
-        return judged;
     }
 }

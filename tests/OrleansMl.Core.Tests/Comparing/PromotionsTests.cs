@@ -44,7 +44,8 @@ public sealed class PromotionsTests
         var deviation = Math.Sqrt(gains.Sum(gain => Math.Pow(gain - gains.Average(), 2)) / 4);
 
         Assert.Equal(gains.Average(), score.Gain!.Value, 9);
-        Assert.Equal(1.96 * deviation / Math.Sqrt(5), score.Noise!.Value, 9);
+        // Student's t of 4 degrees of freedom at 97.5 %, as tables have it.
+        Assert.Equal(2.776445 * deviation / Math.Sqrt(5), score.Noise!.Value, 6);
     }
 
     [Fact]
@@ -71,6 +72,76 @@ public sealed class PromotionsTests
     }
 
     [Fact]
+    public void A_version_that_leaves_rows_unanswered_is_no_champion_however_good_on_the_rest()
+    {
+        var (deserves, reason) = Promotions.Judge(
+            Of(Score("all", 0.5, 0.1)) with
+            {
+                Unanswered = 3,
+            },
+            PromotionDemand.NotWorse
+        );
+
+        Assert.False(deserves);
+        Assert.Equal("m@2 has no answer to 3 rows that m@1 answers", reason);
+    }
+
+    [Theory]
+    [InlineData(0.5, 0.0, true)]
+    [InlineData(0.0, 0.5, true)]
+    [InlineData(0.0, 0.0, false)]
+    [InlineData(0.5, -0.5, false)]
+    public void Of_several_outputs_one_is_to_be_better_and_none_worse(
+        double price,
+        double late,
+        bool deserves
+    )
+    {
+        var both = Of(
+            Score("all", price, 0.1) with
+            {
+                Output = "price",
+            },
+            Score("all", late, 0.1) with
+            {
+                Output = "late",
+            }
+        );
+
+        Assert.Equal(deserves, Promotions.Judge(both, PromotionDemand.NotWorse).Deserves);
+        Assert.False(Promotions.Judge(both, PromotionDemand.Better).Deserves);
+    }
+
+    [Fact]
+    public void A_condition_is_one_slice_and_a_column_one_for_each_value_even_of_numbers()
+    {
+        var tally = new OutputTally(["heavy", "region"]);
+        foreach (
+            var row in new[]
+            {
+                ["1", "0"],
+                ["0", "1"],
+                ["1", "2"],
+                [null, "2"],
+                new[] { "0", null },
+            }
+        )
+            tally.Add(Squared(1), Squared(2), slice => row[slice]);
+
+        Assert.Equal(
+            [
+                ("all", 5),
+                ("heavy", 2),
+                ("region without a value", 1),
+                ("region = 0", 1),
+                ("region = 1", 1),
+                ("region = 2", 2L),
+            ],
+            tally.ToScores().Select(score => (score.Slice, score.Rows))
+        );
+    }
+
+    [Fact]
     public void The_reference_in_the_documentation_is_what_is_read() =>
         RepositoryFiles.AssertKeys("promotion.md", typeof(PromoteDocument));
 
@@ -90,7 +161,8 @@ public sealed class PromotionsTests
             );
     }
 
-    private static QualityTally Squared(double error) => new() { Count = 1, Squares = error };
+    private static JudgedAnswer Squared(double error) =>
+        new(new QualityTally { Count = 1, Squares = error });
 
     private static SliceScore Score(string name, double gain, double noise) =>
         new()

@@ -1,0 +1,67 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Cli.Work;
+
+/// <summary>What came of a piece of work, as text.</summary>
+internal static class ResultText
+{
+    private const int Longest = 500;
+
+    public static void Show(CliSession session, string kind, string result)
+    {
+        switch (kind)
+        {
+            case "evaluate":
+                Show(session, Read<ModelComparison>(result));
+                break;
+            case "promote":
+                var decided = Read<PromotedVersion>(result);
+                if (decided.Comparison is { } comparison)
+                    Show(session, comparison);
+                session.Line(
+                    $"{decided.Model} is {(decided.IsPromoted ? "" : "not ")}'{decided.Alias}': {decided.Reason}"
+                );
+                break;
+            case "validate" when Read<DataReport>(result).Anomalies is { Count: > 0 } anomalies:
+                foreach (var anomaly in anomalies)
+                    session.Line($"{(anomaly.Blocks ? "blocks" : "note")}: {anomaly.Text}");
+                break;
+            default:
+                session.Line(
+                    result.Length <= Longest ? $"result {result}" : "--json shows its result"
+                );
+                break;
+        }
+    }
+
+    private static void Show(CliSession session, ModelComparison comparison)
+    {
+        session.Table(
+            comparison.Slices,
+            ("slice", s => s.Output is null ? s.Slice : $"{s.Output}, {s.Slice}"),
+            ("rows", s => TextFormat.Count(s.Rows)),
+            ($"{comparison.Model}", s => First(s.Metrics)),
+            ($"{comparison.Against}", s => First(s.Against)),
+            (
+                "loss less by",
+                s =>
+                    s.Noise is null
+                        ? ""
+                        : $"{s.Gain:G3} ± {s.Noise:G3}{(s.IsBetter ? ": better" : s.IsWorse ? ": worse" : "")}"
+            )
+        );
+        if (comparison.Unanswered > 0)
+            session.Line(
+                $"{TextFormat.Count(comparison.Unanswered)} rows have an answer of {comparison.Against} alone"
+            );
+    }
+
+    private static string First(IReadOnlyDictionary<string, double> metrics) =>
+        metrics.Select(metric => $"{metric.Key} {metric.Value:0.###}").FirstOrDefault("");
+
+    private static T Read<T>(string json) =>
+        JsonSerializer.Deserialize<T>(json, ContractsJson.Options)!;
+}

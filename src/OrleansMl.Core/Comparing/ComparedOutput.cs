@@ -1,0 +1,133 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Watching.Quality;
+
+namespace OrleansMl.Core.Comparing;
+
+/// <summary>One thing that a version predicts, and the column that says what is true of it.</summary>
+/// <param name="Name">The output.</param>
+/// <param name="Truth">The column.</param>
+/// <param name="Share">Of a quantile, the share of the values that are to lie below it; else null.</param>
+/// <param name="Signature">The version's, as if it gave nothing else.</param>
+internal sealed record ComparedOutput(
+    string Name,
+    DatasetColumn Truth,
+    double? Share,
+    ModelSignature Signature
+)
+{
+    /// <summary>What a version predicts of a data set's columns; nothing where no output is named as one of them.</summary>
+    /// <exception cref="InvalidInputException">It predicts what can't be judged.</exception>
+    public static IReadOnlyList<ComparedOutput> Of(
+        ModelVersionSnapshot version,
+        IReadOnlyList<DatasetColumn> schema
+    )
+    {
+        var signature = TrainedColumns.SignatureOf(version);
+        IReadOnlyList<OutputFeatureConfig> asked =
+            version.Lineage.Config is { } yaml
+            && TrainingConfigParser.TryParse(yaml, out var config, out _)
+                ? config.Outputs
+                : [];
+        if (asked.FirstOrDefault(output => output.Type is FeatureType.Tags) is { } tags)
+            throw new InvalidInputException(
+                $"{version.Id} predicts the tags '{tags.Name}', which are not compared row by row: promote it with 'if: any' in a step whose condition names its training's metrics."
+            );
+        var named = signature
+            .Outputs.Select(output =>
+                (
+                    Output: output,
+                    Truth: schema.FirstOrDefault(column =>
+                        column.Name == (output.Column ?? output.Name)
+                    )
+                )
+            )
+            .Where(pair => pair.Truth is not null)
+            .ToList();
+        return
+        [
+            .. named.Select(pair => new ComparedOutput(
+                pair.Output.Name,
+                pair.Truth!,
+                asked.FirstOrDefault(output => output.Name == pair.Output.Name)?.Loss
+                    is { Kind: LossKind.Quantile } loss
+                    ? loss.Share
+                    : null,
+                named.Count > 1 || asked.Count > 1 ? Alone(signature, pair.Output) : signature
+            )),
+        ];
+    }
+
+    /// <summary>Whether both predict the same thing.</summary>
+    public bool IsLike(ComparedOutput other) =>
+        Truth.Name == other.Truth.Name && Share == other.Share;
+
+    /// <summary>This output's part of the answers to some rows.</summary>
+    public IReadOnlyList<PredictedValue> Read(IReadOnlyList<InferenceTensor> outputs) =>
+        PredictedValues.Read(
+            Signature,
+            [.. outputs.Where(output => Signature.Outputs.Any(own => own.Name == output.Name))]
+        );
+
+    /// <summary>An answer beside the truth; null where the row doesn't tell it, or the answer is no finite number.</summary>
+    public JudgedAnswer? Judge(PredictedValue answer, ColumnBatch truths, int row)
+    {
+        if (answer.Label is not null)
+            return CategoryText.Of(Truth, truths, row) is { } label
+                ? new JudgedAnswer(QualityTally.Of(answer, Spell(label, answer), null)!)
+                : null;
+        var truth = NumberOf(truths, row);
+        if (QualityTally.Of(answer, null, truth) is not { } tally)
+            return null;
+        var above = truth - answer.Number;
+        return new JudgedAnswer(tally, above * (above > 0 ? Share : Share - 1));
+    }
+
+    private static ModelSignature Alone(ModelSignature signature, TensorSignature output)
+    {
+        const string Probabilities = "_probabilities";
+        // A signature has the labels of its first category alone: of the others, probabilities say nothing.
+        var hasLabels =
+            signature
+                .Outputs.FirstOrDefault(other =>
+                    other.Name.EndsWith(Probabilities, StringComparison.Ordinal)
+                )
+                ?.Name
+            == output.Name + Probabilities;
+        var beside = output.Name + (hasLabels ? Probabilities : "_probability");
+        return signature with
+        {
+            Outputs = [output, .. signature.Outputs.Where(other => other.Name == beside)],
+            ClassLabels = hasLabels ? signature.ClassLabels : [],
+            Task = output.Datatype.StartsWith("FP", StringComparison.Ordinal)
+                ? "regression"
+                : "classification",
+        };
+    }
+
+    // Truth values that were learnt as such are called true and false, by other tools 1 and 0, whatever words the data has for them.
+    private string Spell(string label, PredictedValue answer)
+    {
+        var (no, yes) = answer.Label switch
+        {
+            "true" or "false" => ("false", "true"),
+            "1" or "0" when Truth.Kind is ColumnKind.Boolean => ("0", "1"),
+            _ => (label, label),
+        };
+        return answer.Probabilities?.ContainsKey(label) == true ? label
+            : label == CategoryText.Of(Truth, value: true) || label == "1" ? yes
+            : label == CategoryText.Of(Truth, value: false) || label == "0" ? no
+            : label;
+    }
+
+    private static double? NumberOf(ColumnBatch values, int row) =>
+        values.Numbers is { } numbers ? (double.IsNaN(numbers[row]) ? null : numbers[row])
+        : values.Missing?[row] == true ? null
+        : values.Integers?[row];
+}

@@ -1,0 +1,47 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Core.Comparing;
+
+/// <summary>Finds what of two versions' answers can be laid side by side.</summary>
+internal static class ComparedOutputs
+{
+    /// <summary>For each of one or two versions, the outputs that both have, in the same order.</summary>
+    /// <exception cref="InvalidInputException">There are none.</exception>
+    public static IReadOnlyList<ComparedOutput>[] Pair(
+        IReadOnlyList<ModelVersionSnapshot> models,
+        DatasetManifest dataset
+    )
+    {
+        var found = models.Select(model => ComparedOutput.Of(model, dataset.Schema)).ToArray();
+        for (var i = 0; i < found.Length; i++)
+        {
+            if (found[i].Count > 0)
+                continue;
+            // Other tools call an output 'label' whatever it is: such a model predicts what the one beside it does.
+            found[i] =
+                models[i].Lineage.Config is null && found[^(i + 1)] is [var only]
+                    ? [only with { Signature = models[i].Signature }]
+                    : throw new InvalidInputException(
+                        $"{dataset.Id} has no column that says what is true of {models[i].Id}, which predicts {string.Join(", ", models[i].Signature.Outputs.Select(output => $"'{output.Column ?? output.Name}'"))}."
+                    );
+        }
+        if (found is not [var own, var others])
+            return found;
+        List<ComparedOutput> shared = [.. own.Where(output => others.Any(output.IsLike))];
+        return shared.Count > 0
+            ? [shared, [.. shared.Select(output => others.First(output.IsLike))]]
+            : throw new InvalidInputException(
+                $"{models[0].Id} predicts {Describe(own)} and {models[1].Id} {Describe(others)}: expected the same of both, to compare them."
+            );
+    }
+
+    private static string Describe(IEnumerable<ComparedOutput> outputs) =>
+        string.Join(
+            ", ",
+            outputs.Select(output =>
+                $"{(output.Share is { } share ? $"the quantile {share} of " : "")}'{output.Truth.Name}'"
+            )
+        );
+}

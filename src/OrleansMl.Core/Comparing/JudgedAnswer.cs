@@ -1,0 +1,24 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Watching.Quality;
+
+namespace OrleansMl.Core.Comparing;
+
+/// <summary>An answer to a row beside what is true.</summary>
+/// <param name="Tally">What metrics are made of.</param>
+/// <param name="Pinball">Of a quantile, what missing it costs: squared errors would prefer the mean to it.</param>
+internal readonly record struct JudgedAnswer(QualityTally Tally, double? Pinball = null)
+{
+    /// <summary>By how much its loss is less than another answer's, by a measure that both have.</summary>
+    /// <exception cref="InvalidInputException">One is a class and the other a number.</exception>
+    public double GainOver(JudgedAnswer other) =>
+        Tally.Classes != other.Tally.Classes
+            ? throw new InvalidInputException(
+                "One version answers with classes and the other with numbers: expected the same of both, to compare them."
+            )
+            : other.Pinball - Pinball
+                ?? (
+                    Tally.Scored > 0 && other.Tally.Scored > 0 ? other.Tally.LogLoss - Tally.LogLoss
+                    : Tally.Classes > 0 ? Tally.Correct - other.Tally.Correct
+                    : other.Tally.Squares - Tally.Squares
+                );
+}
