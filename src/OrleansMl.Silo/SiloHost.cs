@@ -13,6 +13,7 @@ using OrleansMl.Engines.Onnx;
 using OrleansMl.Gateway;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Grains;
+using OrleansMl.Grains.Schedules;
 using OrleansMl.Services.Comparing;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features;
@@ -158,6 +159,7 @@ internal static class SiloHost
         });
         services.AddWork<LineageWork>(LineageWork.Kind);
         services.AddHostedService<OldVersions>();
+        services.AddHostedService<ClockJumps>();
         services.AddWork<ImportWork>(
             ImportWork.Kind,
             options =>

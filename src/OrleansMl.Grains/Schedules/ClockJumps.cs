@@ -1,0 +1,85 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts.Flows;
+using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Core.Operations;
+
+namespace OrleansMl.Grains.Schedules;
+
+/// <summary>
+/// Wakes flows and schedules when the clock has jumped ahead. Reminders count the time that a machine runs: after it was suspended for a night,
+/// one for three o'clock would come a night late.
+/// </summary>
+public sealed partial class ClockJumps(
+    IGrainFactory grains,
+    ICatalog catalog,
+    TimeProvider time,
+    ILogger<ClockJumps> logger
+) : BackgroundService
+{
+    private const int Page = 1_000;
+    private const int AtOnce = 8;
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        var (clock, stamp, isOwed) = (time.GetUtcNow(), time.GetTimestamp(), false);
+        while (true)
+        {
+            await Task.Delay(Period, time, stoppingToken);
+            var ahead = time.GetUtcNow() - clock - time.GetElapsedTime(stamp);
+            (clock, stamp) = (time.GetUtcNow(), time.GetTimestamp());
+            if (ahead > Period)
+                LogJumped(ahead);
+            else if (!isOwed)
+                continue;
+            try
+            {
+                await WakeAsync<IFlowGrain>(CatalogKinds.Flow, stoppingToken);
+                await WakeAsync<IBatchScheduleGrain>(CatalogKinds.BatchSchedule, stoppingToken);
+                isOwed = false;
+            }
+            catch (Exception error) when (!stoppingToken.IsCancellationRequested)
+            {
+                // The network of a machine that has just woken may not be back yet.
+                LogFailed(error);
+                isOwed = true;
+            }
+        }
+    }
+
+    private async Task WakeAsync<TGrain>(string kind, CancellationToken stop)
+        where TGrain : IGrainWithStringKey
+    {
+        for (var (offset, count) = (0, Page); count == Page; offset += count)
+        {
+            var rows = await catalog.ListAsync(
+                new CatalogQuery(kind, [], Offset: offset, Limit: Page),
+                stop
+            );
+            count = rows.Count;
+            await Parallel.ForEachAsync(
+                rows,
+                new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stop },
+                async (row, token) =>
+                    await grains
+                        .GetGrain<TGrain>(row.Key)
+                        .AsReference<IRemindable>()
+                        .ReceiveReminder(nameof(ClockJumps), default, token)
+            );
+        }
+    }
+
+    [LoggerMessage(
+        LogLevel.Information,
+        "The clock has jumped ahead by {Ahead}: flows and schedules look at what is due"
+    )]
+    private partial void LogJumped(TimeSpan ahead);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Flows and schedules could not be told that the clock has jumped; trying again"
+    )]
+    private partial void LogFailed(Exception error);
+}
