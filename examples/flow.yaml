@@ -26,6 +26,6 @@ steps:
     with:
       model: ${train.version}
       if: not_worse
-      slices: { heavy: "weight_kg > 5", express: express }
+      slices: { heavy: "weight_kg > 5", carrier: carrier }   # a condition, and each value of a column
       latency_p99_ms: 50
       canary: { steps: [0.1, 0.5, 1], hold: 2s, max_wait: 4s }   # quick, to try it out; with real callers: hold: 10m, max_wait: 1d

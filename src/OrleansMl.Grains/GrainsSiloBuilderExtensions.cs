@@ -79,6 +79,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<ScoringSubmission>();
         services.TryAddSingleton<FederatedSubmission>();
         services.TryAddSingleton<Derivations>();
+        services.TryAddSingleton<EarlierWork>();
         services.TryAddSingleton<DataValidation>();
         services.AddSingleton<ModelComparer>();
         services.AddSingleton<ComparedVersions>();

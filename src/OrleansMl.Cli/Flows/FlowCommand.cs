@@ -126,6 +126,7 @@ internal static class FlowCommand
                 session.Line(document);
                 return;
             }
+            await RequireTestRowsAsync(session, done.Spec.Dataset.Name);
             var flow = await session.Client.Flows.SetAsync(
                 session.Get(name),
                 document,
@@ -141,6 +142,22 @@ internal static class FlowCommand
                 }
             );
         });
+    }
+
+    // 'oml auto FILE' learns from all rows, and appended ones are parted as those before.
+    private static async Task RequireTestRowsAsync(CliSession session, string dataset)
+    {
+        var data = await session.Client.Datasets.GetVersionAsync(
+            dataset,
+            cancellationToken: session.Stopping
+        );
+        if (
+            data.Splits is { Test: 0, Column: null }
+            && data.Statistics.All(split => split.Split != "test" || split.Rows == 0)
+        )
+            throw new InvalidInputException(
+                $"{data.Id} sets no rows aside, so that a flow could not tell whether a new version is better: import its file again ('oml dataset import {dataset} FILE'), and train on that."
+            );
     }
 
     private static Command List()
@@ -193,10 +210,17 @@ internal static class FlowCommand
                 session.Get(id),
                 session.Stopping
             );
-            if (firing is { Outcome: FiringOutcome.Started, Job: { } run } && !session.Get(detach))
-                return await FlowFollower.FollowAsync(session, session.Client, run);
+            if (!session.Get(detach))
+                return await FlowFollower.FollowAsync(
+                    session,
+                    session.Client,
+                    session.Get(name),
+                    firing
+                );
             session.Result(firing, FlowText.Firing(firing));
-            return firing.Outcome is FiringOutcome.Failed ? ExitCodes.Failed : ExitCodes.Done;
+            return firing.Outcome is FiringOutcome.Failed or FiringOutcome.Overlapped
+                ? ExitCodes.Failed
+                : ExitCodes.Done;
         });
     }
 

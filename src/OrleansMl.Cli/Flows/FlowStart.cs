@@ -27,6 +27,6 @@ internal static class FlowStart
         if (!session.Json)
             FlowText.Next(session, flow);
         var firing = await client.Flows.RunAsync(name, cancellationToken: session.Stopping);
-        return await FlowFollower.FollowAsync(session, client, firing.Job!);
+        return await FlowFollower.FollowAsync(session, client, name, firing);
     }
 }

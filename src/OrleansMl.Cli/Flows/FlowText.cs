@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Core.Flows;
 
 namespace OrleansMl.Cli.Flows;
 
@@ -33,8 +34,8 @@ internal static class FlowText
         );
         if (flow.Pending is { } pending)
             session.Line($"now: {Firing(pending)}");
-        foreach (var time in flow.Next)
-            session.Line($"{TextFormat.Time(time)}  by its schedule");
+        if (flow.Next.Count > 0)
+            Times(session, flow);
         foreach (var awaited in flow.Awaited)
             session.Line($"as soon as there is {awaited}");
         if (flow is { Next.Count: 0, Awaited.Count: 0 })
@@ -63,6 +64,36 @@ internal static class FlowText
         $"{Why(firing)} is {Word(firing)}"
         + (firing.Job is null ? "" : $", run {firing.Job}")
         + (firing.Error is null ? "" : $": {firing.Error}");
+
+    /// <summary>The next times, also by the clock that the schedule was written for, and what becomes of those that nobody is there for.</summary>
+    private static void Times(CliSession session, FlowSnapshot flow)
+    {
+        var schedule = FlowDocument.TryParse(flow.Document, out var plan, out _)
+            ? plan.Document.Schedule
+            : null;
+        var zone =
+            schedule is { TimeZone: not "UTC" }
+            && TimeZoneInfo.TryFindSystemTimeZoneById(schedule.TimeZone, out var found)
+                ? found
+                : null;
+        foreach (var time in flow.Next)
+            session.Line(
+                $"{TextFormat.Time(time)}  by its schedule{(zone is null ? "" : $" ({TimeZoneInfo.ConvertTime(time, zone):ddd HH:mm} in {zone.Id})")}"
+            );
+        if (schedule is null)
+            return;
+        var late = $"{schedule.MisfireAfter.TotalSeconds:0} s";
+        session.Line(
+            "of times that pass while no silo is there, "
+                + schedule.Misfire switch
+                {
+                    MisfirePolicy.FireAll =>
+                        $"all run that are at most {late} late, or else the newest",
+                    MisfirePolicy.Skip => $"the newest runs if it is at most {late} late",
+                    _ => "the newest runs",
+                }
+        );
+    }
 
     private static string Why(ScheduleFiring firing) =>
         firing.Cause ?? (firing.ByHand ? "by hand" : TextFormat.Time(firing.Due));

@@ -48,7 +48,7 @@ public interface IFlowGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Runs it for what was before: versions, or times of its schedule. What has run for one is not done again.</summary>
+    /// <summary>Runs it for what was before: versions, or times of its schedule. What has succeeded for one is not done again; what failed goes on with the step that did.</summary>
     /// <returns>The id of the work that does so.</returns>
     /// <exception cref="InvalidInputException">There is nothing to run for, or too much.</exception>
     [Alias("Backfill")]

@@ -36,6 +36,13 @@ public interface IModelGrain : IGrainWithStringKey
     [Alias("MoveAlias")]
     Task<ModelSnapshot> MoveAliasAsync(AliasMove move, CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Keeps calls without a version with the version that answers them now, under the alias <c>champion</c>: newer ones no longer get them by being
+    /// the newest. Nothing happens where that is so already, or there is no version yet.
+    /// </summary>
+    [Alias("KeepChampion")]
+    Task KeepChampionAsync(string reason, string by, CancellationToken cancellationToken);
+
     /// <summary>Sets who decides about its versions.</summary>
     /// <exception cref="NotFoundException">No such model.</exception>
     [Alias("SetReview")]

@@ -13,6 +13,7 @@ public sealed class FlowCourse
     private readonly FlowRunDocument _run;
     private readonly FlowPlan _plan;
     private readonly StepValues _values;
+    private readonly KeptResults _kept;
     private readonly TimeProvider _time;
 
     /// <summary>Steps by their names in the run.</summary>
@@ -41,6 +42,7 @@ public sealed class FlowCourse
     {
         (_run, _plan, _time) = (run, plan, time);
         _values = StepValues.Begin(run, id, plan);
+        _kept = new KeptResults(plan);
         foreach (var step in before?.Steps ?? [])
         {
             _tries[step.Name] = step.Tries;
@@ -66,12 +68,12 @@ public sealed class FlowCourse
             Steps = [.. _plan.Steps.SelectMany(step => Rows(step.Name))],
         };
 
+    /// <summary>How many steps there are so far.</summary>
+    public int Size => _plan.Steps.Count + _items.Values.Sum();
+
     /// <summary>How many steps have ended, and how many there are so far.</summary>
     public (int Ended, int All) Count =>
-        (
-            _steps.Values.Count(step => step.Phase >= FlowStepPhase.Succeeded),
-            _plan.Steps.Count + _items.Values.Sum()
-        );
+        (_steps.Values.Count(step => step.Phase >= FlowStepPhase.Succeeded), Size);
 
     /// <summary>What went wrong; null: nothing.</summary>
     public string? Failure =>
@@ -117,14 +119,11 @@ public sealed class FlowCourse
     public void End(FlowStep step)
     {
         ArgumentNullException.ThrowIfNull(step);
-        _steps[step.Name] = step;
-        if (
-            _items.Keys.FirstOrDefault(list =>
-                step.Name.StartsWith($"{list}[", StringComparison.Ordinal)
-            ) is
-            { } of
-        )
-            EndList(of);
+        var name = step.Name.Split('[')[0];
+        int? items = name == step.Name ? null : _items[name];
+        _steps[step.Name] = step = _kept.Fit(step, name, items);
+        if (items is not null)
+            EndList(name);
         else if (step is { Phase: FlowStepPhase.Succeeded, Result: { } result })
             _values.Add(step.Name, result);
     }
@@ -141,9 +140,13 @@ public sealed class FlowCourse
                 return [];
             }
             _started.Add(step.Name);
+            var values =
+                step.Document.With?.Names.Contains("failure") == true
+                    ? _values.With("failure", JsonSerializer.SerializeToElement(Failure ?? ""))
+                    : _values;
             if (step.Document.ForEach is not { } list)
-                return [new DueStep(step.Name, step, _values, _tries.GetValueOrDefault(step.Name))];
-            return BeginList(step, list.ToJson(_values.Find));
+                return [new DueStep(step.Name, step, values, _tries.GetValueOrDefault(step.Name))];
+            return BeginList(step, list.ToJson(values.Find), values);
         }
         catch (InvalidInputException error)
         {
@@ -152,12 +155,12 @@ public sealed class FlowCourse
         }
     }
 
-    private List<DueStep> BeginList(PlannedStep step, JsonElement list)
+    private List<DueStep> BeginList(PlannedStep step, JsonElement list, StepValues values)
     {
         if (list.ValueKind is not JsonValueKind.Array)
             throw new InvalidInputException($"for_each: expected a list, got {list.GetRawText()}.");
         var count = list.GetArrayLength();
-        if (count + _plan.Steps.Count + _items.Values.Sum() > FlowPlan.MostSteps)
+        if (count + Size > FlowPlan.MostSteps)
             throw new InvalidInputException(
                 $"for_each: a run has at most {FlowPlan.MostSteps} steps, and this list has {count} items."
             );
@@ -171,7 +174,7 @@ public sealed class FlowCourse
                     new DueStep(
                         name,
                         step,
-                        _values.With("item", item),
+                        values.With("item", item),
                         _tries.GetValueOrDefault(name)
                     )
                 );
@@ -183,18 +186,17 @@ public sealed class FlowCourse
     /// <summary>A list has ended with its last item; its result is a list of theirs.</summary>
     private void EndList(string name)
     {
-        var items = Enumerable
-            .Range(0, _items[name])
-            .Select(index => _steps.GetValueOrDefault($"{name}[{index}]"))
-            .ToList();
-        if (items.Exists(item => item is not { Phase: >= FlowStepPhase.Succeeded }))
+        var places = Enumerable.Range(0, _items[name]);
+        // The last ones end last.
+        if (!places.Reverse().All(index => HasEnded($"{name}[{index}]")))
             return;
-        var result = JsonSerializer.SerializeToElement(items.Select(item => item!.Result));
-        var worst = items.Select(item => item!.Phase).DefaultIfEmpty(FlowStepPhase.Succeeded).Max();
+        var items = places.Select(index => _steps[$"{name}[{index}]"]).ToList();
+        var result = JsonSerializer.SerializeToElement(items.Select(item => item.Result));
+        var worst = items.Select(item => item.Phase).DefaultIfEmpty(FlowStepPhase.Succeeded).Max();
         _steps[name] = Ended(name, worst) with
         {
-            Reason = items.Find(item => item!.Phase == worst)?.Reason,
-            WasThere = items.TrueForAll(item => item!.WasThere),
+            Reason = items.Find(item => item.Phase == worst)?.Reason,
+            WasThere = items.TrueForAll(item => item.WasThere),
         };
         _values.Add(name, result);
     }

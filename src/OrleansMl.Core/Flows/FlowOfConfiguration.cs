@@ -24,7 +24,11 @@ public static class FlowOfConfiguration
             || reading.Failed
         )
             throw new InvalidInputException("The run's configuration can't be read.");
-        DocumentNode trained = read;
+        // Its own rule would move the alias before the flow's step has compared anything.
+        DocumentNode trained = read with
+        {
+            Entries = [.. read.Entries.Where(entry => entry.Key.Text != "promotion")],
+        };
         List<KeyValuePair<ScalarNode, DocumentNode>> values = [];
         foreach (var (section, inner) in read.Entries)
         {

@@ -8,7 +8,7 @@ namespace OrleansMl.Core.Flows;
 public sealed partial class FlowPlan
 {
     /// <summary>The most steps of one run, each item of a list counted.</summary>
-    public const int MostSteps = 1_000;
+    public const int MostSteps = 2_500;
 
     /// <summary>Names that are no step's.</summary>
     private static readonly string[] Given =
@@ -20,6 +20,7 @@ public sealed partial class FlowPlan
         "event",
         "run",
         "item",
+        "failure",
     ];
 
     private FlowPlan(FlowDocument document, IReadOnlyList<PlannedStep> steps) =>

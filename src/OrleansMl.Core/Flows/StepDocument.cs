@@ -22,7 +22,7 @@ public sealed record StepDocument
     /// <summary>Steps that have to end first, beside those whose results it names.</summary>
     [Key("Steps that end before, beside those whose results it names.", Unset = "none")]
     [Text("a step's name", 60)]
-    [Count(1, 1_000)]
+    [Count(1, FlowPlan.MostSteps)]
     public IReadOnlyList<string> After { get; init; } = [];
 
     /// <summary>Whether it is done.</summary>

@@ -9,17 +9,14 @@ public sealed partial class StepInput
 {
     private readonly DocumentNode _node;
 
-    internal StepInput(DocumentNode node) => _node = node;
+    internal StepInput(DocumentNode node)
+    {
+        _node = node;
+        Names = [.. Texts(node).SelectMany(NamesIn).Distinct()];
+    }
 
     /// <summary>The names of the values that it needs.</summary>
-    public IReadOnlyList<string> Names =>
-        [
-            .. Texts(_node)
-                .SelectMany(text =>
-                    Place().Matches(text).Select(match => match.Groups["name"].Value)
-                )
-                .Distinct(),
-        ];
+    public IReadOnlyList<string> Names { get; }
 
     /// <summary>Whether it is a mapping.</summary>
     public bool IsMapping => _node is MappingNode;
@@ -34,6 +31,57 @@ public sealed partial class StepInput
             MappingNode mapping => DocumentWriter.Write(mapping),
             var node => DocumentWriter.Flow(node),
         };
+    }
+
+    /// <summary>
+    /// The document as far as it is known before a run, and the keys whose values are not. Those have a value that no key takes, so that
+    /// whoever reads it judges the other keys one by one and concludes nothing from all together.
+    /// </summary>
+    /// <param name="known">The values that are known.</param>
+    public (string Document, IReadOnlyList<string> Open) Draft(StepValues known)
+    {
+        ArgumentNullException.ThrowIfNull(known);
+        List<string> open = [];
+        return (new StepInput(Hide(_node, "")).Write(known.Find), open);
+
+        DocumentNode Hide(DocumentNode node, string path)
+        {
+            switch (node)
+            {
+                case MappingNode mapping:
+                    return mapping with
+                    {
+                        Entries =
+                        [
+                            .. mapping.Entries.Select(entry =>
+                                KeyValuePair.Create(
+                                    entry.Key,
+                                    Hide(
+                                        entry.Value,
+                                        path.Length == 0
+                                            ? entry.Key.Text
+                                            : $"{path}.{entry.Key.Text}"
+                                    )
+                                )
+                            ),
+                        ],
+                    };
+                case SequenceNode list:
+                    return list with
+                    {
+                        Items = [.. list.Items.Select((item, i) => Hide(item, $"{path}[{i}]"))],
+                    };
+                case ScalarNode scalar when !NamesIn(scalar.Text).All(known.Has):
+                    open.Add(path);
+                    return new SequenceNode(
+                        1,
+                        1,
+                        [new SequenceNode(1, 1, [new SequenceNode(1, 1, [])])]
+                    );
+                default:
+                    return node;
+            }
+        }
     }
 
     /// <summary>The same as JSON.</summary>
@@ -122,6 +170,9 @@ public sealed partial class StepInput
                 JsonSerializer.SerializeToElement(number),
             var scalar => JsonSerializer.SerializeToElement(((ScalarNode)scalar).Text),
         };
+
+    private static IEnumerable<string> NamesIn(string text) =>
+        Place().Matches(text).Select(match => match.Groups["name"].Value);
 
     private static IEnumerable<string> Texts(DocumentNode node) =>
         node switch

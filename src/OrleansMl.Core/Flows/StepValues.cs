@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Documents;
@@ -7,10 +8,11 @@ namespace OrleansMl.Core.Flows;
 /// <summary>The values that a run's steps may name.</summary>
 public sealed class StepValues
 {
-    private const int MostText = 4_000;
-    private readonly Dictionary<string, JsonElement> _values;
+    // Steps read on their own threads while others end.
+    private ImmutableDictionary<string, JsonElement> _values;
 
-    private StepValues(Dictionary<string, JsonElement> values) => _values = values;
+    private StepValues(IEnumerable<KeyValuePair<string, JsonElement>> values) =>
+        _values = values.ToImmutableDictionary();
 
     /// <summary>Those that are there from the beginning.</summary>
     /// <param name="run">The run.</param>
@@ -26,12 +28,7 @@ public sealed class StepValues
             ["run"] = JsonSerializer.SerializeToElement(id),
             ["cause"] = JsonSerializer.SerializeToElement(run.Cause),
             ["due"] = JsonSerializer.SerializeToElement(run.Due),
-            ["values"] = Merge(
-                plan.Document.Values?.ToJson(name =>
-                    throw new InvalidInputException($"values: '{name}' can't be named here.")
-                ),
-                run.Ask?.Values
-            ),
+            ["values"] = Merge(plan, run.Ask?.Values),
         };
         if (run.Cause.StartsWith(Data, StringComparison.Ordinal))
             values["dataset"] = JsonSerializer.SerializeToElement(run.Cause[Data.Length..]);
@@ -46,12 +43,26 @@ public sealed class StepValues
         return new StepValues(values);
     }
 
+    /// <summary>Those that are known before any run: the flow's own, and the ones given in their place.</summary>
+    /// <exception cref="InvalidInputException">One is given that the flow doesn't have.</exception>
+    public static StepValues Of(FlowPlan plan, IReadOnlyDictionary<string, string>? given = null)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        return new(new Dictionary<string, JsonElement> { ["values"] = Merge(plan, given) });
+    }
+
+    /// <summary>Whether there is something under a name's first part.</summary>
+    public bool Has(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return _values.ContainsKey(name.Split('.')[0]);
+    }
+
     /// <summary>Adds a step's result.</summary>
-    public void Add(string step, JsonElement result) => _values[step] = result;
+    public void Add(string step, JsonElement result) => _values = _values.SetItem(step, result);
 
     /// <summary>The same with one more.</summary>
-    public StepValues With(string name, JsonElement value) =>
-        new(new Dictionary<string, JsonElement>(_values) { [name] = value });
+    public StepValues With(string name, JsonElement value) => new(_values.SetItem(name, value));
 
     /// <summary>A value by its name: <c>train.metrics.accuracy</c>.</summary>
     /// <exception cref="InvalidInputException">There is none.</exception>
@@ -65,6 +76,7 @@ public sealed class StepValues
                 {
                     "dataset" => ", which only a new version of a dataset brings",
                     "event" => ", which only a topic brings",
+                    "item" => ", which only a step with for_each has",
                     _ => "; its step was skipped or did not succeed",
                 }}."
             );
@@ -83,35 +95,35 @@ public sealed class StepValues
         return value;
     }
 
-    /// <summary>Of a result what later steps may need: single values and short lists. The whole stays where it was made.</summary>
-    public static JsonElement Shorten(JsonElement result) =>
-        result.ValueKind is JsonValueKind.Object
-            ? JsonSerializer.SerializeToElement(
-                result
-                    .EnumerateObject()
-                    .Where(property => property.Value.GetRawText().Length <= MostText)
-                    .ToDictionary(property => property.Name, property => property.Value)
-            )
-            : result;
-
     // is_blocked is isBlocked: documents write the one, JSON has the other.
-    private static bool AreAlike(string name, string asked) =>
+    internal static bool AreAlike(string name, string asked) =>
         name.Replace("_", "", StringComparison.Ordinal)
             .Equals(
                 asked.Replace("_", "", StringComparison.Ordinal),
                 StringComparison.OrdinalIgnoreCase
             );
 
-    private static JsonElement Merge(JsonElement? usual, IReadOnlyDictionary<string, string>? given)
+    private static JsonElement Merge(FlowPlan plan, IReadOnlyDictionary<string, string>? given)
     {
+        var usual = plan.Document.Values?.ToJson(name =>
+            throw new InvalidInputException($"values: '{name}' can't be named here.")
+        );
         var values =
             usual?.EnumerateObject().ToDictionary(value => value.Name, value => value.Value) ?? [];
         foreach (var (name, text) in given ?? new Dictionary<string, string>())
-            values[name] = values.ContainsKey(name)
-                ? StepInput.Read(text)
-                : throw new InvalidInputException(
+        {
+            if (!values.TryGetValue(name, out var before))
+                throw new InvalidInputException(
                     $"values: the flow has no value '{name}'{NearestName.Hint(name, [.. values.Keys])}"
                 );
+            var read = StepInput.Read(text);
+            // In the place of a text 007 is no number; a list may stand for a word, as for input_features: all.
+            values[name] =
+                before.ValueKind is JsonValueKind.String
+                && read.ValueKind is not JsonValueKind.Array
+                    ? JsonSerializer.SerializeToElement(text)
+                    : read;
+        }
         return JsonSerializer.SerializeToElement(values);
     }
 }

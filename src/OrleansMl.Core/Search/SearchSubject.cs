@@ -38,7 +38,7 @@ public static class SearchSubject
     {
         ArgumentNullException.ThrowIfNull(ask);
         ArgumentNullException.ThrowIfNull(dataset);
-        var model = ask.Model ?? ModelOf(ask, dataset);
+        var model = ModelOf(ask, dataset);
         var spaces = SpacesOf(ask, dataset, model);
         // What can't be trained is said before anything waits for it.
         var config = ConfigOf(spaces[0].Space);
@@ -127,11 +127,12 @@ public static class SearchSubject
     private static TrainingConfig ConfigOf(SearchSpace space) =>
         TrainingConfigParser.Parse(space.Write(new Dictionary<string, string>()));
 
-    private static string ModelOf(SearchDocument ask, DatasetManifest dataset) =>
-        ask.Training is { } space
-            ? ConfigOf(space).Model
-            : TrainingTemplate.ModelName(
-                dataset.Id.Name,
-                TargetChooser.Choose(dataset, ask.Targets)[0].Name
-            );
+    /// <summary>The model that the best is registered under.</summary>
+    internal static string ModelOf(SearchDocument ask, DatasetManifest dataset) =>
+        ask.Model is { } named ? named
+        : ask.Training is { } space ? ConfigOf(space).Model
+        : TrainingTemplate.ModelName(
+            dataset.Id.Name,
+            TargetChooser.Choose(dataset, ask.Targets)[0].Name
+        );
 }

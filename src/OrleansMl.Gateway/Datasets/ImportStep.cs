@@ -1,8 +1,6 @@
-using System.Security.Cryptography;
 using System.Text.Json;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
@@ -14,7 +12,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>Imports the files of a folder that the dataset doesn't have yet: the lineage knows each by its content.</summary>
+/// <summary>Imports the files of a folder that the dataset doesn't have yet.</summary>
 internal sealed class ImportStep(
     IGrainFactory grains,
     IArtifactStore store,
@@ -23,8 +21,7 @@ internal sealed class ImportStep(
     TimeProvider time
 ) : DocumentStep<ImportStepDocument>
 {
-    /// <summary>A file that was written to so lately may not be whole yet.</summary>
-    private static readonly TimeSpan Settled = TimeSpan.FromSeconds(3);
+    private readonly NewFiles _new = new(derivations, time);
 
     public override string Name => "import";
 
@@ -86,34 +83,21 @@ internal sealed class ImportStep(
         CancellationToken stop
     )
     {
+        var dataset = await Patience.CallAsync(
+            () => grains.GetGrain<IDatasetGrain>(ask.Dataset).GetAsync(stop),
+            time,
+            stop
+        );
+        var paths = ask.Files.SelectMany(pattern => ImportRoots.List(pattern, options.Value));
         List<ImportFile> files = [];
-        foreach (
-            var path in ask
-                .Files.SelectMany(pattern => ImportRoots.List(pattern, options.Value))
-                .Distinct()
-        )
+        foreach (var path in await _new.FindAsync(paths, dataset, stop))
         {
-            await SettleAsync(path, stop);
             await using var content = File.OpenRead(path);
-            var id = ArtifactId.FromDigest(await SHA256.HashDataAsync(content, stop));
-            if (
-                files.Exists(file => file.Artifact == id)
-                || await IsThereAsync(ask.Dataset, id, stop)
-            )
-                continue;
-            content.Position = 0;
             var stored = await store.PutAsync(content, stop);
             files.Add(new ImportFile(Path.GetFileName(path), stored.Id, null));
         }
         if (files.Count == 0)
             return null;
-        var isNew =
-            await Patience.CallAsync(
-                () => grains.GetGrain<IDatasetGrain>(ask.Dataset).GetVersionAsync(null, stop),
-                time,
-                stop
-            )
-            is null;
         return new WorkSpec
         {
             Kind = ImportWork.Kind,
@@ -124,7 +108,7 @@ internal sealed class ImportStep(
                     Files = files,
                     Options = new DatasetImportOptions
                     {
-                        Append = ask.Append && !isNew,
+                        Append = ask.Append && dataset?.Latest is not null,
                         ColumnKinds = ask.Columns.Count > 0 ? ask.Columns : null,
                     },
                 },
@@ -133,24 +117,6 @@ internal sealed class ImportStep(
             Inputs = [.. files.Select(file => file.Artifact!.Value)],
             SubmittedBy = by,
         };
-    }
-
-    private async Task<bool> IsThereAsync(string dataset, ArtifactId file, CancellationToken stop)
-    {
-        var versions = $"data/{dataset}@";
-        return (await derivations.FollowAsync($"file/{file.Hex}", forwards: true, stop)).Steps.Any(
-            step => step.Made.StartsWith(versions, StringComparison.Ordinal)
-        );
-    }
-
-    private async Task SettleAsync(string path, CancellationToken stop)
-    {
-        TimeSpan age;
-        while (
-            (age = time.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(path)) >= TimeSpan.Zero
-            && age < Settled
-        )
-            await Task.Delay(Settled - age, time, stop);
     }
 
     private static JsonElement Result(DatasetManifest manifest, int files) =>

@@ -47,6 +47,7 @@ internal sealed class FlowCauses(IGrainFactory grains)
     public async Task<List<(string Cause, DateTimeOffset Due)>> ListAsync(
         string dataset,
         FlowBackfill backfill,
+        DateTimeOffset now,
         CancellationToken cancellationToken
     )
     {
@@ -65,8 +66,41 @@ internal sealed class FlowCauses(IGrainFactory grains)
                     && version <= (backfill.LastVersion ?? int.MaxValue)
                     && !blocked.Contains(version)
                 )
-                .Select(version => ($"{Notices.Data(dataset)}@{version}", there.Latest!.CreatedAt)),
+                .Select(version => ($"{Notices.Data(dataset)}@{version}", now)),
         ];
+    }
+
+    /// <summary>Refuses a flow that its own end would begin again, for ever.</summary>
+    /// <exception cref="InvalidInputException">It waits for itself, or for a flow that waits for it.</exception>
+    public async Task RequireNoCircleAsync(
+        string flow,
+        FlowPlan plan,
+        CancellationToken cancellationToken
+    )
+    {
+        HashSet<string> seen = [];
+        Queue<(string Way, FlowPlan Plan)> next = new([(flow, plan)]);
+        while (next.TryDequeue(out var one))
+        {
+            foreach (
+                var before in one
+                    .Plan.Document.Triggers.Select(trigger => trigger.Flow)
+                    .OfType<string>()
+            )
+            {
+                if (before == flow)
+                    throw new InvalidInputException(
+                        $"triggers: each run would begin the next one for ever: {before} → {one.Way}. Give the first of them a schedule instead."
+                    );
+                if (
+                    seen.Add(before)
+                    && await grains.GetGrain<IFlowGrain>(before).GetAsync(cancellationToken)
+                        is { } other
+                    && FlowDocument.TryParse(other.Document, out var read, out _)
+                )
+                    next.Enqueue(($"{before} → {one.Way}", read));
+            }
+        }
     }
 
     /// <summary>Has the flow told of what triggers name.</summary>

@@ -83,6 +83,7 @@ internal sealed class FlowGrain(
                     $"Flow '{Name}', schedule: {string.Join(' ', problems)}"
                 );
         }
+        await causes.RequireNoCircleAsync(Name, plan, cancellationToken);
         await upgrade.RequireAsync(IClusterUpgrade.Since010, "Flows", cancellationToken);
         if (state.Document is null)
             await RequireRoomAsync(CatalogKinds.Flow, cancellationToken);
@@ -140,6 +141,8 @@ internal sealed class FlowGrain(
         if (ask is null)
             return FireAsync(commandId, cancellationToken);
         var request = JsonSerializer.Deserialize<FlowRunRequest>(ask, ContractsJson.Options)!;
+        if (request.Values is not null)
+            steps.Require(Plan, request.Values);
         if (request.From is { } from)
         {
             Plan.From(from);
@@ -171,40 +174,42 @@ internal sealed class FlowGrain(
                 $"parallel: expected 1 to {MaxParallel} runs at a time, got {backfill.Parallel}."
             );
         var found = backfill.Dataset is { } dataset
-            ? await causes.ListAsync(dataset, backfill, cancellationToken)
+            ? await causes.ListAsync(dataset, backfill, Now, cancellationToken)
             : TimesOf(backfill);
         if (found.Count is 0 or > BackfillDocument.MostRuns)
             throw new InvalidInputException(
                 $"backfill: expected 1 to {BackfillDocument.MostRuns} versions or times, got {(found.Count == 0 ? "none" : "more")}."
             );
+        List<BackfillCause> runs =
+        [
+            .. found.Select(cause => new BackfillCause(RunOf(cause.Cause), cause.Cause, cause.Due)),
+        ];
         var id =
-            $"{Name}.fill-{Derivations.HashOf([$"{State.Revision}", .. found.Select(cause => cause.Cause)])[..12]}";
-        await GrainFactory
-            .GetGrain<IWorkGrain>(id)
-            .SubmitAsync(
-                new WorkSpec
-                {
-                    Kind = BackfillDocument.Kind,
-                    Document = JsonSerializer.Serialize(
-                        new BackfillDocument
-                        {
-                            Run = Document("", default),
-                            Causes =
-                            [
-                                .. found.Select(cause => new BackfillCause(
-                                    RunOf(cause.Cause),
-                                    cause.Cause,
-                                    cause.Due
-                                )),
-                            ],
-                            Parallel = backfill.Parallel,
-                        },
-                        ContractsJson.Options
-                    ),
-                    SubmittedBy = $"flow/{Name}",
-                },
-                cancellationToken
-            );
+            $"{Name}.fill-{Derivations.HashOf([$"{backfill.Parallel}", .. runs.Select(cause => cause.Run)])[..12]}";
+        var work = GrainFactory.GetGrain<IWorkGrain>(id);
+        if (await work.GetAsync(cancellationToken) is { } asked)
+        {
+            if (asked.Phase is WorkPhase.Failed or WorkPhase.Cancelled)
+                await work.ResumeAsync(cancellationToken);
+            return id;
+        }
+        await work.SubmitAsync(
+            new WorkSpec
+            {
+                Kind = BackfillDocument.Kind,
+                Document = JsonSerializer.Serialize(
+                    new BackfillDocument
+                    {
+                        Run = Document("", default),
+                        Causes = runs,
+                        Parallel = backfill.Parallel,
+                    },
+                    ContractsJson.Options
+                ),
+                SubmittedBy = $"flow/{Name}",
+            },
+            cancellationToken
+        );
         return id;
     }
 
@@ -359,8 +364,9 @@ internal sealed class FlowGrain(
         );
     }
 
+    // A flow that was deleted and set anew counts its revisions from 1 again, and its old runs are still there.
     private string RunOf(string cause) =>
-        $"{Name}.{Derivations.HashOf(Name, $"{State.Revision}", cause)[..12]}";
+        $"{Name}.{Derivations.HashOf(Name, $"{State.Revision}", State.Document!, cause)[..12]}";
 
     private FlowSnapshot Snapshot() =>
         new()

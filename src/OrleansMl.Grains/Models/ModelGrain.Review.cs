@@ -22,22 +22,38 @@ internal sealed partial class ModelGrain
         var state = await ReadyAsync();
         var next = state with { Review = rules };
         if (rules.IsRequired)
-        {
-            next = next with { ChampionFollows = false };
-            // Without the alias calls go to the newest version, which nobody has approved.
-            if (Find(state.Aliases, PromotionPolicy.ChampionAlias) is null)
-                next = Move(
-                    next,
-                    PromotionPolicy.ChampionAlias,
-                    state.Shared ?? state.LastVersion,
-                    "versions need approval from now on",
-                    by
-                );
-        }
+            next = Keep(next, "versions need approval from now on", by);
         return await CommitReviewAsync(
             next,
             $"review {(rules.IsRequired ? "required" : "not required")}{(rules.Owner.Length > 0 ? $", owner {rules.Owner}" : "")}"
         );
+    }
+
+    public async Task KeepChampionAsync(
+        string reason,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        await CompletePendingAsync(cancellationToken);
+        var state = _state.Current;
+        if (state.LastVersion > 0 && Keep(state, reason, by) is var next && next != state)
+            await CommitReviewAsync(next, reason);
+    }
+
+    /// <summary>Without the alias calls go to the newest version, which nobody has judged.</summary>
+    private ModelState Keep(ModelState state, string reason, string by)
+    {
+        var next = state with { ChampionFollows = false };
+        return Find(state.Aliases, PromotionPolicy.ChampionAlias) is null
+            ? Move(
+                next,
+                PromotionPolicy.ChampionAlias,
+                state.Shared ?? state.LastVersion,
+                reason,
+                by
+            )
+            : next;
     }
 
     public async Task<ModelSnapshot> ProposeAsync(

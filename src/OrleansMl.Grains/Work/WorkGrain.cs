@@ -2,7 +2,6 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Placement;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
@@ -21,13 +20,14 @@ internal sealed class WorkGrain(
     [PersistentState("work", GrainStorageNames.Default)] IPersistentState<WorkState> state,
     IEnumerable<WorkKind> kinds,
     Derivations derivations,
+    EarlierWork earlier,
     IServiceProvider provider,
     WorkItemServices services
 ) : WorkItemGrain<WorkState, WorkSnapshot>(state, services, "work"), IWorkGrain
 {
     private const int MaxSlots = 256;
     private const int MaxBy = 200;
-    private const int MaxJson = 1 << 20;
+    private const int MaxJson = 2 << 20;
     private const int MaxRowError = 500;
     private static readonly TimeSpan LongestKept = TimeSpan.FromDays(3_650);
 
@@ -75,8 +75,11 @@ internal sealed class WorkGrain(
         {
             Check(spec);
             await References.AddAsync(Inputs, spec.Inputs, cancellationToken);
-            var derivation = await DeriveAsync(spec, cancellationToken);
-            var same = spec.Again ? null : await FindAsync(derivation, cancellationToken);
+            var kind = kinds.First(kind => kind.Name == spec.Kind);
+            var derivation = await earlier.DeriveAsync(kind, Id, spec, cancellationToken);
+            var same = spec.Again
+                ? null
+                : await earlier.FindAsync(kind, derivation, cancellationToken);
             if (same is { Files.Count: > 0 })
                 await References.AddAsync(
                     Owner,
@@ -231,48 +234,6 @@ internal sealed class WorkGrain(
         if (State.Derivation is { } derivation)
             await derivations.RemoveAsync(derivation, CancellationToken.None);
         await base.ForgetAsync();
-    }
-
-    private async Task<Derivation?> DeriveAsync(WorkSpec spec, CancellationToken cancellationToken)
-    {
-        var kind = kinds.First(kind => kind.Name == spec.Kind);
-        var inputs = await kind.FindInputsAsync(provider, spec.Document, cancellationToken);
-        return inputs is null
-            ? null
-            : new Derivation
-            {
-                Made = $"work/{Id}",
-                Operation = kind.Name,
-                Hash = Derivations.HashOf([
-                    kind.Name,
-                    $"{kind.Options.Version}",
-                    spec.Document,
-                    .. inputs,
-                ]),
-                Inputs = inputs,
-                By = spec.SubmittedBy,
-            };
-    }
-
-    /// <summary>Finished work that did the same, as long as it is kept.</summary>
-    private async Task<WorkSnapshot?> FindAsync(
-        Derivation? derivation,
-        CancellationToken cancellationToken
-    )
-    {
-        if (
-            derivation is null
-            || await derivations.FindAsync(derivation.Hash, cancellationToken) is not { } made
-        )
-            return null;
-        var work = GrainFactory.GetGrain<IWorkGrain>(made.Made["work/".Length..]);
-        var kind = kinds.First(kind => kind.Name == derivation.Operation);
-        return
-            await work.GetAsync(cancellationToken)
-                is { Phase: WorkPhase.Succeeded, Result: { } result } same
-            && await kind.IsThereAsync(provider, result, cancellationToken)
-            ? same
-            : null;
     }
 
     private void Check(WorkSpec spec)

@@ -7,7 +7,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>Runs a flow for causes of before, so many at a time. What has run for one already is found and not done again.</summary>
+/// <summary>Runs a flow for causes of before, so many at a time. What has succeeded for one is found and not done again; what had failed is resumed.</summary>
 public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
     : IWork<BackfillDocument, BackfillState>
 {
@@ -40,6 +40,9 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
     )
     {
         var (ask, state) = (work.Document, work.Checkpoint ?? new BackfillState());
+        // All had ended, so that somebody asks again.
+        if (state.Succeeded.Count + state.Failed.Count == ask.Causes.Count)
+            state = state with { Failed = new Dictionary<string, string>() };
         using var turn = new SemaphoreSlim(1);
         await Parallel.ForEachAsync(
             ask.Causes.Where(cause =>
@@ -50,7 +53,15 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
             {
                 var run = grains.GetGrain<IWorkGrain>(cause.Run);
                 // A run that its trigger began has another time in its ask.
-                var begun = await Patience.CallAsync(() => run.GetAsync(cancel), time, cancel);
+                var begun = await Patience.CallAsync(
+                    async () =>
+                        await run.GetAsync(cancel) is var found
+                        && found is { Phase: WorkPhase.Failed }
+                            ? await run.ResumeAsync(cancel)
+                            : found,
+                    time,
+                    cancel
+                );
                 var done = await AwaitedWork.DoAsync(
                     run,
                     begun?.Spec

@@ -12,6 +12,7 @@ public static class FlowServiceCollectionExtensions
     internal static IServiceCollection AddFlowSteps(this IServiceCollection services) =>
         services
             .AddSingleton<FlowSteps>()
+            .AddSingleton<JudgedModels>()
             .AddFlowStep<TrainStep>()
             .AddFlowStep<ScoreStep>()
             .AddFlowStep<NotifyStep>();

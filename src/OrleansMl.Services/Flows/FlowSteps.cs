@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
+using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Flows;
@@ -12,6 +13,8 @@ public sealed class FlowSteps(
     IEnumerable<StepKind> steps,
     IEnumerable<WorkKind> kinds,
     IGrainFactory grains,
+    EarlierWork earlier,
+    JudgedModels judged,
     TimeProvider time
 )
 {
@@ -26,33 +29,69 @@ public sealed class FlowSteps(
                 .Order(StringComparer.Ordinal),
         ];
 
-    /// <summary>Checks what can be known before a run: the kinds of steps, and documents that name no results.</summary>
+    /// <summary>Checks what can be known before a run: the kinds of steps, and of their documents all keys that name no results.</summary>
+    /// <param name="plan">The flow.</param>
+    /// <param name="given">Values in place of its own.</param>
     /// <exception cref="InvalidInputException">A step is of no kind that there is, or its document is wrong.</exception>
-    public void Require(FlowPlan plan)
+    public void Require(FlowPlan plan, IReadOnlyDictionary<string, string>? given = null)
     {
         ArgumentNullException.ThrowIfNull(plan);
+        var (names, known) = (Names, StepValues.Of(plan, given));
         foreach (var step in plan.Steps)
         {
-            var (name, with) = (step.Document.Do, step.Document.With);
-            if (!Names.Contains(name))
+            var name = step.Document.Do;
+            if (!names.Contains(name))
                 throw new InvalidInputException(
-                    $"steps.{step.Name}.do: there is no kind of step '{name}'{NearestName.Hint(name, Names)}"
+                    $"steps.{step.Name}.do: there is no kind of step '{name}'{NearestName.Hint(name, names)}"
                 );
-            if (with is { Names.Count: > 0 })
-                continue;
-            var document = with?.Write(_ => default) ?? "{}";
             try
             {
-                if (_steps.TryGetValue(name, out var own))
-                    own.Check(document);
-                else
-                    kinds.First(kind => kind.Name == name).Check(document);
+                Check(name, step.Document.With?.Draft(known) ?? ("{}", []));
             }
             catch (InvalidInputException error)
             {
                 throw new InvalidInputException($"steps.{step.Name}.with: {error.Message}", error);
             }
         }
+    }
+
+    private void Check(string kind, (string Document, IReadOnlyList<string> Open) draft)
+    {
+        try
+        {
+            if (_steps.TryGetValue(kind, out var own))
+                own.Check(draft.Document);
+            else
+                kinds.First(other => other.Name == kind).Check(draft.Document);
+        }
+        catch (InvalidInputException error) when (error.Details is not null || draft.Open.Count > 0)
+        {
+            // Their lines are those of the draft, which nobody has seen.
+            var wrong = (error.Details ?? [])
+                .Take(new DocumentLimits().MaxErrors)
+                .Select(detail => detail.Message)
+                .Where(message => !draft.Open.Any(path => IsAbout(message, path)))
+                .ToList();
+            if (wrong.Count > 0)
+                throw new InvalidInputException(
+                    wrong is [var only]
+                        ? only
+                        : $"{wrong.Count} errors:\n  {string.Join("\n  ", wrong)}",
+                    error
+                );
+        }
+    }
+
+    /// <summary>Whether an error may come of a value that is not known yet: it is of that value, or of what holds it and not of its keys.</summary>
+    private static bool IsAbout(string message, string open)
+    {
+        var path = message.Split(": ", 2)[0].TrimStart('.');
+        return IsWithin(path, open)
+            || (IsWithin(open, path) && !message.Contains("key '", StringComparison.Ordinal));
+
+        static bool IsWithin(string inner, string outer) =>
+            inner.StartsWith(outer, StringComparison.Ordinal)
+            && inner.ElementAtOrDefault(outer.Length) is '\0' or '.' or '[';
     }
 
     /// <summary>Does a step.</summary>
@@ -63,26 +102,38 @@ public sealed class FlowSteps(
     public async Task<StepResult> RunAsync(string kind, StepCall call, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(call);
+        if (call.IsJudged)
+            await Patience.CallAsync(
+                async () =>
+                {
+                    await judged.KeepAsync(kind, call, stop);
+                    return true;
+                },
+                time,
+                stop
+            );
         if (_steps.TryGetValue(kind, out var step))
             return await step.RunAsync(call, stop);
-        var done = await AwaitedWork.DoAsync(
-            grains.GetGrain<IWorkGrain>(call.Id),
-            new WorkSpec
-            {
-                Kind = kind,
-                Document = call.Document,
-                SubmittedBy = call.By,
-            },
-            time,
-            stop
-        );
+        var spec = new WorkSpec
+        {
+            Kind = kind,
+            Document = call.Document,
+            SubmittedBy = call.By,
+        };
+        // What was done before needs no work of its own, which would have to be written down; what was begun goes on, whatever names mean since.
+        var found = call.IsFirst
+            ? await Patience.CallAsync(() => FindAsync(call.Id, spec, stop), time, stop)
+            : null;
+        var done =
+            found
+            ?? await AwaitedWork.DoAsync(grains.GetGrain<IWorkGrain>(call.Id), spec, time, stop);
         if (done.Phase is not WorkPhase.Succeeded)
             throw new InvalidInputException(done.Error ?? "it was cancelled");
         var result = JsonSerializer.Deserialize<JsonElement>(done.Result!);
         return new StepResult(
             result,
             $"work/{done.FoundIn ?? done.Id}",
-            done.FoundIn is not null,
+            found is not null || done.FoundIn is not null,
             Text("refusal")
         )
         {
@@ -95,6 +146,12 @@ public sealed class FlowSteps(
             && text.ValueKind is JsonValueKind.String
                 ? text.GetString()
                 : null;
+    }
+
+    private async Task<WorkSnapshot?> FindAsync(string id, WorkSpec spec, CancellationToken stop)
+    {
+        var kind = WorkKind.Find(kinds, spec.Kind, fromOutside: true);
+        return await earlier.FindAsync(kind, await earlier.DeriveAsync(kind, id, spec, stop), stop);
     }
 
     /// <summary>What does a step: <c>work/ID</c>; null: nothing that can be looked at.</summary>

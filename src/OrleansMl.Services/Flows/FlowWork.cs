@@ -17,6 +17,9 @@ namespace OrleansMl.Services.Flows;
 public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider time)
     : IWork<FlowRunDocument, FlowRun>
 {
+    /// <summary>Each so many steps make a run wait one period longer before it is written down again, which costs the more the more it has.</summary>
+    private const int StepsAPeriod = 250;
+
     private static readonly TimeSpan WritePeriod = TimeSpan.FromMilliseconds(250);
 
     /// <inheritdoc/>
@@ -30,6 +33,12 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             throw DocumentError.Refuse("flow", errors);
         var before = work.Checkpoint ?? await FindBeforeAsync(work.Document, plan, stop);
         var course = new FlowCourse(work.Document, work.Id, plan, before, time);
+        // What all steps' calls have; each adds its own id and document.
+        var common = new StepCall(work.Id, "", $"flow/{work.Document.Flow}")
+        {
+            IsFirst = work.Attempt == 1,
+            IsJudged = JudgedModels.AreOf(plan),
+        };
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         using var turns = new SemaphoreSlim(plan.Document.Parallel);
         var ends = Channel.CreateUnbounded<FlowStep>();
@@ -48,14 +57,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                             try
                             {
                                 ends.Writer.TryWrite(
-                                    await DoAsync(
-                                        work.Id,
-                                        work.Document.Flow,
-                                        due,
-                                        turns,
-                                        ends.Writer,
-                                        over.Token
-                                    )
+                                    await DoAsync(common, due, turns, ends.Writer, over.Token)
                                 );
                             }
                             catch (Exception error)
@@ -70,8 +72,12 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                 if (running == 0)
                     break;
                 var end = ends.Reader.WaitToReadAsync(stop).AsTask();
-                await Task.WhenAny(end, Task.Delay(WritePeriod, time, stop));
-                if (time.GetElapsedTime(writtenAt) >= WritePeriod)
+                var period = WritePeriod * (1 + (course.Size / StepsAPeriod));
+                var left = period - time.GetElapsedTime(writtenAt);
+                if (
+                    left <= TimeSpan.Zero
+                    || await Task.WhenAny(end, Task.Delay(left, time, stop)) != end
+                )
                 {
                     await work.ReportAsync(Progress(course), course.Run);
                     writtenAt = time.GetTimestamp();
@@ -148,14 +154,14 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
     }
 
     private async Task<FlowStep> DoAsync(
-        string run,
-        string flow,
+        StepCall common,
         DueStep due,
         SemaphoreSlim turns,
         ChannelWriter<FlowStep> tries,
         CancellationToken stop
     )
     {
+        var run = common.Id;
         var step = Running(run, due, due.Tries);
         try
         {
@@ -178,11 +184,11 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                 using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
                 try
                 {
-                    var call = new StepCall(
-                        id,
-                        due.Step.Document.With?.Write(due.Values.Find) ?? "{}",
-                        $"flow/{flow}"
-                    );
+                    var call = common with
+                    {
+                        Id = id,
+                        Document = due.Step.Document.With?.Write(due.Values.Find) ?? "{}",
+                    };
                     var result = await steps.RunAsync(due.Step.Document.Do, call, limit.Token);
                     return step with
                     {
@@ -190,7 +196,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                             ? FlowStepPhase.Succeeded
                             : FlowStepPhase.Refused,
                         Reason = result.Refusal ?? result.Note,
-                        Result = StepValues.Shorten(result.Value),
+                        Result = result.Value,
                         By = result.By,
                         WasThere = result.WasThere,
                         EndedAt = time.GetUtcNow(),

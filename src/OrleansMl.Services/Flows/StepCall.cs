@@ -4,4 +4,11 @@ namespace OrleansMl.Services.Flows;
 /// <param name="Id">Its id in the cluster.</param>
 /// <param name="Document">What with: YAML, all values in their places.</param>
 /// <param name="By">Who asks: <c>flow/NAME</c>.</param>
-public sealed record StepCall(string Id, string Document, string By);
+public sealed record StepCall(string Id, string Document, string By)
+{
+    /// <summary>Whether it is certain that no earlier attempt at the run has begun it.</summary>
+    public bool IsFirst { get; init; }
+
+    /// <summary>Whether a step of its flow decides which version answers.</summary>
+    public bool IsJudged { get; init; }
+}

@@ -12,8 +12,11 @@ namespace OrleansMl.Services.Flows;
 public sealed class TrainStep(IGrainFactory grains, RunSubmission submission, TimeProvider time)
     : StepKind
 {
+    /// <summary>Its kind.</summary>
+    public const string Kind = "train";
+
     /// <inheritdoc/>
-    public override string Name => "train";
+    public override string Name => Kind;
 
     /// <inheritdoc/>
     public override void Check(string document)

@@ -59,6 +59,12 @@ public sealed class Derivations(ICatalog catalog)
     public async Task<Derivation?> FindAsync(string hash, CancellationToken cancellationToken) =>
         (await ListAsync(hash, 1, cancellationToken)).FirstOrDefault();
 
+    /// <summary>What was made of a thing itself, the newest first.</summary>
+    public async Task<IEnumerable<Derivation>> FindUsesAsync(
+        string thing,
+        CancellationToken cancellationToken
+    ) => (await ListAsync(thing, MaxSteps, cancellationToken)).Where(step => step.Made != thing);
+
     /// <summary>Follows a thing backwards to what it was made of, or forwards to what was made of it.</summary>
     /// <param name="thing">The thing.</param>
     /// <param name="forwards">Forwards.</param>

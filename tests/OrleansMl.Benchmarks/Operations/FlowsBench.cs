@@ -1,4 +1,7 @@
 using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Flows;
@@ -10,7 +13,7 @@ namespace OrleansMl.Benchmarks.Operations;
 internal static class FlowsBench
 {
     private const int Chained = 20;
-    private const int Wide = 900;
+    private const int Wide = 1_000;
     private const int Sleeping = 1_000;
     private const int Setters = 8;
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(30);
@@ -21,11 +24,20 @@ internal static class FlowsBench
         CancellationToken cancellationToken
     )
     {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        await using var receiver = builder.Build();
+        receiver.Urls.Add("http://127.0.0.1:0");
+        receiver.MapPost("/", () => Results.NoContent());
+        await receiver.StartAsync(cancellationToken);
+        var url = $"{receiver.Urls.Single()}/";
         await using var silo = await BenchSilo.StartAsync(
             ["gateway", "serve", "train"],
             cancellationToken,
             "--OrleansMl:Schedules:Limit",
-            "2000"
+            "2000",
+            "--OrleansMl:Flows:NotifyUrls:0",
+            url
         );
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
@@ -36,13 +48,11 @@ internal static class FlowsBench
             $"steps:\n{string.Join('\n', Enumerable.Range(0, Chained).Select(i => $"  s{i}: {{ do: validate, with: {{ dataset: points }}{(i > 0 ? $", after: [s{i - 1}]" : "")} }}"))}",
             cancellationToken: cancellationToken
         );
-        await client.Flows.SetAsync(
-            "wide",
-            $"parallel: 1000\nsteps: {{ each: {{ do: validate, for_each: [{string.Join(", ", Enumerable.Range(0, Wide))}], with: {{ dataset: points }} }} }}",
-            cancellationToken: cancellationToken
-        );
+        await SetWideAsync("wide", "validate", "dataset: points");
+        await SetWideAsync("notices", "notify", $"url: '{url}', tell: {{ item: '${{item}}' }}");
         await TimeAsync(client, "chain", cancellationToken);
         var (steps, whole, side) = (new List<double>(), new List<double>(), new List<double>());
+        var (notices, works) = (new List<double>(), new List<double>());
         for (var round = 0; round < options.Rounds; round++)
         {
             var (run, seconds) = await TimeAsync(client, "chain", cancellationToken);
@@ -50,6 +60,16 @@ internal static class FlowsBench
             whole.Add(seconds * 1e3);
             (_, seconds) = await TimeAsync(client, "wide", cancellationToken);
             side.Add(seconds * 1e3 / Wide);
+            notices.Add(
+                (await TimeAsync(client, "notices", cancellationToken)).Seconds * 1e3 / Wide
+            );
+            // Each has a document of its own, so that none is found.
+            await SetWideAsync(
+                "works",
+                "validate",
+                $"dataset: points, expect: {{ conditions: ['x + ${{item}} >= -{round}'] }}"
+            );
+            works.Add((await TimeAsync(client, "works", cancellationToken)).Seconds * 1e3 / Wide);
         }
         var (idle, bytes) = (await ShareAsync(silo, cancellationToken), silo.ResidentBytes);
         await Parallel.ForEachAsync(
@@ -78,7 +98,24 @@ internal static class FlowsBench
                     20,
                     $"a run of {Chained}, one after another: {BenchRow.Median(whole):0} ms as its caller sees it"
                 ),
-                BenchRow.Below($"{Wide} steps side by side, each", "ms", side, 5),
+                BenchRow.Below(
+                    $"{Wide} steps side by side that are looked up, each",
+                    "ms",
+                    side,
+                    5
+                ),
+                BenchRow.Below(
+                    $"{Wide} steps side by side that send a notice, each",
+                    "ms",
+                    notices,
+                    5
+                ),
+                BenchRow.Below(
+                    $"{Wide} steps side by side that check 100 rows, each",
+                    "ms",
+                    works,
+                    5
+                ),
                 BenchRow.Below(
                     $"processor time of a silo for {Sleeping} sleeping flows, of a core",
                     "%",
@@ -88,6 +125,13 @@ internal static class FlowsBench
                 ),
             ]
         );
+
+        Task SetWideAsync(string flow, string kind, string with) =>
+            client.Flows.SetAsync(
+                flow,
+                $"steps: {{ each: {{ do: {kind}, for_each: [{string.Join(", ", Enumerable.Range(0, Wide))}], with: {{ {with} }} }} }}",
+                cancellationToken: cancellationToken
+            );
     }
 
     private static double Milliseconds(FlowStep step) =>

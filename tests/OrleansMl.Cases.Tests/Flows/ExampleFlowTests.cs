@@ -48,21 +48,26 @@ public sealed class ExampleFlowTests : IAsyncDisposable
         await DoAsync("flow", "pause", "flow");
         Assert.Contains("train: skipped", await DoAsync("flow", "run", "flow"));
 
-        Parcels("inbox/grams.csv", rows: 300, unit: 1_000);
+        Parcels("inbox/grams.csv", rows: 2_000, unit: 1_000);
+        Parcels("inbox/more.csv", rows: 8_000);
         Assert.Matches(
             "check: refused.*'weight_kg'",
             (await Oml("flow", "run", "flow")).Ended(1).Out
         );
 
-        Parcels("inbox/more.csv", rows: 4_000);
+        Assert.Contains("no new files", await DoAsync("flow", "run", "flow"));
+
+        // The right file was kept back with the wrong one, and is not lost with it.
+        File.Delete(PathOf("inbox/grams.csv"));
         Assert.Matches(
-            "champion: succeeded.*it beats parcels-late@1.*step 3 of 3.*0 calls",
+            "champion: succeeded.*it beats parcels-late@1.*carrier = Kite.*step 3 of 3.*0 calls",
             await DoAsync("flow", "run", "flow")
         );
 
         await A_cancelled_promotion_ends_its_canary_and_the_next_begins_anew();
         await Rows_between_two_runs_are_checked_and_a_person_has_the_last_word();
         await A_resumed_run_does_the_work_again_that_failed();
+        await The_flow_of_a_run_lets_no_worse_version_answer();
     }
 
     private async Task A_cancelled_promotion_ends_its_canary_and_the_next_begins_anew()
@@ -127,6 +132,24 @@ public sealed class ExampleFlowTests : IAsyncDisposable
         await DoAsync("work", "watch", run);
     }
 
+    private async Task The_flow_of_a_run_lets_no_worse_version_answer()
+    {
+        await DoAsync("dataset", "import", "proved", Parcels("proved.csv", rows: 2_000));
+        var config = Write(
+            "proved.yaml",
+            "{ model: proved, dataset: proved, input_features: all, output_features: [{ name: late, type: binary }], model_type: trees, trees: { num_iterations: 50 } }"
+        );
+        await DoAsync("train", config, "--run-id", "proved-1", "--follow");
+        await DoAsync("flow", "from-run", "proved", "proved-1");
+
+        Assert.Contains(
+            "proved@2 does not beat proved@1",
+            await DoAsync("flow", "run", "proved", "--value", "num_iterations=1")
+        );
+        var model = (await Oml("model", "show", "proved", "--json")).Done().Json;
+        Assert.Equal(1, model.GetProperty("aliases").GetProperty("champion").GetInt32());
+    }
+
     private Task<OmlRun> Oml(params string[] args) => CasesSilo.OmlAt(_url, args);
 
     private async Task<string> DoAsync(params string[] args) => (await Oml(args)).Done().Out;
@@ -156,9 +179,12 @@ public sealed class ExampleFlowTests : IAsyncDisposable
                 var late = distance + (weight * 60) + random.Next(100) > (express ? 1_000 : 600);
                 return string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{weight * unit:0.00},{distance},{express},{late}"
+                    $"{weight * unit:0.00},{distance},{express},{(distance % 2 == 0 ? "Kite" : "Rapid")},{late}"
                 );
             });
-        return Write(name, string.Join('\n', lines.Prepend("weight_kg,distance_km,express,late")));
+        return Write(
+            name,
+            string.Join('\n', lines.Prepend("weight_kg,distance_km,express,carrier,late"))
+        );
     }
 }

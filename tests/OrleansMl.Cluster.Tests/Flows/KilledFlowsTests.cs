@@ -130,13 +130,13 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
         var history = await client.Models.GetAsync("orders", Token);
         output.WriteLine(
             $"{minutes} minutes, {kills} silos killed: {due.Count} runs, {failed.Count} failed, begun {seconds.Average():0} s after their time on average, {seconds.Max():0} s at most; "
-                + $"{let} parts of data let in, {refused} refused; champion moved {history.History.Count} times, to {string.Join(", ", history.History.Select(change => change.To))}"
+                + $"{let} parts of data let in, {refused} refused; {history.LatestVersion} versions, champion moved {history.History.Count} times, to {string.Join(", ", history.History.Select(change => change.To))}"
         );
         Assert.Equal(expected, due.Select(firing => firing.Due).Order());
         Assert.All(due, firing => Assert.Equal(FiringOutcome.Started, firing.Outcome));
         Assert.Empty(failed);
-        // Nobody moves it but a promotion that was earned.
-        foreach (var change in history.History)
+        // Nobody moves it but a promotion that was earned; the first version has none to beat.
+        foreach (var change in history.History.Where(change => change.To != 1))
         {
             var promotion = await client.Work.GetAsync(change.By["work/".Length..], Token);
             var decided = JsonSerializer.Deserialize<PromotedVersion>(
@@ -144,8 +144,24 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
                 ContractsJson.Options
             )!;
             Assert.True(decided.IsPromoted, decided.Reason);
-            Assert.Equal(change.To, decided.Model.Version);
+            Assert.Equal(
+                (change.To, change.From),
+                (decided.Model.Version, decided.Comparison!.Against?.Version)
+            );
+            Assert.True(decided.Comparison.Slices[0].IsBetter, decided.Reason);
+            Assert.DoesNotContain(decided.Comparison.Slices, slice => slice.IsWorse);
         }
+        // No step was done twice: each version has learnt other data.
+        HashSet<DatasetVersionId?> learnt = [];
+        for (var version = 1; version <= history.LatestVersion; version++)
+            Assert.True(
+                learnt.Add(
+                    (await client.Models.GetVersionAsync("orders", $"{version}", Token))
+                        .Lineage
+                        .Dataset
+                ),
+                $"orders@{version}"
+            );
         Assert.Equal(1, first.Id.Version);
     }
 

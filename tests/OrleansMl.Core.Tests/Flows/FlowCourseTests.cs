@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Tests.Training.Configuration;
@@ -103,12 +104,23 @@ public sealed class FlowCourseTests
     public void A_failure_is_heard_of_behind_the_steps_that_were_skipped_for_it()
     {
         var course = Course(
-            "steps: { a: { do: x }, b: { do: x, after: [a] }, c: { do: x, after: [b] }, tell: { do: x, after: [c], when: failed } }"
+            "steps: { a: { do: x }, b: { do: x, after: [a] }, c: { do: x, after: [b] }, tell: { do: x, after: [c], when: failed, with: { why: '${failure}' } } }"
         );
         _ = Names(course);
-        course.End(new FlowStep { Name = "a", Phase = FlowStepPhase.Refused });
+        course.End(
+            new FlowStep
+            {
+                Name = "a",
+                Phase = FlowStepPhase.Refused,
+                Reason = "grams",
+            }
+        );
 
-        Assert.Equal(["tell"], Names(course));
+        var tell = Assert.Single(course.Next());
+        Assert.Equal(
+            "why: \"step 'a' refused: grams\"\n",
+            tell.Step.Document.With!.Write(tell.Values.Find)
+        );
     }
 
     [Fact]
@@ -122,6 +134,61 @@ public sealed class FlowCourseTests
 
         var last = Assert.Single(Course(Flow, course.Run).Next());
         Assert.Equal("of: [7]\n", last.Step.Document.With!.Write(last.Values.Find));
+    }
+
+    [Fact]
+    public void The_largest_run_can_be_written_down_and_keeps_what_its_steps_name()
+    {
+        var flow = $$"""
+            steps:
+              first: { do: x }
+              each: { do: x, for_each: [{{string.Join(
+                ',',
+                Enumerable.Range(0, FlowPlan.MostSteps - 3)
+            )}}] }
+              last: { do: x, with: { of: '${first.long_text}' } }
+            """;
+        var (course, text) = (Course(flow), new string('x', 20_000));
+        foreach (var name in Names(course))
+            course.End(
+                new FlowStep
+                {
+                    Name = name,
+                    Phase = FlowStepPhase.Succeeded,
+                    By = $"work/{new string('w', 100)}",
+                    Reason = string.Concat(Enumerable.Repeat("'column' is odd; ", 200)),
+                    Result = JsonSerializer.SerializeToElement(new { rows = 7, longText = text }),
+                }
+            );
+
+        // Half of what work may write down.
+        Assert.InRange(
+            JsonSerializer.Serialize(course.Run, ContractsJson.Options).Length,
+            0,
+            1 << 20
+        );
+        Assert.Equal("""{"rows":7}""", Step(course, "each[9]").Result!.Value.GetRawText());
+        var last = Assert.Single(Course(flow, course.Run).Next());
+        Assert.Equal($"of: {text}\n", last.Step.Document.With!.Write(last.Values.Find));
+    }
+
+    [Fact]
+    public void A_value_that_is_given_for_a_text_stays_one()
+    {
+        Assert.True(
+            FlowDocument.TryParse(
+                "{ values: { zip: '01067', rate: 1 }, steps: { a: { do: x } } }",
+                out var plan,
+                out _
+            )
+        );
+
+        var values = StepValues.Of(
+            plan,
+            new Dictionary<string, string> { ["zip"] = "04109", ["rate"] = "0.5" }
+        );
+
+        Assert.Equal("""{"zip":"04109","rate":0.5}""", values.Find("values").GetRawText());
     }
 
     [Theory]

@@ -139,6 +139,9 @@ internal sealed class WorldModelGrain(ClusterWorld world) : Grain, IModelGrain
     public Task<int?> ResolveAsync(string reference, CancellationToken cancellationToken) =>
         throw new NotSupportedException("The gateway resolves references itself.");
 
+    public Task KeepChampionAsync(string reason, string by, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("The model's own grain is tested with flows.");
+
     public Task<ModelSnapshot> SetReviewAsync(
         ReviewRules rules,
         string by,

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Orleans.Runtime;
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Flows;
@@ -9,11 +9,11 @@ using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Operations;
+using OrleansMl.Grains.Schedules;
 using OrleansMl.Grains.Tests.Datasets;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Work;
-using OrleansMl.Services.Flows;
+using static OrleansMl.Grains.Tests.Flows.FlowWorld;
 
 namespace OrleansMl.Grains.Tests.Flows;
 
@@ -309,26 +309,61 @@ public sealed class FlowGrainTests
     }
 
     [Fact]
-    public async Task What_is_wrong_with_a_step_is_told_when_the_flow_is_set()
+    public async Task A_backfill_that_failed_goes_on_when_it_is_asked_for_again_and_a_new_flow_of_the_name_has_runs_of_its_own()
+    {
+        await using var world = await StartAsync(slots: 1);
+        var people = world.Cluster.Dataset("people");
+        await people.CommitAsync(TestDatasets.Commit("a"), GrainCluster.Cancel);
+        await SetAsync(world, Data);
+        world.Files.IsFull = true;
+        await FillAsync(WorkPhase.Failed);
+
+        world.Files.IsFull = false;
+        await people.CommitAsync(TestDatasets.Commit("b"), GrainCluster.Cancel);
+        var first = Read<BackfillState>(await FillAsync(WorkPhase.Succeeded));
+        await Flow(world).DeleteAsync(GrainCluster.Cancel);
+        await SetAsync(world, Data.Replace("to: 2", "to: 3", StringComparison.Ordinal));
+        var second = Read<BackfillState>(await FillAsync(WorkPhase.Succeeded));
+
+        Assert.NotEqual(Assert.Single(first.Succeeded), Assert.Single(second.Succeeded));
+
+        async Task<WorkSnapshot> FillAsync(WorkPhase phase) =>
+            await world.DriveAsync(
+                await Flow(world)
+                    .BackfillAsync(
+                        new FlowBackfill { Dataset = "people", LastVersion = 1 },
+                        GrainCluster.Cancel
+                    ),
+                phase
+            );
+    }
+
+    [Fact]
+    public async Task What_became_due_while_the_machine_slept_runs_when_it_wakes()
     {
         await using var world = await StartAsync(slots: 0);
-
-        var kind = await Assert.ThrowsAsync<InvalidInputException>(() =>
-            Flow(world).SetAsync("steps: { a: { do: cuont } }", "ada", null, GrainCluster.Cancel)
+        await SetAsync(world, Clock);
+        var time = new SleepingTime();
+        using var jumps = new ClockJumps(
+            world.Cluster.Grains,
+            world.Cluster.Catalog,
+            time,
+            NullLogger<ClockJumps>.Instance
         );
-        var document = await Assert.ThrowsAsync<InvalidInputException>(() =>
-            Flow(world)
-                .SetAsync(
-                    "steps: { a: { do: count, with: { too: 3 } } }",
-                    "ada",
-                    null,
-                    GrainCluster.Cancel
-                )
-        );
+        await jumps.StartAsync(GrainCluster.Cancel);
+        world.Cluster.Time.Advance(TimeSpan.FromDays(1));
+        var said = (await Flow(world).GetAsync(GrainCluster.Cancel))!.Next[0];
 
-        Assert.Contains("did you mean 'count'", kind.Message);
-        Assert.Contains("steps.a.with: The count has", document.Message);
-        Assert.Null(await Flow(world).GetAsync(GrainCluster.Cancel));
+        await time.WakeAsync(slept: TimeSpan.Zero);
+        Assert.Empty(await RunsAsync(world));
+        await time.WakeAsync(slept: TimeSpan.FromDays(1));
+
+        var firings = (await Flow(world).GetAsync(GrainCluster.Cancel))!.Firings;
+        Assert.Equal(
+            said,
+            Assert.Single(firings, firing => firing.Outcome is FiringOutcome.Started).Due
+        );
+        await jumps.StopAsync(GrainCluster.Cancel);
     }
 
     [Fact]
@@ -361,41 +396,4 @@ public sealed class FlowGrainTests
         Assert.True((await world.GetAsync(run)).CancelRequested);
         await world.DriveAsync($"{run}.long", WorkPhase.Cancelled);
     }
-
-    private static T Read<T>(WorkSnapshot work) =>
-        JsonSerializer.Deserialize<T>(work.Result!, ContractsJson.Options)!;
-
-    private static Task<WorkWorld> StartAsync(
-        int slots,
-        Action<IServiceCollection>? configure = null
-    ) =>
-        WorkWorld.StartAsync(services =>
-        {
-            services.AddOrleansMlFlows(options => options.Slots = _ => slots);
-            configure?.Invoke(services);
-        });
-
-    private static IFlowGrain Flow(WorkWorld world, string name = "f") =>
-        world.Cluster.Grains.GetGrain<IFlowGrain>(name);
-
-    private static async Task<bool> RemindAsync(IFlowGrain flow)
-    {
-        await flow.AsReference<IRemindable>().ReceiveReminder("fire", default, GrainCluster.Cancel);
-        return true;
-    }
-
-    private static async Task<IReadOnlyList<string>> RunsAsync(
-        WorkWorld world,
-        string flow = "f"
-    ) =>
-        [
-            .. (
-                await world.Cluster.Catalog.ListAsync(
-                    new CatalogQuery(CatalogKinds.Work, []),
-                    GrainCluster.Cancel
-                )
-            )
-                .Select(row => row.Key)
-                .Where(run => run.StartsWith($"{flow}.", StringComparison.Ordinal)),
-        ];
 }

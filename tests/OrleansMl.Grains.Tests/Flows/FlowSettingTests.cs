@@ -1,0 +1,68 @@
+using OrleansMl.Contracts;
+using OrleansMl.Grains.Tests.Operations;
+using static OrleansMl.Grains.Tests.Flows.FlowWorld;
+
+namespace OrleansMl.Grains.Tests.Flows;
+
+/// <summary>What can be known before a run is told when a flow is set, not in the night.</summary>
+public sealed class FlowSettingTests
+{
+    private const string Count = "a: { do: count, with: { to: 1 } }";
+
+    [Fact]
+    public async Task What_is_wrong_with_a_step_is_told_also_beside_values_that_a_run_brings()
+    {
+        await using var world = await StartAsync(slots: 0);
+
+        foreach (
+            var (step, expected) in new[]
+            {
+                ("{ do: cuont }", "did you mean 'count'"),
+                ("{ do: count, with: { too: 3 } }", "unknown key 'too'"),
+                ("{ do: count, with: { to: '${a.most}', pasue: 1 } }", "did you mean 'pause'"),
+                (
+                    "{ do: count, with: { to: '${a.most}', pause: -1 } }",
+                    "steps.b.with: pause: expected"
+                ),
+                ("{ do: count, with: { to: '${values.none}' } }", "steps.b.with: to: expected"),
+                ("{ do: count, with: { to: '${values.nome}' } }", "there is no 'nome'"),
+            }
+        )
+        {
+            var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
+                SetAsync(world, $"{{ values: {{ none: 0 }}, steps: {{ {Count}, b: {step} }} }}")
+            );
+            Assert.Contains(expected, error.Message);
+        }
+        Assert.Null(await Flow(world).GetAsync(GrainCluster.Cancel));
+
+        await SetAsync(
+            world,
+            $"{{ values: {{ pause: 0 }}, steps: {{ {Count}, b: {{ do: count, with: {{ to: '${{a.most}}', pause: '${{values.pause}}' }} }} }} }}"
+        );
+        await Assert.ThrowsAsync<InvalidInputException>(() =>
+            Flow(world).RunAsync("one", """{"values":{"pause":"long"}}""", GrainCluster.Cancel)
+        );
+        Assert.Empty((await Flow(world).GetAsync(GrainCluster.Cancel))!.Firings);
+    }
+
+    [Fact]
+    public async Task Flows_that_would_begin_each_other_for_ever_are_refused_with_their_circle()
+    {
+        await using var world = await StartAsync(slots: 0);
+        await AfterAsync("b", "a");
+        await AfterAsync("c", "b");
+
+        Assert.Contains(
+            "a → a",
+            (await Assert.ThrowsAsync<InvalidInputException>(() => AfterAsync("a", "a"))).Message
+        );
+        Assert.Contains(
+            "a → b → c → a",
+            (await Assert.ThrowsAsync<InvalidInputException>(() => AfterAsync("a", "c"))).Message
+        );
+
+        Task AfterAsync(string flow, string before) =>
+            SetAsync(world, $"{{ triggers: [{{ flow: {before} }}], steps: {{ {Count} }} }}", flow);
+    }
+}
