@@ -8,6 +8,7 @@ namespace OrleansMl.Core.Validation;
 internal sealed class CheckedColumn
 {
     private const int Bins = 10;
+    private const int TellingValues = 50;
 
     /// <summary>So many times the whole range beyond its ends lies no value by chance.</summary>
     private const double FarRanges = 10;
@@ -52,7 +53,18 @@ internal sealed class CheckedColumn
                 FarRanges * range * Math.Clamp(tail * tail, 1, FarRanges),
                 column.Kind is ColumnKind.Date ? MicrosecondsPerYear : 0
             );
-            (FarBelow, FarAbove) = (least - far, most + far);
+            // What never was negative has no tail there: -999 stands for a missing value.
+            var below =
+                least >= 0
+                && statistics.Count >= TellingValues
+                && column.Kind is not ColumnKind.Date
+                    ? Math.Min(0, least - range)
+                    : least - far;
+            // What a document allows is not far.
+            (FarBelow, FarAbove) = (
+                Math.Min(Least, Math.Max(below, least - far)),
+                Math.Max(Most, most + far)
+            );
         }
         Profile = profile;
         if (expected.Values.Count > 0)

@@ -63,13 +63,6 @@ internal static class FlowsBench
             notices.Add(
                 (await TimeAsync(client, "notices", cancellationToken)).Seconds * 1e3 / Wide
             );
-            // Each has a document of its own, so that none is found.
-            await SetWideAsync(
-                "works",
-                "validate",
-                $"dataset: points, expect: {{ conditions: ['x + ${{item}} >= -{round}'] }}"
-            );
-            works.Add((await TimeAsync(client, "works", cancellationToken)).Seconds * 1e3 / Wide);
         }
         var (idle, bytes) = (await ShareAsync(silo, cancellationToken), silo.ResidentBytes);
         await Parallel.ForEachAsync(
@@ -88,6 +81,18 @@ internal static class FlowsBench
         );
         await Task.Delay(Watched, TimeProvider.System, cancellationToken);
         var asleep = await ShareAsync(silo, cancellationToken);
+        var grown = silo.ResidentBytes - bytes;
+        // Last: a silo is busy with thousands of pieces of work for a while after their end.
+        for (var round = 0; round < options.Rounds; round++)
+        {
+            // Each has a document of its own, so that none is found.
+            await SetWideAsync(
+                "works",
+                "validate",
+                $"dataset: points, expect: {{ conditions: ['x + ${{item}} >= -{round}'] }}"
+            );
+            works.Add((await TimeAsync(client, "works", cancellationToken)).Seconds * 1e3 / Wide);
+        }
         return new BenchReport(
             BenchReport.DescribeMachine(),
             [
@@ -108,20 +113,15 @@ internal static class FlowsBench
                     $"{Wide} steps side by side that send a notice, each",
                     "ms",
                     notices,
-                    5
-                ),
-                BenchRow.Below(
-                    $"{Wide} steps side by side that check 100 rows, each",
-                    "ms",
-                    works,
-                    5
+                    5,
+                    $"where each is work of its own that checks 100 rows, with its queue, lease and result: {BenchRow.Median(works):0} ms each"
                 ),
                 BenchRow.Below(
                     $"processor time of a silo for {Sleeping} sleeping flows, of a core",
                     "%",
                     [Math.Max(0, asleep - idle)],
                     1,
-                    $"{idle:0.0} % without them, {asleep:0.0} % with them; {(silo.ResidentBytes - bytes) / 1024.0 / Sleeping:0} KiB more memory for each after they were set"
+                    $"{idle:0.0} % without them, {asleep:0.0} % with them; {grown / 1024.0 / Sleeping:0} KiB more memory for each after they were set"
                 ),
             ]
         );

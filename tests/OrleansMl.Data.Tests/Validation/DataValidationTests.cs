@@ -104,6 +104,38 @@ public sealed class DataValidationTests : IDisposable
         Assert.Equal("99 (rows.csv, line 8)", Assert.Single(report.Anomalies[1].Examples));
     }
 
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData(-1_000.0, false)]
+    public async Task One_placeholder_among_numbers_that_never_were_negative_is_named_unless_it_is_allowed(
+        double? least,
+        bool isNamed
+    )
+    {
+        var report = await CheckAsync(
+            Grams(300, 1),
+            $"{Grams(70, 2)}\n-999",
+            new DataExpectations
+            {
+                Columns = new Dictionary<string, ColumnExpectation>
+                {
+                    ["grams"] = new() { Least = least },
+                },
+            }
+        );
+
+        Assert.Equal(
+            isNamed ? ["-999 (rows.csv, line 72)"] : [],
+            report.Anomalies.SelectMany(anomaly => anomaly.Examples)
+        );
+
+        static string Grams(int rows, int seed)
+        {
+            var random = new Random(seed);
+            return $"grams\n{string.Join('\n', Enumerable.Range(0, rows).Select(_ => random.Next(2_700, 6_300)))}";
+        }
+    }
+
     [Fact]
     public async Task Columns_that_are_gone_new_or_of_another_kind_are_told()
     {
