@@ -212,6 +212,8 @@ public sealed class BatchScheduleGrainTests
             cluster.Grain.PauseAsync(true, GrainCluster.Cancel)
         );
         var left = await cluster.ReminderAsync();
+        // The struck activation refuses calls with its fault until it has left.
+        await GrainCluster.RetryAsync(() => cluster.GetAsync());
         await cluster.RemindAsync();
 
         Assert.NotNull(left);
