@@ -53,7 +53,7 @@ public sealed class WeakenVersionNeed : Microsoft.Build.Utilities.Task
         catch (InvalidDataException error)
         {
             Log.LogError(
-                "{0} can't be made to load with an older libstdc++: {1} See docs/adr/0001-torchsharp-on-older-linux.md.",
+                "{0} can't be made to load with an older libstdc++: {1} See docs/contributing/adr/0001-torchsharp-on-older-linux.md.",
                 Source,
                 error.Message
             );

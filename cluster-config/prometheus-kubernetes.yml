@@ -1,4 +1,4 @@
-# A job for a Prometheus in the cluster: finds the silos of cluster-config/kubernetes and shows them its key (docs/kubernetes.md#scraping).
+# A job for a Prometheus in the cluster: finds the silos of cluster-config/kubernetes and shows them its key (docs/operations/kubernetes.md#scraping).
 scrape_configs:
   - job_name: orleansml
     metrics_path: /metrics

@@ -1,4 +1,4 @@
-# Every night at half past two in Berlin: docs/schedules.md
+# Every night at half past two in Berlin: docs/guides/automation/scheduled-scoring.md
 cron: "30 2 * * *"
 time_zone: Europe/Berlin
 batch: # as a batch job has it; names are resolved at each firing

@@ -1,4 +1,4 @@
-# The server learns the sum of the devices' updates and none of them alone: docs/federated/security.md. To try it without devices, name this file as
+# The server learns the sum of the devices' updates and none of them alone: docs/guides/federated/security.md. To try it without devices, name this file as
 # the job of a simulation such as examples/simulate-fashion.yaml.
 name: fashion-secret
 model: { start: fashion-start, register_as: fashion-phones }

@@ -93,7 +93,7 @@ spec:
             failureThreshold: 3
           resources:
             requests: { cpu: "2", memory: 4Gi }
-            # The silo splits it: half for its workers, which are ended before the pod would be (docs/kubernetes.md#memory).
+            # The silo splits it: half for its workers, which are ended before the pod would be (docs/operations/kubernetes.md#memory).
             limits: { memory: 8Gi }
           volumeMounts:
             - { name: config, mountPath: /etc/orleansml }

@@ -1,4 +1,4 @@
-# What Prometheus tells of an OrleansMl cluster: what is slow, what fails, what fills up. docs/operations.md#alerts has the list.
+# What Prometheus tells of an OrleansMl cluster: what is slow, what fails, what fills up. docs/operations/observability.md#alerts has the list.
 # A counter begins with its first event, which increase() doesn't see; "x unless x offset 15m" does, where the silo was scraped before.
 groups:
   - name: orleansml-models

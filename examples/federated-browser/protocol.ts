@@ -1,4 +1,4 @@
-// The devices' protocol, docs/federated/protocol.md: register, check in, fetch weights, send an update.
+// The devices' protocol, docs/reference/device-protocol.md: register, check in, fetch weights, send an update.
 import type { Bytes } from "./safetensors.js";
 
 /** Dense layers in a row: each gives activation(W·x + b). */

@@ -1,4 +1,4 @@
-"""A device of a federated job, in Python with numpy alone: docs/federated/protocol.md, as code.
+"""A device of a federated job, in Python with numpy alone: docs/reference/device-protocol.md, as code.
 
     python3 device.py http://127.0.0.1:8080 examples.csv --rounds 10
 

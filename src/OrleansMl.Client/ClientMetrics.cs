@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client;
 
-/// <summary>What clients of this process count. Meter <c>OrleansMl.Client</c>; docs/operations.md has the table.</summary>
+/// <summary>What clients of this process count. Meter <c>OrleansMl.Client</c>; docs/operations/observability.md has the table.</summary>
 internal sealed class ClientMetrics(string transport)
 {
     private static readonly Meter Meter = new("OrleansMl.Client");

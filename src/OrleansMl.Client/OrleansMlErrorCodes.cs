@@ -1,6 +1,6 @@
 namespace OrleansMl.Client;
 
-/// <summary>Values of <see cref="OrleansMlException.Code"/> that the client itself gives or acts on; the gateway's others are in docs/http-api.md.</summary>
+/// <summary>Values of <see cref="OrleansMlException.Code"/> that the client itself gives or acts on; the gateway's others are in docs/reference/http-api.md.</summary>
 public static class OrleansMlErrorCodes
 {
     /// <summary>The named thing does not exist.</summary>

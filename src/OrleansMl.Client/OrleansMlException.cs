@@ -36,7 +36,7 @@ public sealed class OrleansMlException : Exception
     /// <summary>The answer's status; null when no endpoint answered.</summary>
     public HttpStatusCode? Status { get; }
 
-    /// <summary>A stable word for programs: see docs/http-api.md and <see cref="OrleansMlErrorCodes"/>.</summary>
+    /// <summary>A stable word for programs: see docs/reference/http-api.md and <see cref="OrleansMlErrorCodes"/>.</summary>
     public string Code { get; }
 
     /// <summary>A stable word that says more than the code, where the gateway gives one; else null.</summary>

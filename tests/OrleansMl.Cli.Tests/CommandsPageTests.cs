@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace OrleansMl.Cli.Tests;
 
-/// <summary>The table of all commands in docs/cli.md is what <c>oml</c> has; scripts/docs writes it.</summary>
+/// <summary>The table of all commands in docs/reference/cli.md is what <c>oml</c> has; scripts/docs writes it.</summary>
 public sealed class CommandsPageTests
 {
     private const string Begin = "<!-- commands: written by scripts/docs -->\n";
@@ -12,7 +12,7 @@ public sealed class CommandsPageTests
     [Fact]
     public void Every_command_stands_in_the_page()
     {
-        var file = PathOf("docs", "cli.md");
+        var file = PathOf("docs", "reference", "cli.md");
         var page = File.ReadAllText(file);
         var table =
             "| command | does |\n|---|---|\n"
@@ -34,7 +34,7 @@ public sealed class CommandsPageTests
         Assert.Contains("| `oml model traffic show` |", table);
         Assert.True(
             page[from..to] == table,
-            $"The commands in docs/cli.md are out of date: run scripts/docs and commit it. Missing: {string.Join(", ", table.Split('\n').Except(page.Split('\n')))}"
+            $"The commands in docs/reference/cli.md are out of date: run scripts/docs and commit it. Missing: {string.Join(", ", table.Split('\n').Except(page.Split('\n')))}"
         );
     }
 

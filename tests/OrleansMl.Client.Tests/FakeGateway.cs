@@ -11,7 +11,7 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Client.Tests;
 
-/// <summary>A real Kestrel server on loopback whose routes a test writes. Keeps every request. Follows docs/http-api.md.</summary>
+/// <summary>A real Kestrel server on loopback whose routes a test writes. Keeps every request. Follows docs/reference/http-api.md.</summary>
 internal sealed class FakeGateway : IAsyncDisposable
 {
     private readonly WebApplication _app;

@@ -1,5 +1,5 @@
 # More silos when models run for most of the inference threads' time. It needs a metrics adapter that serves what the pods export to
-# Prometheus, prometheus-adapter for example (docs/model-placement.md). The processor's use is no signal: training takes all there is.
+# Prometheus, prometheus-adapter for example (docs/operations/model-placement.md). The processor's use is no signal: training takes all there is.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:

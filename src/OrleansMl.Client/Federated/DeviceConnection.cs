@@ -5,7 +5,7 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>The devices' protocol, docs/federated/protocol.md, for one device. Registers anew when its token has run out.</summary>
+/// <summary>The devices' protocol, docs/reference/device-protocol.md, for one device. Registers anew when its token has run out.</summary>
 internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistration registration)
 {
     private const string Root = "fl/v1";

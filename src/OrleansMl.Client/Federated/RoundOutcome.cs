@@ -15,7 +15,7 @@ public sealed record RoundOutcome
     /// <summary>Of a job with several models, the one that fits the device's examples: it is registered with <c>-cluster-</c> and this number behind its name. Null: there is one model, or the update doesn't count.</summary>
     public int? Model { get; init; }
 
-    /// <summary>Why the update doesn't count, a word of docs/federated/protocol.md such as <c>round_closed</c>; null: it does, or there was no work.</summary>
+    /// <summary>Why the update doesn't count, a word of docs/reference/device-protocol.md such as <c>round_closed</c>; null: it does, or there was no work.</summary>
     public string? Refusal { get; init; }
 
     /// <summary>The refusal, or why there was no work, for people.</summary>

@@ -6,7 +6,7 @@ public sealed record ApiError
     /// <summary>What is wrong, what was expected, what to do: for people.</summary>
     public required string Error { get; init; }
 
-    /// <summary>A stable code, see docs/http-api.md.</summary>
+    /// <summary>A stable code, see docs/reference/http-api.md.</summary>
     public required string Code { get; init; }
 
     /// <summary>A stable word that says more than the code, where a program can act on it; null elsewhere.</summary>

@@ -21,7 +21,7 @@ public sealed record AttemptEnd
     [Id(3)]
     public IReadOnlyList<string> LogTail { get; init; } = [];
 
-    /// <summary>The error's code, as docs/http-api.md has them.</summary>
+    /// <summary>The error's code, as docs/reference/http-api.md has them.</summary>
     [Id(4)]
     public string? Code { get; init; }
 }

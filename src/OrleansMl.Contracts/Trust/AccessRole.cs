@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>Roles that a key or a token gives. Each has the permissions that its remarks name; docs/security.md has the table of routes.</summary>
+/// <summary>Roles that a key or a token gives. Each has the permissions that its remarks name; docs/operations/security.md has the table of routes.</summary>
 public enum AccessRole
 {
     /// <summary><see cref="Permission.Read"/>.</summary>

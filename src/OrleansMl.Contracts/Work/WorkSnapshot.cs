@@ -53,7 +53,7 @@ public sealed record WorkSnapshot
     [Id(10)]
     public string? Error { get; init; }
 
-    /// <summary>That error's code, as docs/http-api.md has them.</summary>
+    /// <summary>That error's code, as docs/reference/http-api.md has them.</summary>
     [Id(11)]
     public string? ErrorCode { get; init; }
 

@@ -51,7 +51,7 @@ public static class ExpectationsWriter
         return $"""
                 # What new rows are expected to be, as those of {dataset} were. Read it over, change what you know better, and keep it:
                 #   oml dataset expect {dataset.Name} --set FILE
-                # Bounds hold but for so many rows as chance brings; with strict: true for each. Every key: docs/validation.md.
+                # Bounds hold but for so many rows as chance brings; with strict: true for each. Every key: docs/guides/data/validation.md.
 
                 """ + DocumentWriter.Write(new MappingNode(1, 1, keys));
     }

@@ -14,7 +14,7 @@ public static class WorkError
     private const string Unavailable = "unavailable";
     private const string StorageFull = "storage_full";
 
-    /// <summary>An error's code, as docs/http-api.md has them.</summary>
+    /// <summary>An error's code, as docs/reference/http-api.md has them.</summary>
     public static string CodeOf(Exception error) =>
         error switch
         {

@@ -70,7 +70,7 @@ internal static class OpenApiDescription
                     Title = "OrleansMl",
                     Version = ClusterStatusReader.Version,
                     Description =
-                        "Datasets, training runs, models and predictions of one cluster. docs/http-api.md has the rules and the error codes.",
+                        "Datasets, training runs, models and predictions of one cluster. docs/reference/http-api.md has the rules and the error codes.",
                     License = new OpenApiLicense { Name = "MIT", Identifier = "MIT" },
                 };
                 foreach (var server in document.Servers ?? [])

@@ -9,7 +9,7 @@ using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>The devices' protocol, docs/federated/protocol.md. A prefix of its own, so that a proxy needs to expose nothing else.</summary>
+/// <summary>The devices' protocol, docs/reference/device-protocol.md. A prefix of its own, so that a proxy needs to expose nothing else.</summary>
 internal static class DeviceEndpoints
 {
     /// <summary>What all its routes begin with.</summary>

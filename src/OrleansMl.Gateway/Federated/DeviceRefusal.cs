@@ -6,7 +6,7 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>What a device is refused, with the stable words of docs/federated/protocol.md.</summary>
+/// <summary>What a device is refused, with the stable words of docs/reference/device-protocol.md.</summary>
 internal sealed class DeviceRefusal(
     int status,
     string code,

@@ -1,6 +1,6 @@
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>The stable codes of docs/http-api.md.</summary>
+/// <summary>The stable codes of docs/reference/http-api.md.</summary>
 internal static class ErrorCodes
 {
     public const string InvalidRequest = "invalid_request";

@@ -25,7 +25,7 @@ using OrleansMl.Storage;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>Every section of a silo's configuration that fills options: what is read, what is refused as unknown, and what docs/options.md lists.</summary>
+/// <summary>Every section of a silo's configuration that fills options: what is read, what is refused as unknown, and what docs/reference/configuration.md lists.</summary>
 internal static class ConfigurationSections
 {
     /// <summary>The section of <see cref="StorageOptions"/>.</summary>

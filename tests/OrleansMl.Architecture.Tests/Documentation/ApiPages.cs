@@ -4,7 +4,7 @@ using System.Text;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 
-/// <summary>docs/api: a page for each namespace of what client apps link, from the public types and their doc comments.</summary>
+/// <summary>docs/reference/dotnet: a page for each namespace of what client apps link, from the public types and their doc comments.</summary>
 internal sealed class ApiPages
 {
     private const BindingFlags Public =

@@ -3,7 +3,7 @@ namespace OrleansMl.Architecture.Tests.Documentation;
 /// <summary>The API reference is what the code says.</summary>
 public sealed class ApiPagesTests
 {
-    private static readonly string[] Folder = ["docs", "api"];
+    private static readonly string[] Folder = ["docs", "reference", "dotnet"];
 
     [Fact]
     public void The_api_reference_is_what_the_code_says()
@@ -22,7 +22,7 @@ public sealed class ApiPagesTests
                 File.Delete(file);
             else
                 Assert.Fail(
-                    $"docs/api/{Path.GetFileName(file)} describes a namespace that is gone: run scripts/docs."
+                    $"docs/reference/dotnet/{Path.GetFileName(file)} describes a namespace that is gone: run scripts/docs."
                 );
         }
     }

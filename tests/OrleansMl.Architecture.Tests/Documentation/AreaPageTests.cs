@@ -2,20 +2,20 @@ using Orleans;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 
-/// <summary>What docs/adding-an-area.md shows is what tests run, and the pages on the architecture leave no grain out.</summary>
+/// <summary>What docs/contributing/add-a-task-type.md shows is what tests run, and the pages on the architecture leave no grain out.</summary>
 public sealed class AreaPageTests
 {
     [Fact]
     public void The_kind_of_work_on_the_page_is_the_one_of_the_tests() =>
         Assert.Contains(
             $"```csharp\n{Read("tests/OrleansMl.Grains.Tests/Work/CountWork.cs")}```",
-            Read("docs/adding-an-area.md")
+            Read("docs/contributing/add-a-task-type.md")
         );
 
     [Fact]
     public void The_architecture_pages_name_every_grain()
     {
-        var (house, inside) = (Read("docs/ARCHITECTURE.md"), Read("docs/inside.md"));
+        var (house, inside) = (Read("docs/contributing/architecture.md"), Read("docs/contributing/internals.md"));
         var silent = House
             .Load("OrleansMl.Grains")
             .GetTypes()

@@ -21,6 +21,8 @@ public sealed partial class DocumentationTests
                     SearchOption.AllDirectories
                 )
             )
+            // Symbolic links keep the released paths of pages that tools parse.
+            .Where(file => new FileInfo(file).LinkTarget is null)
             .Select(file => (Path.GetRelativePath(SourceTree.Root, file), File.ReadAllText(file))),
     ];
 
@@ -65,7 +67,7 @@ public sealed partial class DocumentationTests
     public void The_rules_can_fail()
     {
         Assert.Single(
-            BrokenLinks("docs/page.md", "See [this](not-there.md) and [that](adr/README.md).")
+            BrokenLinks("docs/page.md", "See [this](not-there.md) and [that](contributing/adr/README.md).")
         );
         Assert.Single(
             MissingPaths("docs/page.md", "Run `scripts/cluster up`, then `scripts/nothing`.")

@@ -3,11 +3,12 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 
-/// <summary>docs/operations.md names everything that an operator can meet.</summary>
+/// <summary>The manual lists every metric, state and error code that an operator can encounter.</summary>
 public sealed partial class OperationsPageTests
 {
-    private static readonly string Page = File.ReadAllText(
-        Path.Combine(SourceTree.Root, "docs", "operations.md")
+    private static readonly string Page = string.Concat(
+        File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "operations", "observability.md")),
+        File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "reference", "errors.md"))
     );
 
     [Fact]
@@ -39,7 +40,7 @@ public sealed partial class OperationsPageTests
     [Fact]
     public void Every_error_code_of_the_gateway_stands_in_its_page()
     {
-        var page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "http-api.md"));
+        var page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "reference", "http-api.md"));
         var codes = House
             .Load("OrleansMl.Gateway")
             .GetType("OrleansMl.Gateway.Operations.ErrorCodes", throwOnError: true)!

@@ -6,7 +6,7 @@ using OrleansMl.Silo.Operations;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 
-/// <summary>docs/options.md: every key that a silo reads, from the options classes and their doc comments.</summary>
+/// <summary>docs/reference/configuration.md: every key that a silo reads, from the options classes and their doc comments.</summary>
 internal static class OptionsPage
 {
     private const string Head = """

@@ -36,7 +36,7 @@ public sealed class OptionsPageTests
 
     [Fact]
     public void The_options_page_is_what_the_code_says() =>
-        CommittedPage.AssertIs(OptionsPage.Write(), "docs", "options.md");
+        CommittedPage.AssertIs(OptionsPage.Write(), "docs", "reference", "configuration.md");
 
     [Fact]
     public void Every_option_has_a_meaning() =>

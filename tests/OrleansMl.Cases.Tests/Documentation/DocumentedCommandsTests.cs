@@ -14,6 +14,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
                     "*.md",
                     SearchOption.AllDirectories
                 )
+                .Where(page => new FileInfo(page).LinkTarget is null)
                 .Append(Path.Combine(DocumentedWorld.Root(), "README.md"))
                 .Where(page => Blocks(page, "curl ").Count > 0)
                 .Select(page => Path.GetRelativePath(DocumentedWorld.Root(), page))
@@ -28,20 +29,20 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
     }
 
     [Theory]
-    [InlineData("docs/browser.md")]
-    [InlineData("docs/datasets.md")]
-    [InlineData("docs/events.md")]
-    [InlineData("docs/features.md")]
-    [InlineData("docs/flows.md")]
-    [InlineData("docs/learning-on.md")]
-    [InlineData("docs/models.md")]
-    [InlineData("docs/predictions.md")]
-    [InlineData("docs/promotion.md")]
-    [InlineData("docs/schedules.md")]
-    [InlineData("docs/search.md")]
-    [InlineData("docs/security.md")]
-    [InlineData("docs/training.md")]
-    [InlineData("docs/validation.md")]
+    [InlineData("docs/guides/clients/browser.md")]
+    [InlineData("docs/guides/data/import.md")]
+    [InlineData("docs/guides/automation/event-streams.md")]
+    [InlineData("docs/guides/data/feature-store.md")]
+    [InlineData("docs/guides/automation/workflows.md")]
+    [InlineData("docs/guides/training/fine-tuning.md")]
+    [InlineData("docs/guides/deployment/import-onnx.md")]
+    [InlineData("docs/guides/serving/predictions.md")]
+    [InlineData("docs/guides/deployment/promotion-and-approval.md")]
+    [InlineData("docs/guides/automation/scheduled-scoring.md")]
+    [InlineData("docs/guides/training/hyperparameter-search.md")]
+    [InlineData("docs/operations/security.md")]
+    [InlineData("docs/guides/training/train-a-model.md")]
+    [InlineData("docs/guides/data/validation.md")]
     public async Task Every_oml_of_a_page_works_as_printed(string page)
     {
         await RunAsync(page, "oml ");
@@ -50,7 +51,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
     [Fact]
     public async Task A_table_goes_from_its_file_to_predictions_as_the_page_says()
     {
-        var text = await RunAsync("docs/your-data.md", "oml ");
+        var text = await RunAsync("docs/getting-started/quickstart.md", "oml ");
 
         Assert.Contains("succeeded", text);
     }

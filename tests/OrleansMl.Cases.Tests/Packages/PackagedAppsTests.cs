@@ -13,13 +13,13 @@ public sealed class PackagedAppsTests(CasesSilo silo)
         apps.Write("http", "src/OrleansMl.Client/README.md", ["OrleansMl.Client"], address);
         apps.Write(
             "grains",
-            "docs/orleans-client.md",
+            "docs/guides/clients/orleans.md",
             ["OrleansMl.Client", "Microsoft.Orleans.Client"],
             ("30000", $"{silo.OrleansPort}")
         );
-        apps.Write("device", "docs/federated/dotnet-device.md", ["OrleansMl.Devices"], address);
+        apps.Write("device", "docs/guides/federated/dotnet-device.md", ["OrleansMl.Devices"], address);
         Assert.Equal(
-            AppFolder.ProgramOf("docs/federated/dotnet-device.md"),
+            AppFolder.ProgramOf("docs/guides/federated/dotnet-device.md"),
             AppFolder.ProgramOf("build/packaging/OrleansMl.Devices/README.md")
         );
         await Task.WhenAll(apps.BuildAsync(), TrainAsync());

@@ -8,7 +8,7 @@ using OrleansMl.Contracts.Serving;
 #pragma warning disable MA0040 // The examples are an app's, which has no test's token.
 namespace OrleansMl.Client.Tests.Documentation;
 
-/// <summary>The examples of docs/clients.md.</summary>
+/// <summary>The examples of docs/guides/clients/dotnet.md.</summary>
 internal static class ClientsPage
 {
     public sealed record Passenger(long Age, string City, [Tensor("is-member")] bool Member);

@@ -10,9 +10,9 @@ namespace OrleansMl.Client.Tests.Documentation;
 public sealed partial class ClientsPageTests
 {
     [Theory]
-    [InlineData("clients.md", "ClientsPage.cs", 5)]
-    [InlineData("orleans-client.md", "OrleansClientPage.cs", 3)]
-    [InlineData("federated/dotnet-device.md", "DevicePage.cs", 2)]
+    [InlineData("guides/clients/dotnet.md", "ClientsPage.cs", 5)]
+    [InlineData("guides/clients/orleans.md", "OrleansClientPage.cs", 3)]
+    [InlineData("guides/federated/dotnet-device.md", "DevicePage.cs", 2)]
     public void Every_example_of_the_page_is_compiled(string page, string file, int least)
     {
         var text = File.ReadAllText(PathOf("..", "..", "..", "docs", page));

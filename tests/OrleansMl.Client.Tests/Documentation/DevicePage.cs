@@ -2,7 +2,7 @@ using OrleansMl.Client.Federated;
 
 namespace OrleansMl.Client.Tests.Documentation;
 
-/// <summary>The parts of programs in docs/federated/dotnet-device.md; the program itself is run by OrleansMl.Cases.Tests.</summary>
+/// <summary>The parts of programs in docs/guides/federated/dotnet-device.md; the program itself is run by OrleansMl.Cases.Tests.</summary>
 internal static class DevicePage
 {
     public static LocalTraining Own => TrainAsync;

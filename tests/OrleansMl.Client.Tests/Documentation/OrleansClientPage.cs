@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Client.Tests.Documentation;
 
-/// <summary>The parts of programs in docs/orleans-client.md; the program itself is run by OrleansMl.Cases.Tests.</summary>
+/// <summary>The parts of programs in docs/guides/clients/orleans.md; the program itself is run by OrleansMl.Cases.Tests.</summary>
 internal static class OrleansClientPage
 {
     public static async Task TrainAsync(IGrainFactory grains, CancellationToken stop)

@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace OrleansMl.Console.Tests.Federated;
 
-/// <summary>The devices in examples/, written by docs/federated/protocol.md, take part in jobs of a whole silo.</summary>
+/// <summary>The devices in examples/, written by docs/reference/device-protocol.md, take part in jobs of a whole silo.</summary>
 public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : IDisposable
 {
     private const int Rounds = 3;

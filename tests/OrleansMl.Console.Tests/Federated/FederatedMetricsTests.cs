@@ -6,7 +6,7 @@ using OrleansMl.Grains.Federated.Jobs;
 
 namespace OrleansMl.Console.Tests.Federated;
 
-/// <summary>The alerts of docs/federated/operations.md ask for series that a silo has once devices took part in a round.</summary>
+/// <summary>The alerts of docs/guides/federated/operations.md ask for series that a silo has once devices took part in a round.</summary>
 public sealed partial class FederatedMetricsTests(ConsoleWorld world)
 {
     [Fact]
@@ -17,7 +17,7 @@ public sealed partial class FederatedMetricsTests(ConsoleWorld world)
         await SubmitPrivateAsync("watched");
         using var http = Open();
         var page = await File.ReadAllTextAsync(
-            Path.Combine(OtherProgram.Root, "docs", "federated", "operations.md"),
+            Path.Combine(OtherProgram.Root, "docs", "guides", "federated", "operations.md"),
             cancellationToken
         );
 

@@ -3,7 +3,7 @@ using OrleansMl.Console.Tests.Operations;
 
 namespace OrleansMl.Console.Tests.Serving;
 
-/// <summary>The script of docs/browser.md, as printed but for the address, in a page of another site.</summary>
+/// <summary>The script of docs/guides/clients/browser.md, as printed but for the address, in a page of another site.</summary>
 public sealed class BrowserPageTests(ConsoleWorld world, Browser browser) : IDisposable
 {
     private const string Ask = """
@@ -22,7 +22,7 @@ public sealed class BrowserPageTests(ConsoleWorld world, Browser browser) : IDis
     {
         var cancel = TestContext.Current.CancellationToken;
         var page = await File.ReadAllTextAsync(
-            Path.Combine(OtherProgram.Root, "docs", "browser.md"),
+            Path.Combine(OtherProgram.Root, "docs", "guides", "clients", "browser.md"),
             cancel
         );
         var script = page.Split("```js\n")[1].Split("```")[0];

@@ -143,7 +143,7 @@ public sealed class PromotionsTests
 
     [Fact]
     public void The_reference_in_the_documentation_is_what_is_read() =>
-        RepositoryFiles.AssertKeys("promotion.md", typeof(PromoteDocument));
+        RepositoryFiles.AssertKeys("promote.md", typeof(PromoteDocument));
 
     private static ModelComparison Compare(Random random, double error, double other)
     {

@@ -212,7 +212,7 @@ public sealed class FlowCourseTests
 
     [Fact]
     public void The_reference_in_the_documentation_is_what_is_read() =>
-        RepositoryFiles.AssertKeys("flows.md", typeof(FlowDocument));
+        RepositoryFiles.AssertKeys("flow.md", typeof(FlowDocument));
 
     [Fact]
     public void Each_example_is_read()

@@ -7,7 +7,7 @@ public sealed class DataExpectationsTests
 {
     [Fact]
     public void The_reference_in_the_documentation_is_what_is_read() =>
-        RepositoryFiles.AssertKeys("validation.md", typeof(DataExpectations));
+        RepositoryFiles.AssertKeys("expectations.md", typeof(DataExpectations));
 
     [Fact]
     public void The_example_is_read()

@@ -7,7 +7,7 @@ using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
-/// <summary>The table of all routes in docs/http-api.md is what the gateway maps; scripts/docs writes it.</summary>
+/// <summary>The table of all routes in docs/reference/http-api.md is what the gateway maps; scripts/docs writes it.</summary>
 public sealed class RoutesPageTests(GatewayCluster cluster)
 {
     private const string Begin = "<!-- routes: written by scripts/docs -->\n";
@@ -17,7 +17,7 @@ public sealed class RoutesPageTests(GatewayCluster cluster)
     public async Task Every_mapped_route_stands_in_the_page()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
-        var file = PathOf("docs", "http-api.md");
+        var file = PathOf("docs", "reference", "http-api.md");
         var page = await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken);
         var table = Table(
             gateway
@@ -40,7 +40,7 @@ public sealed class RoutesPageTests(GatewayCluster cluster)
         Assert.Contains("| `POST` | `/v2/models/{model}/infer` |", table);
         Assert.True(
             page[from..to] == table,
-            $"The routes in docs/http-api.md are out of date: run scripts/docs and commit it. Missing: {string.Join(", ", table.Split('\n').Except(page.Split('\n')))}"
+            $"The routes in docs/reference/http-api.md are out of date: run scripts/docs and commit it. Missing: {string.Join(", ", table.Split('\n').Except(page.Split('\n')))}"
         );
     }
 

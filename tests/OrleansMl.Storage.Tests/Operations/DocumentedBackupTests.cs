@@ -4,7 +4,7 @@ using Npgsql;
 
 namespace OrleansMl.Storage.Tests.Operations;
 
-/// <summary>What docs/operations.md tells to do with a cluster's database works with the silo's own connection string.</summary>
+/// <summary>What docs/operations/backup-and-restore.md tells to do with a cluster's database works with the silo's own connection string.</summary>
 public sealed partial class DocumentedBackupTests(PostgresServer server)
 {
     [Fact]
@@ -14,7 +14,7 @@ public sealed partial class DocumentedBackupTests(PostgresServer server)
         var connection = await server.CreateDatabaseAsync();
         await ExecuteAsync(connection, "CREATE TABLE kept AS SELECT 42 AS value");
         var page = await File.ReadAllTextAsync(
-            Path.Combine(TestScript.Root, "docs", "operations.md"),
+            Path.Combine(TestScript.Root, "docs", "operations", "backup-and-restore.md"),
             cancel
         );
         var folder = Directory.CreateTempSubdirectory("oml-dump-").FullName;

@@ -7,7 +7,7 @@ namespace OrleansMl.Client.Serving.Transports;
 /// <summary>Makes of a gRPC call's failure the exception that the same call's over HTTP is.</summary>
 internal static class GrpcFailure
 {
-    // The code of docs/http-api.md, the seconds of Retry-After, and gRPC's own wish for a wait.
+    // The code of docs/reference/http-api.md, the seconds of Retry-After, and gRPC's own wish for a wait.
     private const string CodeTrailer = "error-code";
     private const string RetryTrailer = "retry-after";
     private const string PushbackTrailer = "grpc-retry-pushback-ms";

@@ -16,7 +16,7 @@ internal sealed partial class GrpcErrors(
     ILogger<GrpcErrors> logger
 )
 {
-    /// <summary>The trailer with the code of docs/http-api.md.</summary>
+    /// <summary>The trailer with the code of docs/reference/http-api.md.</summary>
     public const string CodeTrailer = "error-code";
 
     /// <summary>The trailer with the seconds after which a retry may succeed.</summary>
@@ -159,7 +159,7 @@ internal sealed partial class GrpcErrors(
         headers["grpc-message"] = Uri.EscapeDataString(
             Shorten(
                 isUnknown
-                    ? $"The call {context.Request.Path} is not offered: there is no shared memory, no trace and no log setting over the network; docs/grpc.md lists the calls."
+                    ? $"The call {context.Request.Path} is not offered: there is no shared memory, no trace and no log setting over the network; docs/reference/open-inference-grpc.md lists the calls."
                     : answer.Body.Error
             )
         );

@@ -10,6 +10,6 @@ internal sealed record PredictBody
     /// <summary>One an example: an object with a member for each input, or, where the model has one input, its value.</summary>
     public required IReadOnlyList<JsonElement> Instances { get; init; }
 
-    /// <summary>explain: what explains the answers (docs/explanations.md).</summary>
+    /// <summary>explain: what explains the answers (docs/guides/serving/explanations.md).</summary>
     public IReadOnlyDictionary<string, JsonElement>? Parameters { get; init; }
 }

@@ -6,11 +6,11 @@ using OrleansMl.Core.Tests.Training.Configuration;
 
 namespace OrleansMl.Core.Tests.Federated.Configuration;
 
-/// <summary>What docs/federated/concepts.md and the examples show is what the configuration takes.</summary>
+/// <summary>What docs/guides/federated/README.md and the examples show is what the configuration takes.</summary>
 public sealed partial class ConceptsPageTests
 {
     private static readonly string Page = File.ReadAllText(
-        RepositoryFiles.PathOf("docs", "federated", "concepts.md")
+        RepositoryFiles.PathOf("docs", "guides", "federated", "README.md")
     );
 
     public static TheoryData<string> Examples =>

@@ -31,7 +31,7 @@ internal static class RepositoryFiles
     {
         const string Begin = "<!-- keys: generated -->\n";
         const string End = "<!-- end of keys -->";
-        var path = PathOf("docs", page);
+        var path = PathOf("docs", "reference", "yaml", page);
         var text = File.ReadAllText(path);
         var from = text.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length;
         var to = text.IndexOf(End, StringComparison.Ordinal);
