@@ -28,4 +28,18 @@ public sealed record SplitPolicy
     /// <summary>Given: the column that names each row's split.</summary>
     [Id(5)]
     public string? Column { get; init; }
+
+    /// <summary>
+    /// The column that holds each row's event time. Validation and test rows are later than the training rows, and
+    /// rows with equal timestamps are in the same split. Null if the dataset has no time column.
+    /// </summary>
+    [Id(6)]
+    public string? Time { get; init; }
+
+    /// <summary>
+    /// The column that identifies each row's entity, such as a customer or a patient. All rows of a group are in the
+    /// same split and the same cross-validation fold. Null if the dataset has no group column.
+    /// </summary>
+    [Id(7)]
+    public string? Group { get; init; }
 }
