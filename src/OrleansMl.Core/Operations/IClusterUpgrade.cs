@@ -9,6 +9,9 @@ public interface IClusterUpgrade
     /// <summary>The migration that came with what release 0.1.0 can't read: columns of dates, configurations that the data completes.</summary>
     const int Since010 = 40;
 
+    /// <summary>The migration that marks data which release 0.2.0 cannot read, such as datasets that are split by time or group.</summary>
+    const int Since020 = 41;
+
     /// <summary>Whether silos of the last release may still run or come back. Costs nothing once the upgrade is finished.</summary>
     Task<bool> IsOpenAsync(CancellationToken cancellationToken);
 
