@@ -22,6 +22,7 @@ using OrleansMl.Gateway.Serving.Repository;
 using OrleansMl.Gateway.Training;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Gateway.Trust.Jwt;
+using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Limits;
 using OrleansMl.Services.Lineage;
@@ -81,6 +82,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<ModelReviews>();
         services.TryAddSingleton<Derivations>();
         services.TryAddSingleton<TrainingStarts>();
+        services.TryAddSingleton<DataResolver>();
         services.TryAddSingleton<RunSubmission>();
         services.AddSingleton<RunEvents>();
         services.AddCors();

@@ -31,6 +31,7 @@ using OrleansMl.Grains.Work;
 using OrleansMl.Services;
 using OrleansMl.Services.Comparing;
 using OrleansMl.Services.Events;
+using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Federated.Starting;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
@@ -75,6 +76,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddCheckedOptions<TrainingRunOptions>(TrainingRunOptions.Section);
         services.AddCheckedOptions<TrainingPoolOptions>(TrainingPoolOptions.Section);
         services.TryAddSingleton<TrainingStarts>();
+        services.TryAddSingleton<DataResolver>();
         services.TryAddSingleton<RunSubmission>();
         services.TryAddSingleton<ScoringSubmission>();
         services.TryAddSingleton<FederatedSubmission>();

@@ -7,8 +7,10 @@ using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Flows;
+using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Cli.Flows;
 
@@ -116,17 +118,14 @@ internal static class FlowCommand
                 RunsCommand.Id(session.Get(run)),
                 session.Stopping
             );
-            var document = FlowOfConfiguration.Write(
-                done.Spec.Config,
-                done.Spec.Model,
-                done.Spec.Dataset.Name
-            );
+            var dataset = SourceOf(done.Spec);
+            var document = FlowOfConfiguration.Write(done.Spec.Config, done.Spec.Model, dataset);
             if (session.Get(print))
             {
                 session.Line(document);
                 return;
             }
-            await RequireTestRowsAsync(session, done.Spec.Dataset.Name);
+            await RequireTestRowsAsync(session, dataset);
             var flow = await session.Client.Flows.SetAsync(
                 session.Get(name),
                 document,
@@ -142,6 +141,16 @@ internal static class FlowCommand
                 }
             );
         });
+    }
+
+    // With features, the run's own dataset holds the joined rows, which never receive new data.
+    private static string SourceOf(TrainingRunSpec run)
+    {
+        if (run.Data?.Source is { } source)
+            return source.Name;
+        return TrainingConfigParser.TryParse(run.Config, out var config, out _)
+            ? config.Dataset.Name
+            : run.Dataset.Name;
     }
 
     // 'oml auto FILE' learns from all rows, and appended ones are parted as those before.

@@ -1,10 +1,11 @@
 using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
 using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Client.Training;
 
 /// <summary>Training runs.</summary>
-public sealed class RunsClient
+public sealed partial class RunsClient
 {
     private readonly GatewayTransport _transport;
 
@@ -38,12 +39,12 @@ public sealed class RunsClient
     {
         ArgumentNullException.ThrowIfNull(yaml);
         var id = runId?.Value ?? CommandId.New(_transport.Options.TimeProvider);
-        return _transport
+        var path = _transport
             .At("api/v1/runs")
             .With("runId", id)
             .With("priority", priority == 0 ? null : priority)
-            .With("reuse", reuse ? true : null)
-            .PostAsync<TrainingRunSnapshot>(GatewayContent.Yaml(yaml), cancellationToken);
+            .With("reuse", reuse ? true : null);
+        return PostConfigurationAsync<TrainingRunSnapshot>(path, yaml, cancellationToken);
     }
 
     /// <summary>What a configuration would do if it were submitted: columns, types, rows, the network, and the keys that the data decide.</summary>
@@ -51,9 +52,11 @@ public sealed class RunsClient
     public Task<RunCheck> CheckAsync(string yaml, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(yaml);
-        return _transport
-            .At("api/v1/runs/check")
-            .PostAsync<RunCheck>(GatewayContent.Yaml(yaml), cancellationToken);
+        return PostConfigurationAsync<RunCheck>(
+            _transport.At("api/v1/runs/check"),
+            yaml,
+            cancellationToken
+        );
     }
 
     /// <summary>A configuration that fits a dataset, YAML with comments; it trains as it is.</summary>
@@ -213,4 +216,23 @@ public sealed class RunsClient
     ) => Path(run).Add(verb).PostAsync<TrainingRunSnapshot>(cancellationToken);
 
     private GatewayPath Path(TrainingRunId run) => _transport.At("api/v1/runs").Add(run.Value);
+
+    // The gateway responds to a configuration with features after joining them, which can outlast the ordinary timeouts.
+    // The client has no YAML parser; a false match only lengthens the timeout.
+    private Task<T> PostConfigurationAsync<T>(
+        GatewayPath path,
+        string yaml,
+        CancellationToken cancellationToken
+    ) =>
+        _transport.SendAsync<T>(
+            path.Call(HttpMethod.Post) with
+            {
+                Content = GatewayContent.Yaml(yaml),
+                Transfer = FeaturesKey().IsMatch(yaml),
+            },
+            cancellationToken
+        );
+
+    [GeneratedRegex("""\bfeatures["']?\s*:""")]
+    private static partial Regex FeaturesKey();
 }

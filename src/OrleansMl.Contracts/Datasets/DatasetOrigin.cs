@@ -18,4 +18,8 @@ public sealed record DatasetOrigin
     /// <summary>Dataset versions that it was joined of; empty: it was read from files.</summary>
     [Id(2)]
     public IReadOnlyList<DatasetVersionId> Datasets { get; init; } = [];
+
+    /// <summary>For rows that were joined with features: the time column of the point-in-time join.</summary>
+    [Id(10)]
+    public string? Time { get; init; }
 }

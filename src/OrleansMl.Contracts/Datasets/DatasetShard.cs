@@ -20,4 +20,8 @@ public sealed record DatasetShard
     /// <summary>The dataset version that brought it.</summary>
     [Id(3)]
     public required int SinceVersion { get; init; }
+
+    /// <summary>For rows that were joined with features: the version of the source dataset that brought them.</summary>
+    [Id(10)]
+    public int? SourceVersion { get; init; }
 }

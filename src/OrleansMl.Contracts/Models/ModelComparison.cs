@@ -9,6 +9,12 @@ public sealed record ModelComparison
     /// <summary>What it is compared with; null: there is nothing yet.</summary>
     public ModelVersionId? Against { get; init; }
 
+    /// <summary>How the rows got the features of <see cref="Model"/>; null: it uses no feature view.</summary>
+    public Datasets.FeatureJoinSummary? Features { get; init; }
+
+    /// <summary>How the rows got the features of <see cref="Against"/>; null: it uses no feature view.</summary>
+    public Datasets.FeatureJoinSummary? AgainstFeatures { get; init; }
+
     /// <summary>Whose rows.</summary>
     public required Datasets.DatasetVersionId Dataset { get; init; }
 

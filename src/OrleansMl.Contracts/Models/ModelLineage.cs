@@ -32,4 +32,8 @@ public sealed record ModelLineage
     /// <summary>Whether the data decided what <see cref="Config"/> leaves open; else it was as release 0.1.0 has it.</summary>
     [Id(6)]
     public bool DataDecides { get; init; }
+
+    /// <summary>The data that the model needs; null: it was imported, or trained by release 0.2.0 or earlier.</summary>
+    [Id(10)]
+    public DataRequirement? Data { get; init; }
 }

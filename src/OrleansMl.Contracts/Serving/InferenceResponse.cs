@@ -31,6 +31,10 @@ public sealed record InferenceResponse
     [Id(5)]
     public long? FeatureSnapshot { get; init; }
 
+    /// <summary>How the rows got their features; null: none was looked up.</summary>
+    [Id(6)]
+    public Datasets.FeatureJoinSummary? Features { get; init; }
+
     /// <summary>
     /// Whose the outputs' memory is, for who reads them longer than the caller does; null: the garbage collector's. It stays in this
     /// process.

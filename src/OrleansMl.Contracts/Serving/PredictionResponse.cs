@@ -12,6 +12,9 @@ public sealed record PredictionResponse
     /// <summary>The snapshot that the model's features were read from; null: it has none, or the caller sent them all.</summary>
     public long? FeatureSnapshot { get; init; }
 
+    /// <summary>How the examples got their features; null: none was looked up.</summary>
+    public Datasets.FeatureJoinSummary? Features { get; init; }
+
     /// <summary>One an example, in their order.</summary>
     public required IReadOnlyList<Prediction> Predictions { get; init; }
 }

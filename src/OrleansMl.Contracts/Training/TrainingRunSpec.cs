@@ -69,4 +69,8 @@ public sealed record TrainingRunSpec
     /// <summary>The topic whose events it learns from; null: the dataset's rows.</summary>
     [Id(15)]
     public string? Topic { get; init; }
+
+    /// <summary>The data that the model needs. With features, <see cref="Dataset"/> holds the joined rows and this names their source; null: submitted by release 0.2.0 or earlier.</summary>
+    [Id(20)]
+    public Models.DataRequirement? Data { get; init; }
 }

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Metrics;
@@ -45,7 +46,7 @@ public static class ModelHistories
                     {
                         Version = version.Id.Version,
                         Parent = version.Lineage.Parent,
-                        Dataset = version.Lineage.Dataset,
+                        Dataset = SourceOf(version),
                         CreatedAt = version.CreatedAt,
                         Score = Find(judged?.Metrics, metric),
                         Forgetting = Find(judged?.Metrics, forgetting),
@@ -84,7 +85,7 @@ public static class ModelHistories
         ModelVersionSnapshot version,
         Evaluation judged
     ) =>
-        judged.Parts.Count > 0 || version.Lineage.Dataset is not { Version: var only }
+        judged.Parts.Count > 0 || SourceOf(version) is not { Version: var only }
             ? judged.Parts
             :
             [
@@ -96,6 +97,10 @@ public static class ModelHistories
                     Metrics = judged.Metrics,
                 },
             ];
+
+    // Parts are numbered by the versions of the source, not by those of the rows joined with features.
+    private static DatasetVersionId? SourceOf(ModelVersionSnapshot version) =>
+        version.Lineage.Data?.Source ?? version.Lineage.Dataset;
 
     private static Evaluation? JudgeOf(ModelVersionSnapshot version) =>
         Judges

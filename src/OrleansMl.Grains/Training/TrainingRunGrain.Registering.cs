@@ -146,6 +146,7 @@ internal sealed partial class TrainingRunGrain
             Lineage = new ModelLineage
             {
                 Dataset = spec.Dataset,
+                Data = spec.Data,
                 Run = Id,
                 Attempt = result.Attempt,
                 Config = spec.Config,

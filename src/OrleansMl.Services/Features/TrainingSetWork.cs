@@ -116,7 +116,13 @@ public sealed class TrainingSetWork(
                     (column, i) => column with { Nullable = parts.Any(part => part.HasMissing[i]) }
                 ),
             ],
-            NewShards = [.. parts.Select(part => part.Shard)],
+            NewShards =
+            [
+                .. parts.Zip(
+                    rows.Shards,
+                    (part, source) => part.Shard with { SourceVersion = source.SinceVersion }
+                ),
+            ],
             Splits = rows.Splits,
             Statistics = statistics,
             Source = document.Time is null
@@ -126,6 +132,7 @@ public sealed class TrainingSetWork(
             Origin = new DatasetOrigin
             {
                 Hash = Derivations.HashOf([Kind, id]),
+                Time = document.Time,
                 Datasets =
                 [
                     rows.Id,

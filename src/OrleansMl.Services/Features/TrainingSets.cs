@@ -3,107 +3,124 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Rows with their features for those who train: found where they were made before, else made now.</summary>
+/// <summary>Provides rows that are joined with features for training: the result of an earlier, equal join, else a new one.</summary>
 public sealed class TrainingSets(IGrainFactory grains, TrainingSetWork work, TimeProvider time)
 {
-    // Within one try of a client's call; who asks again waits further.
-    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(6);
+    // Part of a work's id, so that a join whose values a later release corrects is not found by its id.
+    private const string Release = "0.3";
 
-    /// <summary>The dataset version with the features beside the rows.</summary>
-    /// <param name="document">What is asked for.</param>
-    /// <param name="by">Who asks.</param>
-    /// <param name="cancellationToken">Ends the wait; the rows go on to be made.</param>
-    /// <exception cref="InvalidInputException">It can't be made.</exception>
-    /// <exception cref="NotFoundException">The dataset or a view isn't there.</exception>
-    /// <exception cref="UnavailableException">It takes longer than a call should last: ask again.</exception>
+    /// <summary>Checks that the rows can be joined, and returns the lineage names of the dataset, the views and their tables.</summary>
+    /// <exception cref="InvalidInputException">The rows cannot be joined.</exception>
+    /// <exception cref="NotFoundException">The dataset or a view does not exist.</exception>
+    public async Task<IReadOnlyList<string>> FindSourcesAsync(
+        TrainingSetDocument document,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(document);
+        var sources = await work.FindInputsAsync(document, cancellationToken);
+
+        var output = await grains
+            .GetGrain<IDatasetGrain>(document.Output)
+            .GetVersionAsync(null, cancellationToken);
+        if (output is not null && JoinedRows.SourceOf(output) is null)
+            throw new InvalidInputException(
+                $"The rows joined with features would replace the dataset '{document.Output}', which holds other data. Choose another model name, or delete that dataset."
+            );
+        return sources;
+    }
+
+    /// <summary>Returns the dataset version with the joined rows, waiting for the join however long it takes.</summary>
+    /// <param name="document">The join.</param>
+    /// <param name="by">The submitter.</param>
+    /// <param name="cancellationToken">Ends the wait; the join continues.</param>
+    /// <exception cref="InvalidInputException">The rows cannot be joined.</exception>
+    /// <exception cref="NotFoundException">The dataset or a view does not exist.</exception>
     public async Task<DatasetManifest> GetAsync(
         TrainingSetDocument document,
         string by,
         CancellationToken cancellationToken
     )
     {
-        ArgumentNullException.ThrowIfNull(document);
-        var things = await work.FindInputsAsync(document, cancellationToken);
+        var sources = await FindSourcesAsync(document, cancellationToken);
         var text = Write(document);
-        // Who asks for the same meanwhile waits for the same work.
-        var id = $"rows-{Derivations.HashOf([text, .. things])[..24]}";
-        for (var isAgain = false; ; isAgain = true)
-        {
-            var made = await WaitAsync(id, text, by, isAgain, cancellationToken);
-            if (made.Phase is WorkPhase.Succeeded)
-            {
-                var set = JsonSerializer.Deserialize<TrainingSet>(
-                    made.Result!,
-                    ContractsJson.Options
-                )!;
-                var rows = await grains
-                    .GetGrain<IDatasetGrain>(set.Dataset.Name)
-                    .GetVersionAsync(set.Dataset.Version, cancellationToken);
-                if (rows is not null)
-                    return rows;
-            }
-            else if (made.Phase is WorkPhase.Failed && isAgain)
-                throw new InvalidInputException(
-                    $"The rows with their features can't be made: {made.Error}"
-                );
-            if (isAgain)
-                throw new UnavailableException($"The rows of work '{id}' were deleted; ask again.");
-            // They were deleted since, or what failed then may succeed now.
-            if (made.Phase is WorkPhase.Succeeded)
-                id = $"{id}-{Guid.NewGuid().ToString("N")[..8]}";
-        }
+        // Concurrent callers of the same join wait for the same work.
+        var id = $"rows-{Derivations.HashOf([text, Release, .. sources])[..24]}";
+
+        var first = await JoinAsync(id, text, by, isRetry: false, cancellationToken);
+        // A join by release 0.2.0 does not record which version brought each row.
+        if (
+            await FindResultAsync(first, cancellationToken) is
+            { Shards: [{ SourceVersion: not null }, ..] } rows
+        )
+            return rows;
+
+        // The result was deleted or is outdated, or the cause of the failure may be gone.
+        if (first.Phase is WorkPhase.Succeeded)
+            id = $"{id}-{Guid.NewGuid().ToString("N")[..8]}";
+        var second = await JoinAsync(id, text, by, isRetry: true, cancellationToken);
+        if (second.Phase is not WorkPhase.Succeeded)
+            throw new InvalidInputException(
+                $"The rows cannot be joined with their features: {second.Error ?? $"work '{id}' was cancelled."}"
+            );
+        return await FindResultAsync(second, cancellationToken)
+            ?? throw new UnavailableException(
+                $"The joined rows of work '{id}' were deleted; try again."
+            );
     }
 
-    private async Task<WorkSnapshot> WaitAsync(
+    private async Task<DatasetManifest?> FindResultAsync(
+        WorkSnapshot join,
+        CancellationToken cancellationToken
+    )
+    {
+        if (join.Phase is not WorkPhase.Succeeded)
+            return null;
+
+        var set = JsonSerializer.Deserialize<TrainingSet>(join.Result!, ContractsJson.Options)!;
+        return await grains
+            .GetGrain<IDatasetGrain>(set.Dataset.Name)
+            .GetVersionAsync(set.Dataset.Version, cancellationToken);
+    }
+
+    private async Task<WorkSnapshot> JoinAsync(
         string id,
         string text,
         string by,
-        bool isAgain,
+        bool isRetry,
         CancellationToken cancellationToken
     )
     {
         var grain = grains.GetGrain<IWorkGrain>(id);
-        var began = time.GetTimestamp();
         var state = await grain.SubmitAsync(
             new WorkSpec
             {
                 Kind = TrainingSetWork.Kind,
                 Document = text,
                 SubmittedBy = by,
-                Again = isAgain,
+                Again = isRetry,
             },
             cancellationToken
         );
-        if (state.Phase is WorkPhase.Failed or WorkPhase.Cancelled && isAgain)
+        if (state.Phase is WorkPhase.Failed or WorkPhase.Cancelled && isRetry)
             state = await grain.ResumeAsync(cancellationToken);
+
         while (!WorkCourse.HasEnded(state.Phase))
         {
-            var left = Longest - time.GetElapsedTime(began);
-            if (left <= TimeSpan.Zero)
-                throw new UnavailableException(
-                    $"The rows with their features are being made{(state.Progress is { } progress ? $", {ProgressText.Of(progress, bytes => $"{bytes}")}" : "")}: ask again, or after 'oml work watch {id}'."
-                )
-                {
-                    RetryAfter = TimeSpan.FromSeconds(1),
-                };
-            try
-            {
-                state = (
-                    await grain
-                        .WaitAsync(state.Revision, cancellationToken)
-                        .WaitAsync(left, time, cancellationToken)
-                )!;
-            }
-            catch (TimeoutException)
-            {
-                // Told above.
-            }
+            var seen = state.Revision;
+            state =
+                await Patience.CallAsync(
+                    () => grain.WaitAsync(seen, cancellationToken),
+                    time,
+                    cancellationToken
+                ) ?? throw new UnavailableException($"Work '{id}' was deleted; try again.");
         }
         return state;
     }

@@ -1,16 +1,14 @@
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Features;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Continuing;
-using OrleansMl.Services.Features;
+using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 
@@ -25,16 +23,16 @@ namespace OrleansMl.Services.Training;
 /// <param name="starts">Versions that trainings go on from.</param>
 /// <param name="upgrade">What the last release can't read waits for its end.</param>
 /// <param name="time">For the ids of runs that were given none.</param>
+/// <param name="resolver">Finds the rows to train on.</param>
 /// <param name="events">Topics that trainings learn from; null: there are none.</param>
-/// <param name="rows">Rows with features beside them; null: there are none.</param>
 public sealed class RunSubmission(
     IGrainFactory grains,
     Derivations derivations,
     TrainingStarts starts,
     IClusterUpgrade upgrade,
     TimeProvider time,
-    IEventLog? events = null,
-    TrainingSets? rows = null
+    DataResolver resolver,
+    IEventLog? events = null
 )
 {
     /// <summary>Submits a run; the same id and configuration again are the same run.</summary>
@@ -141,8 +139,8 @@ public sealed class RunSubmission(
     )
     {
         var config = await BeginAsync(Read(yaml, requireModel), requireModel, cancellationToken);
-        var (dataset, plan, _) = await PlanAsync(config, dataDecides: true, cancellationToken);
-        var check = TrainingCheck.Of(config, dataset, plan);
+        var (data, plan, _) = await PlanAsync(config, dataDecides: true, cancellationToken);
+        var check = TrainingCheck.Of(config, data.AsSource(), plan);
         var callers = await FindCallersAsync(config.Model, plan, cancellationToken);
         return check with { Notes = [.. check.Notes, .. callers] };
     }
@@ -198,10 +196,17 @@ public sealed class RunSubmission(
                 "Configurations with 'input_features: all', 'type: date', 'type: newton' or 'start_from'",
                 cancellationToken
             );
-        var (dataset, plan, start) = await PlanAsync(config, decides, cancellationToken);
+        if (config is { Features.Count: > 0, Rows: LearntRows.New })
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Configurations with both 'features' and 'rows: new'",
+                cancellationToken
+            );
+        var (data, plan, start) = await PlanAsync(config, decides, cancellationToken);
         return (
-            config.ToSpec(dataset.Id) with
+            config.ToSpec(data.Rows.Id) with
             {
+                Data = data.RequirementOf(PlanSignature.Of(plan.Model)),
                 DataDecides = decides,
                 Start = start,
             },
@@ -209,21 +214,13 @@ public sealed class RunSubmission(
         );
     }
 
-    private async Task<(
-        DatasetManifest Dataset,
-        TrainingPlan Plan,
-        TrainingStart? Start
-    )> PlanAsync(TrainingConfig config, bool dataDecides, CancellationToken cancellationToken)
+    private async Task<(TrainingData Data, TrainingPlan Plan, TrainingStart? Start)> PlanAsync(
+        TrainingConfig config,
+        bool dataDecides,
+        CancellationToken cancellationToken
+    )
     {
-        var dataset =
-            config.Features.Count > 0 && rows is not null
-                ? await rows.GetAsync(SetOf(config), "training", cancellationToken)
-                : await grains
-                    .GetGrain<IDatasetGrain>(config.Dataset.Name)
-                    .GetVersionAsync(config.Dataset.Version, cancellationToken)
-                    ?? throw new NotFoundException(
-                        $"There is no dataset {config.Dataset}, which the configuration names: import it first."
-                    );
+        var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
         // Throws where there is no such topic or place in it.
         if (config.Online is { } online && events is not null)
             await events.ResolveAsync(online.Topic, online.From, cancellationToken);
@@ -236,30 +233,14 @@ public sealed class RunSubmission(
         }
         return TrainingPlanner.TryPlan(
             config,
-            dataset,
+            data.AsSource(),
             out var plan,
             out var errors,
             dataDecides: dataDecides,
             start: from
         )
-            ? (dataset, plan!, start)
+            ? (data, plan!, start)
             : throw Invalid(errors);
-    }
-
-    /// <summary>The rows that a training with features learns from: a dataset of the model's own.</summary>
-    private static TrainingSetDocument SetOf(TrainingConfig config)
-    {
-        const string Suffix = "-rows";
-        return new TrainingSetDocument
-        {
-            Dataset = config.Dataset,
-            Time = config.Time,
-            Features = config.Features,
-            Output =
-                config.Model[
-                    ..Math.Min(config.Model.Length, ResourceName.MaxLength - Suffix.Length)
-                ] + Suffix,
-        };
     }
 
     /// <summary>What the new version would mean for those who call the model.</summary>

@@ -7,6 +7,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Training;
@@ -15,10 +16,12 @@ namespace OrleansMl.Services.Training;
 /// <param name="grains">The cluster.</param>
 /// <param name="local">Model files on this machine.</param>
 /// <param name="store">Takes the file of a version that has no plan in it.</param>
+/// <param name="resolver">Knows the source dataset of a version.</param>
 public sealed class TrainingStarts(
     IGrainFactory grains,
     ILocalArtifacts local,
-    IArtifactStore store
+    IArtifactStore store,
+    DataResolver resolver
 )
 {
     /// <summary>The version that a name means now: <c>fashion@7</c>, <c>fashion@champion</c> or <c>fashion</c>.</summary>
@@ -64,7 +67,7 @@ public sealed class TrainingStarts(
                 Version = id,
                 Onnx = onnx,
                 Weights = weights,
-                Dataset = version.Lineage.Dataset,
+                Dataset = (await resolver.GetRequirementAsync(version, cancellationToken)).Source,
             },
             plan
         );

@@ -34,7 +34,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         {
             Config = spec.Config,
             DataDecides = spec.DataDecides,
-            Dataset = dataset,
+            Dataset = JoinedRows.AsSource(dataset, spec.Data?.Source),
             ShardPaths = paths,
             Start = spec.Start is { } start
                 ? new StartInput

@@ -52,4 +52,8 @@ public sealed record InferenceJobSpec
     /// <summary>Who asked.</summary>
     [Id(10)]
     public string SubmittedBy { get; init; } = "";
+
+    /// <summary>The feature views and their dataset versions that the rows are joined with, by their lineage names; null: the model uses no feature view.</summary>
+    [Id(11)]
+    public IReadOnlyList<string>? FeatureSources { get; init; }
 }

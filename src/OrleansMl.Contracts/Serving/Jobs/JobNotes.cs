@@ -23,4 +23,8 @@ public sealed record JobNotes
     /// <summary>The first <see cref="MaxNamed"/> different ones.</summary>
     [Id(3)]
     public IReadOnlyList<UnseenCategory> Unseen { get; init; } = [];
+
+    /// <summary>How the rows got their features; null: the model uses no feature view.</summary>
+    [Id(4)]
+    public Datasets.FeatureJoinSummary? Features { get; init; }
 }

@@ -87,6 +87,7 @@ public static class TrainingPlanner
                 Chosen = [.. inputs, .. chosen, .. plan!.Chosen],
                 Notes =
                 [
+                    .. JoinedRows.Notes(config, dataset),
                     .. leftOut,
                     // Members look at the columns themselves.
                     .. completed.Members.Count > 0 ? plan.Notes : PlanNotes.Of(completed, columns),

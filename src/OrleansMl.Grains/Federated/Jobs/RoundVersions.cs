@@ -60,6 +60,7 @@ internal static class RoundVersions
                             Config = parent.Lineage.Config,
                             DataDecides = parent.Lineage.DataDecides,
                             Dataset = parent.Lineage.Dataset,
+                            Data = parent.Lineage.Data,
                             Source = command,
                         },
                         Evaluations = model.Evaluations,

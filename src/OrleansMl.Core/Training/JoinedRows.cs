@@ -1,0 +1,90 @@
+using System.Text.RegularExpressions;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Configuration;
+
+namespace OrleansMl.Core.Training;
+
+/// <summary>Reads the manifest of rows that were joined with features.</summary>
+public static partial class JoinedRows
+{
+    private const int MaxNamed = 10;
+
+    /// <summary>Returns the dataset version whose rows were joined; null if the dataset is not a join.</summary>
+    public static DatasetVersionId? SourceOf(DatasetManifest rows)
+    {
+        ArgumentNullException.ThrowIfNull(rows);
+        return rows.Origin is { Datasets: [var source, ..] } ? source : null;
+    }
+
+    /// <summary>Returns the time column of the join; null if it had none, or the dataset is not a join.</summary>
+    public static string? TimeOf(DatasetManifest rows)
+    {
+        if (SourceOf(rows) is null)
+            return null;
+        if (rows.Origin!.Time is { } time)
+            return time;
+
+        // Release 0.2.0 recorded the column only in the description.
+        var match = ReleasedDescription().Match(rows.Source);
+        return match.Success ? match.Groups["time"].Value : null;
+    }
+
+    /// <summary>
+    /// Presents joined rows as the source version with more columns. Every join is a new version of its own dataset, so only the
+    /// source's version numbers can tell training which rows are new.
+    /// </summary>
+    /// <param name="rows">The stored rows.</param>
+    /// <param name="source">Their source; null or their own id: they are returned unchanged.</param>
+    public static DatasetManifest AsSource(DatasetManifest rows, DatasetVersionId? source)
+    {
+        ArgumentNullException.ThrowIfNull(rows);
+        if (source is not { } id || id == rows.Id)
+            return rows;
+
+        return rows with
+        {
+            Id = id,
+            Shards =
+            [
+                .. rows.Shards.Select(shard =>
+                    shard with
+                    {
+                        SinceVersion = shard.SourceVersion ?? id.Version,
+                    }
+                ),
+            ],
+        };
+    }
+
+    /// <summary>Describes how a training's features were joined, and how many rows lack them.</summary>
+    internal static IReadOnlyList<string> Notes(TrainingConfig config, DatasetManifest rows)
+    {
+        if (config.Features.Count == 0)
+            return [];
+
+        var features = rows
+            .Schema.Where(column => column.Feature is not null)
+            .Select(column => column.Name)
+            .ToHashSet();
+        var missing = rows
+            .Statistics.SelectMany(split => split.Columns)
+            .Where(column => column.Missing > 0 && features.Contains(column.Column))
+            .GroupBy(column => column.Column, column => column.Missing)
+            .OrderByDescending(column => column.Sum())
+            .Select(column => $"'{column.Key}' in {column.Sum():N0}")
+            .ToList();
+
+        var join = TimeOf(rows) is { } time
+            ? $"point-in-time on '{time}'"
+            : "with the latest values";
+        var more = missing.Count > MaxNamed ? $" and {missing.Count - MaxNamed} more" : "";
+        var gaps =
+            missing.Count == 0
+                ? "0 rows with missing features"
+                : $"rows with missing features: {string.Join(", ", missing.Take(MaxNamed))}{more}";
+        return [$"Features: {rows.Rows:N0} rows joined {join}; {gaps}.", .. rows.Reading];
+    }
+
+    [GeneratedRegex(@"^\S+ with what was known at '(?<time>.+)'$", RegexOptions.Singleline)]
+    private static partial Regex ReleasedDescription();
+}

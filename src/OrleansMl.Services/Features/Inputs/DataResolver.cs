@@ -1,0 +1,145 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Features;
+using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Services.Lineage;
+
+namespace OrleansMl.Services.Features.Inputs;
+
+/// <summary>
+/// Decides a model's <see cref="DataRequirement"/>: from a configuration for everything that trains, and from a version for everything
+/// that scores.
+/// </summary>
+/// <param name="grains">The cluster.</param>
+/// <param name="joins">Joins training rows with features; null on a host without feature views.</param>
+public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = null)
+{
+    private const string JoinedSuffix = "-rows";
+
+    private TrainingSets Joins =>
+        joins ?? throw new InvalidInputException("features: this server has no feature views.");
+
+    /// <summary>Returns the rows that a configuration trains on. With features, it waits for their join however long that takes.</summary>
+    /// <exception cref="NotFoundException">The dataset or a feature view does not exist.</exception>
+    /// <exception cref="InvalidInputException">The rows cannot be joined.</exception>
+    public async Task<TrainingData> ResolveTrainingAsync(
+        TrainingConfig config,
+        CancellationToken cancellationToken
+    )
+    {
+        var source = await FindSourceAsync(config, cancellationToken);
+        var rows =
+            config.Features.Count == 0
+                ? source
+                : await Joins.GetAsync(JoinOf(config, source), "training", cancellationToken);
+        return new TrainingData(rows, source.Id, JoinedRows.TimeOf(rows) ?? TimeOf(config, source));
+    }
+
+    /// <summary>Checks a configuration's data without joining it, and returns the lineage names of the source (first), the views and their tables.</summary>
+    /// <inheritdoc cref="ResolveTrainingAsync"/>
+    public async Task<IReadOnlyList<string>> FindTrainingSourcesAsync(
+        TrainingConfig config,
+        CancellationToken cancellationToken
+    )
+    {
+        var source = await FindSourceAsync(config, cancellationToken);
+        return config.Features.Count == 0
+            ? [Things.Of(source.Id)]
+            : await Joins.FindSourcesAsync(JoinOf(config, source), cancellationToken);
+    }
+
+    /// <summary>Returns a version's data requirement: the stored one, or one that is derived from its signature and training rows.</summary>
+    public async Task<DataRequirement> GetRequirementAsync(
+        ModelVersionSnapshot version,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(version);
+        if (version.Lineage.Data is { } stored)
+            return stored;
+
+        var rows = version.Lineage.Dataset is { } id
+            ? await grains
+                .GetGrain<IDatasetGrain>(id.Name)
+                .GetVersionAsync(id.Version, cancellationToken)
+            : null;
+        return Derive(version, rows);
+    }
+
+    /// <summary>Derives the requirement of a version that was imported, or trained by release 0.2.0 or earlier.</summary>
+    /// <param name="version">The version.</param>
+    /// <param name="rows">The dataset version of its lineage; null: it has none.</param>
+    public static DataRequirement Derive(ModelVersionSnapshot version, DatasetManifest? rows)
+    {
+        var signature = TrainedColumns.SignatureOf(version);
+        if (rows is null)
+            return RequirementOf(version.Lineage.Dataset, time: null, signature);
+
+        // A configuration without features may name a join as its dataset, which then is the source.
+        var wasJoinedForRun =
+            version.Lineage.Config is { } yaml
+            && TrainingConfigParser.TryParse(yaml, out var config, out _)
+            && config.Features.Count > 0;
+        var source = wasJoinedForRun ? JoinedRows.SourceOf(rows) : rows.Id;
+        return RequirementOf(source, JoinedRows.TimeOf(rows), signature);
+    }
+
+    internal static DataRequirement RequirementOf(
+        DatasetVersionId? source,
+        string? time,
+        ModelSignature signature
+    ) =>
+        new()
+        {
+            Source = source,
+            Time = time,
+            Inputs =
+            [
+                .. signature.Inputs.Select(input => new InputSource
+                {
+                    Input = input.Name,
+                    Column = input.Column ?? input.Name,
+                    Feature = input.Feature,
+                }),
+            ],
+        };
+
+    private async Task<DatasetManifest> FindSourceAsync(
+        TrainingConfig config,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(config);
+        return await grains
+                .GetGrain<IDatasetGrain>(config.Dataset.Name)
+                .GetVersionAsync(config.Dataset.Version, cancellationToken)
+            ?? throw new NotFoundException(
+                $"There is no dataset {config.Dataset}, which the configuration names: import it first."
+            );
+    }
+
+    // A dataset may be ordered by a number, such as a year, by which no feature can be looked up.
+    private static string? TimeOf(TrainingConfig config, DatasetManifest source) =>
+        config.Time
+        ?? source
+            .Schema.FirstOrDefault(column =>
+                column.Name == source.Splits.Time && column.Kind is ColumnKind.Date
+            )
+            ?.Name;
+
+    private static TrainingSetDocument JoinOf(TrainingConfig config, DatasetManifest source)
+    {
+        var length = Math.Min(config.Model.Length, ResourceName.MaxLength - JoinedSuffix.Length);
+        return new TrainingSetDocument
+        {
+            Dataset = DatasetReference.Parse($"{source.Id}"),
+            Time = TimeOf(config, source),
+            Features = config.Features,
+            Output = config.Model[..length] + JoinedSuffix,
+        };
+    }
+}
