@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Data.Datasets;
@@ -13,9 +14,9 @@ namespace OrleansMl.Data;
 public static class DataServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds <see cref="IDatasetImporter"/>, <see cref="IDatasetShardWriter"/> (they need an <see cref="Core.Artifacts.IArtifactStore"/>),
-    /// <see cref="IDatasetReader"/> and <see cref="IDatasetPreview"/> (needs an
-    /// <see cref="Core.Artifacts.ILocalArtifacts"/>) and <see cref="ITableReader"/>. Options are validated at start.
+    /// Adds <see cref="IDatasetImporter"/>, <see cref="IDatasetShardWriter"/>, <see cref="IDatasetReader"/>, <see cref="IDatasetPreview"/> and
+    /// <see cref="ITableReader"/>. They need an <see cref="Core.Artifacts.IArtifactStore"/> and an
+    /// <see cref="Core.Artifacts.ILocalArtifacts"/>. Options are validated at start.
     /// </summary>
     public static IServiceCollection AddOrleansMlData(
         this IServiceCollection services,
@@ -31,6 +32,7 @@ public static class DataServiceCollectionExtensions
             )
         );
         services.TryAddSingleton<IDatasetImporter, DatasetImporter>();
+        services.TryAddSingleton<IDatasetResplitter, DatasetResplitter>();
         services.TryAddSingleton<IDatasetReader, ShardReader>();
         services.TryAddSingleton<IDatasetShardWriter, DatasetShards>();
         services.TryAddSingleton<IDatasetShards, DatasetShards>();

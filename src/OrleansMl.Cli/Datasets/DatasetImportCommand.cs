@@ -17,6 +17,7 @@ internal static class DatasetImportCommand
             : new Command("import", "Import files as a new version.").Examples(
                 "oml dataset import fashion /usr/share/datasets/fashion-mnist/*.gz",
                 "oml dataset import churn customers.csv --column zip=text --stratify churned",
+                "oml dataset import sales sales.csv --time day",
                 "oml dataset import tanks tanks.csv --decimal-mark , --date-order dmy",
                 "oml dataset import iris iris.parquet --test 0.2 --validation 0 --seed 7"
             );

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Splitting;
 
 namespace OrleansMl.Cli.Datasets;
 
@@ -18,7 +19,7 @@ internal static class DatasetText
             session.Line($"appended to {manifest.Id.Name}@{parent}");
         session.Line($"made {TextFormat.Time(manifest.CreatedAt)} of {manifest.Source}");
         session.Line(
-            $"splits: {string.Join(", ", manifest.Statistics.Select(s => $"{s.Split} {TextFormat.Count(s.Rows)}"))} ({manifest.Splits.Kind.ToString().ToLowerInvariant()}, seed {manifest.Splits.Seed})"
+            $"splits: {string.Join(", ", manifest.Statistics.Select(s => $"{s.Split} {TextFormat.Count(s.Rows)}"))} ({SplitColumns.Describe(manifest.Splits)})"
         );
         foreach (var sentence in manifest.Reading)
             session.Line(sentence);

@@ -26,6 +26,8 @@ internal static class SplitOptions
             "--stratify COLUMN",
             "Column whose values keep their shares in every split."
         );
+        var time = AddTime(command);
+        var group = AddGroup(command);
         return session =>
         {
             var by = session.Get(kind);
@@ -35,6 +37,8 @@ internal static class SplitOptions
                 && session.Get(validation) is null
                 && session.Get(test) is null
                 && session.Get(stratify) is null
+                && session.Get(time) is null
+                && session.Get(group) is null
             )
                 return null;
             var policy = new SplitPolicy();
@@ -51,7 +55,23 @@ internal static class SplitOptions
                 Validation = session.Get(validation) ?? policy.Validation,
                 Test = session.Get(test) ?? policy.Test,
                 StratifyBy = session.Get(stratify),
+                Time = session.Get(time),
+                Group = session.Get(group),
             };
         };
     }
+
+    /// <summary>Adds <c>--time</c> to a command.</summary>
+    public static Option<string?> AddTime(Command command) =>
+        command.Option<string?>(
+            "--time COLUMN",
+            "Column with each row's date or time. Models are validated on rows later than their training rows."
+        );
+
+    /// <summary>Adds <c>--group</c> to a command.</summary>
+    public static Option<string?> AddGroup(Command command) =>
+        command.Option<string?>(
+            "--group COLUMN",
+            "Column that identifies an entity, such as a customer. Its rows stay in one split and one fold."
+        );
 }

@@ -60,4 +60,8 @@ public sealed record DatasetCommit
     /// <summary>What a check of the new rows found; null: they were not checked.</summary>
     [Id(13)]
     public DatasetVerdict? Verdict { get; init; }
+
+    /// <summary>Replaces the parent's shards with ones that hold the same rows in other splits; null keeps them.</summary>
+    [Id(14)]
+    public IReadOnlyList<DatasetShard>? ParentShards { get; init; }
 }

@@ -42,4 +42,12 @@ public sealed record SplitPolicy
     /// </summary>
     [Id(7)]
     public string? Group { get; init; }
+
+    /// <summary>Where the training split ends, with a time or group column. Set by the importer; a value in a request is ignored.</summary>
+    [Id(8)]
+    public SplitBoundary? TrainUntil { get; init; }
+
+    /// <summary>Where the validation split ends and the test split begins. Set like <see cref="TrainUntil"/>.</summary>
+    [Id(9)]
+    public SplitBoundary? ValidationUntil { get; init; }
 }

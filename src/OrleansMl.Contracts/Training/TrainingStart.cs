@@ -20,4 +20,8 @@ public sealed record TrainingStart
     /// <summary>What it was trained on.</summary>
     [Id(3)]
     public Datasets.DatasetVersionId? Dataset { get; init; }
+
+    /// <summary>If that dataset is split by time: the end of the rows that the version was trained on.</summary>
+    [Id(10)]
+    public Datasets.SplitBoundary? TrainedUntil { get; init; }
 }

@@ -21,4 +21,7 @@ public sealed record DatasetImportResult(
 
     /// <summary>The same as options; null where the format left nothing to decide.</summary>
     public TableOptions? Form { get; init; }
+
+    /// <summary>The parent's shards after an append moved rows to other splits; null if they are unchanged.</summary>
+    public IReadOnlyList<DatasetShard>? ParentShards { get; init; }
 }

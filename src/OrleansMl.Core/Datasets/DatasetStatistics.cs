@@ -42,12 +42,18 @@ public sealed class DatasetStatistics
     public bool HasMissing(int column) => _splits.Any(s => s[column].Missing > 0);
 
     /// <summary>Adds rows; the batch has every column of the schema in its order.</summary>
-    public void Add(DatasetBatch batch)
+    public void Add(DatasetBatch batch) => Add(batch, includes: null);
+
+    /// <summary>Adds the rows that <paramref name="includes"/> accepts, or all rows if it is null.</summary>
+    public void Add(DatasetBatch batch, Func<int, bool>? includes)
     {
         for (var row = 0; row < batch.Rows; row++)
-            _rows[batch.Splits[row]]++;
+        {
+            if (includes is null || includes(row))
+                _rows[batch.Splits[row]]++;
+        }
         for (var i = 0; i < _schema.Count; i++)
-            AddColumn(i, _schema[i], batch.Columns[i], batch);
+            AddColumn(i, _schema[i], batch.Columns[i], batch, includes);
     }
 
     /// <summary>The sums of the splits that have rows.</summary>
@@ -191,11 +197,19 @@ public sealed class DatasetStatistics
             ? Moments.Of(column.Count, mean, column.StandardDeviation ?? 0)
             : default;
 
-    private void AddColumn(int index, DatasetColumn column, ColumnBatch values, DatasetBatch batch)
+    private void AddColumn(
+        int index,
+        DatasetColumn column,
+        ColumnBatch values,
+        DatasetBatch batch,
+        Func<int, bool>? includes
+    )
     {
         var width = column.Shape.Aggregate(1, (a, b) => a * b);
         for (var row = 0; row < batch.Rows; row++)
         {
+            if (includes is not null && !includes(row))
+                continue;
             var sum = _splits[batch.Splits[row]][index];
             var missing = values.Missing is { } flags && flags[row];
             switch (column.Kind)

@@ -71,6 +71,18 @@ public sealed class SplitAssigner
             throw new InvalidInputException(
                 $"splits: stratifyBy '{policy.StratifyBy}' has no use with the kind given; leave one of them out."
             );
+        if (policy.StratifyBy is not null && (policy.Time ?? policy.Group) is { } column)
+            throw new InvalidInputException(
+                $"splits: rows cannot be both stratified by '{policy.StratifyBy}' and split by '{column}'; remove one of them."
+            );
+        if (policy is { Kind: SplitKind.Random, Time: { } time })
+            throw new InvalidInputException(
+                $"splits: rows cannot be split both at random and by the time column '{time}'; remove one of them."
+            );
+        if (policy.Time is not null && policy.Time == policy.Group)
+            throw new InvalidInputException(
+                $"splits: expected different time and group columns, got '{policy.Time}' for both. Rows with equal times stay together without a group column."
+            );
     }
 
     /// <summary>The next row's split: 0 train, 1 validation, 2 test.</summary>
@@ -96,7 +108,7 @@ public sealed class SplitAssigner
         return z ^ (z >> 31);
     }
 
-    private static double ToUnit(ulong bits) => (bits >> 11) * (1.0 / (1UL << 53));
+    internal static double ToUnit(ulong bits) => (bits >> 11) * (1.0 / (1UL << 53));
 
     private static void CheckShare(string key, double share)
     {

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Splitting;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -11,8 +12,11 @@ namespace OrleansMl.Data.Datasets;
 /// before it failed are referred to by nobody and fall to garbage collection. They are not deleted here, since another
 /// dataset may share their bytes.
 /// </summary>
-internal sealed class DatasetImporter(IArtifactStore store, IOptions<DataOptions> options)
-    : IDatasetImporter
+internal sealed class DatasetImporter(
+    IArtifactStore store,
+    IDatasetResplitter resplitter,
+    IOptions<DataOptions> options
+) : IDatasetImporter
 {
     public async Task<DatasetImportResult> ImportAsync(
         DatasetImportRequest request,
@@ -21,10 +25,29 @@ internal sealed class DatasetImporter(IArtifactStore store, IOptions<DataOptions
     )
     {
         var limits = options.Value;
+        request = request with { Splits = SplitColumns.Resolve(request.Splits, request.AppendTo) };
         Check(request, limits);
         using var directory = new ImportDirectory(limits.TemporaryDirectory ?? Path.GetTempPath());
         using var run = new ImportRun(request, limits, directory.Path, progress);
-        return await ImportAsync(run, request, cancellationToken);
+        var result = await ImportAsync(run, request, cancellationToken);
+        if (!SplitColumns.DecideSplits(result.Splits))
+            return result;
+
+        var split = await resplitter.ResplitAsync(
+            result.Schema,
+            result.Splits,
+            request.AppendTo,
+            result.Shards,
+            cancellationToken
+        );
+        return result with
+        {
+            Shards = split.AddedShards,
+            ParentShards = request.AppendTo is null ? null : split.ParentShards,
+            Splits = split.Splits,
+            Statistics = split.Statistics,
+            Reading = [.. result.Reading, .. split.Notes],
+        };
     }
 
     private async Task<DatasetImportResult> ImportAsync(

@@ -170,7 +170,7 @@ internal sealed class ImportRun : IDisposable
     }
 
     // Of numbers no values are counted: those of the whole numbers from before would pass for all.
-    private static SplitStatistics Widened(
+    internal static SplitStatistics Widened(
         SplitStatistics split,
         IReadOnlyList<DatasetColumn> schema
     ) =>

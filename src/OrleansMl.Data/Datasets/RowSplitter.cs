@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Splitting;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -22,7 +23,16 @@ internal sealed class RowSplitter
         bool testGiven
     )
     {
-        _policy = request.Splits;
+        SplitColumns.Check(request.Splits, schema);
+        // Splits by time or group need all rows, so they are assigned afterwards; until then every row is a training row.
+        _policy = SplitColumns.DecideSplits(request.Splits)
+            ? new SplitPolicy
+            {
+                Kind = SplitKind.Random,
+                Validation = 0,
+                Test = 0,
+            }
+            : request.Splits;
         _assigner = new SplitAssigner(
             _policy,
             testGiven,

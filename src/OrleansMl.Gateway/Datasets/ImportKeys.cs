@@ -9,7 +9,7 @@ internal static class ImportKeys
 {
     /// <summary>The keys, as documents write them.</summary>
     public static IReadOnlyList<string> Names { get; } =
-    ["format", "append", "reuse", "column", .. TableKeys.Names];
+    ["format", "append", "reuse", "column", "time", "group", .. TableKeys.Names];
 
     /// <summary>Whether there is such a key.</summary>
     public static bool IsKey(string key) =>
@@ -36,6 +36,8 @@ internal static class ImportKeys
             "append" => options with { Append = QueryReading.Flag(key, value) },
             "reuse" => options with { Reuse = QueryReading.Flag(key, value) },
             "column" => options with { ColumnKinds = Kinds(options.ColumnKinds, value) },
+            "time" => options with { Splits = (options.Splits ?? new()) with { Time = value } },
+            "group" => options with { Splits = (options.Splits ?? new()) with { Group = value } },
             _ => TableKeys.With(options.Table ?? new TableOptions(), key, value) is { } table
                 ? options with
                 {

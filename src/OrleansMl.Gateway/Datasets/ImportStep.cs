@@ -110,6 +110,7 @@ internal sealed class ImportStep(
                     {
                         Append = ask.Append && dataset?.Latest is not null,
                         ColumnKinds = ask.Columns.Count > 0 ? ask.Columns : null,
+                        Splits = ask.SplitsAfter(dataset?.Latest?.Splits),
                     },
                 },
                 ContractsJson.Options

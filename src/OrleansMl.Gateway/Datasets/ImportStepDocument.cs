@@ -26,4 +26,30 @@ internal sealed record ImportStepDocument
     [Count(1, 2_000, Keys = "columns' names")]
     public IReadOnlyDictionary<string, ColumnKind> Columns { get; init; } =
         new Dictionary<string, ColumnKind>();
+
+    [Key(
+        "The time column: validation and test rows are later than the training rows.",
+        Unset = "that of the dataset"
+    )]
+    [Text("a column's name", 200)]
+    public string? Time { get; init; }
+
+    [Key(
+        "The group column: all rows of an entity stay in one split.",
+        Unset = "that of the dataset"
+    )]
+    [Text("a column's name", 200)]
+    public string? Group { get; init; }
+
+    /// <summary>Returns the split policy to import with; null leaves it to the importer.</summary>
+    /// <param name="current">The policy of the dataset's latest version, if there is one.</param>
+    public SplitPolicy? SplitsAfter(SplitPolicy? current)
+    {
+        var (time, group) = (Time ?? current?.Time, Group ?? current?.Group);
+        if (time is null && group is null)
+            return null;
+        return (time, group) == (current?.Time, current?.Group)
+            ? current
+            : new SplitPolicy { Time = time, Group = group };
+    }
 }

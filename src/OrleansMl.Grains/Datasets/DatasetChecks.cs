@@ -39,6 +39,10 @@ internal static class DatasetChecks
                     $"dataset '{name}', column '{column.Name}': expected {rank} dimensions of 1 or more for {column.Kind}, got [{string.Join(", ", column.Shape)}]."
                 );
         }
+        if (commit is { ParentShards: not null, AppendTo: null })
+            throw new InvalidInputException(
+                $"dataset '{name}': only an append can replace the shards of its parent."
+            );
         if (commit.NewShards.Count == 0)
             throw new InvalidInputException($"dataset '{name}': the commit brings no shard.");
         foreach (var shard in commit.NewShards)
@@ -70,6 +74,13 @@ internal static class DatasetChecks
     /// <exception cref="InvalidInputException">The schemas differ.</exception>
     public static void CheckAppend(DatasetManifest parent, DatasetCommit commit)
     {
+        if (
+            commit.ParentShards is { } replaced
+            && !replaced.Select(s => s.Rows).SequenceEqual(parent.Shards.Select(s => s.Rows))
+        )
+            throw new InvalidInputException(
+                $"dataset {parent.Id}: expected one replacement with the same number of rows for each of its {parent.Shards.Count} shards."
+            );
         if (parent.Schema.Count != commit.Schema.Count)
             throw new InvalidInputException(
                 $"dataset {parent.Id} has {parent.Schema.Count} columns, the rows to append have {commit.Schema.Count}."

@@ -205,7 +205,7 @@ internal sealed partial class DatasetGrain(
         var id = new DatasetVersionId(Name, _state.Current.LastVersion + 1);
         DatasetShard[] shards =
         [
-            .. (parent?.Shards ?? []).SkipLast(commit.Rewrites),
+            .. (commit.ParentShards ?? parent?.Shards ?? []).SkipLast(commit.Rewrites),
             .. commit.NewShards.Select(shard => shard with { SinceVersion = id.Version }),
         ];
         return new DatasetManifest

@@ -48,6 +48,8 @@ public sealed class ImportWork(
                 ?? throw new NotFoundException(
                     $"dataset '{name}' has no version to append to: import it first."
                 );
+        if ((options.Splits?.Time ?? options.Splits?.Group) is not null)
+            await upgrade.RequireAsync(IClusterUpgrade.Since020, "Time and group columns", stop);
         var origin = OriginOf(work.Document);
         if (
             origin is not null
@@ -185,6 +187,7 @@ public sealed class ImportWork(
             AppendTo = parent?.Id.Version,
             Schema = result.Schema,
             NewShards = result.Shards,
+            ParentShards = result.ParentShards,
             Splits = result.Splits,
             Statistics = result.Statistics,
             Source = result.Source,

@@ -127,6 +127,7 @@ internal static class TablesBench
                 .AddLogging()
                 .AddSingleton(TimeProvider.System)
                 .AddSingleton<IArtifactStore>(artifacts)
+                .AddSingleton<ILocalArtifacts>(artifacts)
                 .AddOrleansMlData()
                 .BuildServiceProvider();
             var imported = await services

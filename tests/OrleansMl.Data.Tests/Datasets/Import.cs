@@ -34,11 +34,17 @@ internal sealed class Import : IDisposable
     public Task<DatasetImportResult> RunAsync(
         DatasetImportRequest request,
         IProgress<DatasetImportProgress>? progress = null
-    ) =>
-        new DatasetImporter(
+    ) => CreateImporter().ImportAsync(request, progress, TestContext.Current.CancellationToken);
+
+    public DatasetImporter CreateImporter()
+    {
+        var options = Microsoft.Extensions.Options.Options.Create(Options);
+        return new DatasetImporter(
             Artifacts,
-            Microsoft.Extensions.Options.Options.Create(Options)
-        ).ImportAsync(request, progress, TestContext.Current.CancellationToken);
+            new DatasetResplitter(Artifacts, Artifacts, options),
+            options
+        );
+    }
 
     public Task<DatasetImportResult> RunAsync(params DatasetSourceFile[] files) =>
         RunAsync(new DatasetImportRequest { Name = "d", Files = files });
@@ -85,7 +91,7 @@ internal sealed class Import : IDisposable
             Id = new DatasetVersionId("d", (parent?.Id.Version ?? 0) + 1),
             Parent = parent?.Id.Version,
             Schema = result.Schema,
-            Shards = [.. parent?.Shards ?? [], .. result.Shards],
+            Shards = [.. result.ParentShards ?? parent?.Shards ?? [], .. result.Shards],
             Splits = result.Splits,
             Statistics = result.Statistics,
             Rows = result.Statistics.Sum(s => s.Rows),

@@ -80,11 +80,13 @@ public sealed class ImportLifecycleTests : IDisposable
         using var cancel = new CancellationTokenSource();
         var told = new Told(_ => cancel.Cancel());
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
-            new DatasetImporter(_import.Artifacts, Options.Create(_import.Options)).ImportAsync(
-                new DatasetImportRequest { Name = "d", Files = [Numbers(1000)] },
-                told,
-                cancel.Token
-            )
+            _import
+                .CreateImporter()
+                .ImportAsync(
+                    new DatasetImportRequest { Name = "d", Files = [Numbers(1000)] },
+                    told,
+                    cancel.Token
+                )
         );
         Assert.InRange(told.All.Count, 1, 2);
         Assert.Empty(Directory.GetFileSystemEntries(_import.Options.TemporaryDirectory!));

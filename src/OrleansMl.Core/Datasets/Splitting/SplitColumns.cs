@@ -1,0 +1,92 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Documents;
+
+namespace OrleansMl.Core.Datasets.Splitting;
+
+/// <summary>The rules for time and group columns.</summary>
+public static class SplitColumns
+{
+    /// <summary>Returns whether the time or group column decides the splits. Splits given by the source take precedence.</summary>
+    public static bool DecideSplits(SplitPolicy policy) =>
+        policy is { Kind: not SplitKind.Given } && (policy.Time ?? policy.Group) is not null;
+
+    /// <summary>Returns why a column cannot be a time column, or null if it can.</summary>
+    public static string? FindTimeProblem(IReadOnlyList<DatasetColumn> schema, string name) =>
+        schema.FirstOrDefault(column => column.Name == name)?.Kind switch
+        {
+            null => NoColumn(schema, name),
+            ColumnKind.Date or ColumnKind.Integer or ColumnKind.Number => null,
+            var kind =>
+                $"expected dates or numbers in the time column '{name}', got {kind}. If it holds dates, import it with --column {name}=date.",
+        };
+
+    /// <summary>Returns why a column cannot be a group column, or null if it can.</summary>
+    public static string? FindGroupProblem(IReadOnlyList<DatasetColumn> schema, string name) =>
+        schema.FirstOrDefault(column => column.Name == name)?.Kind switch
+        {
+            null => NoColumn(schema, name),
+            ColumnKind.Image or ColumnKind.Vector =>
+                $"expected identifiers in the group column '{name}', got images or vectors.",
+            _ => null,
+        };
+
+    /// <summary>Rejects a policy whose time or group column does not fit a schema.</summary>
+    /// <exception cref="InvalidInputException">A column is missing or has the wrong kind.</exception>
+    public static void Check(SplitPolicy policy, IReadOnlyList<DatasetColumn> schema)
+    {
+        ArgumentNullException.ThrowIfNull(policy);
+        if (policy.Time is { } time && FindTimeProblem(schema, time) is { } timeProblem)
+            throw new InvalidInputException($"splits.time: {timeProblem}");
+        if (policy.Group is { } group && FindGroupProblem(schema, group) is { } groupProblem)
+            throw new InvalidInputException($"splits.group: {groupProblem}");
+    }
+
+    /// <summary>Returns the policy that an import uses. An append keeps its parent's time and group columns and boundaries.</summary>
+    /// <exception cref="InvalidInputException">An append would change how such a dataset is split.</exception>
+    public static SplitPolicy Resolve(SplitPolicy requested, DatasetManifest? parent)
+    {
+        ArgumentNullException.ThrowIfNull(requested);
+        var own = WithoutBoundaries(requested);
+        if (parent?.Splits is not { } kept)
+            return own;
+        if ((kept.Time ?? kept.Group ?? own.Time ?? own.Group) is null)
+            return own;
+
+        var namesColumnsOnly =
+            own == new SplitPolicy { Time = own.Time, Group = own.Group }
+            && (own.Time ?? kept.Time) == kept.Time
+            && (own.Group ?? kept.Group) == kept.Group;
+        if (namesColumnsOnly || own == WithoutBoundaries(kept))
+            return kept;
+        throw new InvalidInputException(
+            $"splits: an append cannot change how {parent.Id} is split ({Describe(kept)}), got {Describe(own)}. Omit the split options, or import all rows again."
+        );
+    }
+
+    /// <summary>Describes a policy in a few words: <c>time column 'day', group column 'shop'</c>.</summary>
+    public static string Describe(SplitPolicy policy)
+    {
+        ArgumentNullException.ThrowIfNull(policy);
+        List<string> parts = [];
+        if (!DecideSplits(policy))
+            parts.Add($"{policy.Kind}".ToLowerInvariant());
+        if (policy.Time is { } time)
+            parts.Add($"time column '{time}'");
+        if (policy.Group is { } group)
+            parts.Add($"group column '{group}'");
+        if (policy is not { Time: not null, Group: null })
+            parts.Add($"seed {policy.Seed}");
+        return string.Join(", ", parts);
+    }
+
+    private static SplitPolicy WithoutBoundaries(SplitPolicy policy) =>
+        policy with
+        {
+            TrainUntil = null,
+            ValidationUntil = null,
+        };
+
+    private static string NoColumn(IReadOnlyList<DatasetColumn> schema, string name) =>
+        $"there is no column '{name}'{NearestName.Hint(name, [.. schema.Select(column => column.Name)])}";
+}
