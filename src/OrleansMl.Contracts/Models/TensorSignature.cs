@@ -54,4 +54,15 @@ public sealed record TensorSignature
     /// <summary>Of an input that was trained on a feature: where its value comes from when a caller gives none, but the keys.</summary>
     [Id(10)]
     public Datasets.FeatureOrigin? Feature { get; init; }
+
+    /// <summary>
+    /// For an input whose column had no missing values in training: the value that replaces a missing one when a file or a dataset is scored,
+    /// written as in a CSV file. Null: nothing is imputed.
+    /// </summary>
+    [Id(11)]
+    public string? ImputedValue { get; init; }
+
+    /// <summary>For an output of a multi-label model that was trained here: the tag that it predicts.</summary>
+    [Id(12)]
+    public string? Tag { get; init; }
 }

@@ -50,7 +50,8 @@ public static class DenseNetworks
             {
                 LossKind.CrossEntropy => DenseLoss.Softmax,
                 LossKind.BinaryCrossEntropy => DenseLoss.Sigmoid,
-                LossKind.MeanSquared when head is { TargetShift: 0, TargetScale: 1 } =>
+                LossKind.MeanSquared
+                    when head is { TargetShift: 0, TargetScale: 1, TargetOffset: null } =>
                     DenseLoss.Squared,
                 _ => null,
             };

@@ -18,12 +18,53 @@ public static class SignatureChanges
         return served
             .Inputs.Select(input => OfInput(input, Named(next.Inputs, input.Name)))
             .Concat(next.Inputs.Select(input => OfAdded(input, Named(served.Inputs, input.Name))))
+            .Concat(KnowsColumns(served) && KnowsColumns(next) ? OfColumns(served, next) : [])
             .Append(OfClasses(served.ClassLabels, next.ClassLabels))
             .Concat(
                 served.Outputs.Select(output => OfOutput(output, Named(next.Outputs, output.Name)))
             )
             .FirstOrDefault(change => change is not null);
     }
+
+    // Imported models and versions of release 0.1.0 don't record their columns.
+    private static bool KnowsColumns(ModelSignature signature) =>
+        signature.Inputs.Any(input => input.Kind is not null);
+
+    private static IEnumerable<string?> OfColumns(ModelSignature served, ModelSignature next) =>
+        served
+            .Inputs.Select(input => OfColumn("input", input, served.Inputs, next.Inputs))
+            .Concat(
+                served.Outputs.Select(output =>
+                    OfColumn("output", output, served.Outputs, next.Outputs)
+                )
+            );
+
+    /// <summary>Finds a tensor that keeps its name but changes its meaning, as <c>column_2</c> does when a file's columns are reordered.</summary>
+    private static string? OfColumn(
+        string role,
+        TensorSignature tensor,
+        IReadOnlyList<TensorSignature> served,
+        IReadOnlyList<TensorSignature> next
+    )
+    {
+        if (Named(next, tensor.Name) is not { } successor)
+            return null;
+        if (tensor.Tag is not null && successor.Tag is not null && tensor.Tag != successor.Tag)
+            return $"uses the {role} '{tensor.Name}' for the tag '{successor.Tag}' instead of '{tensor.Tag}'";
+
+        var (before, after) = (ColumnOf(tensor), ColumnOf(successor));
+        if (before == after)
+            return null;
+        var isRenamed =
+            ColumnNames.IsRenamedColumn(tensor.Name, before, after)
+            && next.All(other => ColumnOf(other) != before)
+            && served.All(other => ColumnOf(other) != after);
+        return isRenamed
+            ? null
+            : $"uses the {role} '{tensor.Name}' for the column '{after}' instead of '{before}'";
+    }
+
+    private static string ColumnOf(TensorSignature tensor) => tensor.Column ?? tensor.Name;
 
     private static string? OfInput(TensorSignature served, TensorSignature? next) =>
         next is null ? $"takes no input '{served.Name}'"

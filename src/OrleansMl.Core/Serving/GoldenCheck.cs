@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 
@@ -43,8 +42,8 @@ public static class GoldenCheck
                 expected,
                 $"is {actual.Datatype} [{string.Join(", ", actual.Shape)}] in the exported model, {expected.Datatype} [{string.Join(", ", expected.Shape)}] in the trained one"
             );
-        if (expected.Datatype == "FP32")
-            return CompareSingles(expected, actual);
+        if (expected.Datatype is "FP32" or "FP64")
+            return CompareNumbers(expected, actual);
         if (!actual.Data.Span.SequenceEqual(expected.Data.Span))
         {
             var at = actual.Data.Span.CommonPrefixLength(expected.Data.Span);
@@ -53,27 +52,27 @@ public static class GoldenCheck
         return 0;
     }
 
-    private static double CompareSingles(InferenceTensor expected, InferenceTensor actual)
+    private static double CompareNumbers(InferenceTensor expected, InferenceTensor actual)
     {
-        var trained = MemoryMarshal.Cast<byte, float>(expected.Data.Span);
-        var served = MemoryMarshal.Cast<byte, float>(actual.Data.Span);
+        var trained = TensorValues.Numbers(expected);
+        var served = TensorValues.Numbers(actual);
         if (trained.Length != served.Length)
             throw Differs(expected, $"has {served.Length} elements, expected {trained.Length}");
         var largest = 0.0;
         for (var i = 0; i < trained.Length; i++)
         {
-            var difference =
-                Math.Abs((double)trained[i] - served[i])
-                / Math.Max(1, Math.Abs((double)trained[i]));
+            var difference = Math.Abs(trained[i] - served[i]) / Math.Max(1, Math.Abs(trained[i]));
             // Not-a-number compares as no difference at all, so the sense of the comparison matters.
             if (!(difference <= Tolerance))
                 throw Differs(
                     expected,
-                    $"is {served[i]} at element {i} in the exported model and {trained[i]} in the trained one; a difference of {Tolerance} is allowed"
+                    $"is {Show(served[i])} at element {i} in the exported model and {Show(trained[i])} in the trained one; a difference of {Tolerance} is allowed"
                 );
             largest = Math.Max(largest, difference);
         }
         return largest;
+
+        string Show(double value) => expected.Datatype == "FP32" ? $"{(float)value}" : $"{value}";
     }
 
     private static InvalidInputException Differs(InferenceTensor expected, string what) =>

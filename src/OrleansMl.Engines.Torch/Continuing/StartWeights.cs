@@ -46,7 +46,7 @@ internal static class StartWeights
             arrays,
             name =>
             {
-                var tensor = file.Get(name);
+                var tensor = file.Get(continuation.Start.StoredName(name));
                 return (tensor.Shape, tensor.AsSingles().ToArray());
             }
         );

@@ -86,11 +86,11 @@ internal static class TableColumnWriter
             ? tag.IsIn(column.Texts![row]!)
             : RequiredNumber(head, column, row, place) != 0;
 
-    /// <summary>A target that must be there.</summary>
+    /// <summary>Returns a target that must be present, less its output's offset.</summary>
     /// <exception cref="InvalidInputException">It is missing or not finite.</exception>
     public static float RequiredNumber(HeadPlan head, ColumnBatch column, int row, long place)
     {
-        var value = (float)RawNumber(column, row);
+        var value = (float)(RawNumber(column, row) - (head.TargetOffset ?? 0));
         return float.IsFinite(value)
             ? value
             : throw new InvalidInputException(

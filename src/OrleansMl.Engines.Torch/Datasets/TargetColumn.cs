@@ -39,6 +39,6 @@ internal abstract record TargetColumn
     /// <summary>0 or 1 a row.</summary>
     public sealed record Binary(RowStore<float> Flags) : TargetColumn;
 
-    /// <summary>A value a row in its own unit.</summary>
+    /// <summary>A value a row in its own unit, less the output's offset.</summary>
     public sealed record Number(RowStore<float> Values) : TargetColumn;
 }

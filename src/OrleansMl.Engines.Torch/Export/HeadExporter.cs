@@ -6,8 +6,11 @@ using static OrleansMl.Engines.Torch.Export.GraphWriter;
 namespace OrleansMl.Engines.Torch.Export;
 
 /// <summary>Writes the way from a head's logits or value to the outputs that callers read.</summary>
-internal sealed class HeadExporter(GraphWriter graph)
+internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> heads)
 {
+    private readonly IReadOnlyList<int[]> _quantileGroups = QuantileGroups.Of(heads);
+    private readonly Dictionary<string, string> _numbers = [];
+
     /// <summary>Writes the outputs of <paramref name="head"/>, of which the last layer gave <paramref name="x"/>; a representation is what its first one gets.</summary>
     public void Write(HeadPlan head, string x)
     {
@@ -31,8 +34,7 @@ internal sealed class HeadExporter(GraphWriter graph)
                 graph.Node("Greater", [probability, graph.Floats([], 0.5f)], output: head.Name);
                 break;
             case FeatureType.Number:
-                var scaled = graph.Node("Mul", [Column(x), graph.Floats([], head.TargetScale)]);
-                graph.Node("Add", [scaled, graph.Floats([], head.TargetShift)], output: head.Name);
+                WriteNumber(head, Answer(head, x));
                 break;
             case FeatureType.Representation:
                 graph.Node("Identity", [x], output: head.Name);
@@ -71,9 +73,50 @@ internal sealed class HeadExporter(GraphWriter graph)
                 graph.Node("Greater", [mean, graph.Floats([], 0.5f)], output: head.Name);
                 break;
             default:
-                graph.Node("Identity", [mean], output: head.Name);
+                WriteNumber(head, mean);
                 break;
         }
+    }
+
+    /// <summary>Writes a regression output. Quantiles of one column wait for the last of them, and are then sorted in each row.</summary>
+    private void WriteNumber(HeadPlan head, string value)
+    {
+        _numbers[head.Name] = value;
+        var group = _quantileGroups.FirstOrDefault(group =>
+            group.Any(i => heads[i].Name == head.Name)
+        );
+        List<HeadPlan> members = group is null ? [head] : [.. group.Select(i => heads[i])];
+        if (!members.TrueForAll(member => _numbers.ContainsKey(member.Name)))
+            return;
+
+        // An insertion sort of whole columns: a model has at most 16 such outputs.
+        var values = members.ConvertAll(member => _numbers[member.Name]);
+        for (var next = 1; next < values.Count; next++)
+        {
+            for (var i = next; i > 0; i--)
+            {
+                string[] pair = [values[i - 1], values[i]];
+                (values[i - 1], values[i]) = (graph.Node("Min", pair), graph.Node("Max", pair));
+            }
+        }
+
+        foreach (var (member, sorted) in members.Zip(values))
+            WriteWithOffset(member, sorted);
+    }
+
+    private void WriteWithOffset(HeadPlan head, string value)
+    {
+        if (head.TargetOffset is not { } offset)
+        {
+            graph.Node("Identity", [value], output: head.Name);
+            return;
+        }
+        var wide = graph.Node(
+            "Cast",
+            [value],
+            [Integer("to", (long)TensorProto.Types.DataType.Double)]
+        );
+        graph.Node("Add", [wide, graph.Double(offset)], output: head.Name);
     }
 
     /// <summary>The label of the largest score, or of classes that have an order, the middle of the probabilities, as <see cref="HeadPlan.ClassOf"/> has it.</summary>

@@ -79,7 +79,7 @@ internal static class OnnxExporter
         model.Graph.Input.AddRange(signature.Inputs.Select(ValueInfo));
         model.Graph.Output.AddRange(signature.Outputs.Select(ValueInfo));
         var graph = new GraphWriter(model.Graph);
-        var heads = new HeadExporter(graph);
+        var heads = new HeadExporter(graph, plan.Heads);
         if (models.Count == 1)
             WriteNodes(models[0], "", graph, heads.Write);
         else

@@ -34,6 +34,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private readonly StartedTrees? _start;
     private readonly List<double> _lengths = [];
     private readonly List<IFittedModel> _models = [];
+    private readonly List<string> _warnings = [];
     private TreesState _trees = new();
     private TreesLearner? _growing;
     private int _foldsDone;
@@ -93,7 +94,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     public double Seconds => _clock.Seconds;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Notes => [];
+    public IReadOnlyList<string> Notes => _warnings;
 
     /// <summary>Whether it ended where the job says that it is to pause.</summary>
     public bool IsPaused { get; private set; }
@@ -297,7 +298,8 @@ internal sealed class FittedTraining : ITrainingAttempt
                 _plan.Continuation,
                 _job.Dataset,
                 since => Parts(_models, since),
-                since => Parts([_start!], since)
+                since => Parts([_start!], since),
+                _warnings
             );
         var metrics = new ModelMetrics(_plan.Model.Heads, _baselines);
         Add(_models, new RowPart(0, 0, table.Rows), [metrics]);
@@ -339,15 +341,18 @@ internal sealed class FittedTraining : ITrainingAttempt
     private IReadOnlyList<HeadPrediction> Mean(
         IReadOnlyList<IReadOnlyList<HeadPrediction>> answers
     ) =>
-        [
-            .. _plan.Model.Heads.Select(
-                (head, i) =>
-                    HeadPrediction.Mean(
-                        head,
-                        [.. answers.Select((answer, m) => (_members[m].Weight, answer[i]))]
-                    )
-            ),
-        ];
+        HeadPrediction.SortQuantiles(
+            _plan.Model.Heads,
+            [
+                .. _plan.Model.Heads.Select(
+                    (head, i) =>
+                        HeadPrediction.Mean(
+                            head,
+                            [.. answers.Select((answer, m) => (_members[m].Weight, answer[i]))]
+                        )
+                ),
+            ]
+        );
 
     private MetricPoint Point(string series, IReadOnlyDictionary<string, double> values) =>
         new()

@@ -63,6 +63,7 @@ internal sealed class Evaluator(
             var mean = loss.Of(outputs, there).item<float>();
             foreach (var metrics in into)
                 metrics.AddLoss(mean, count);
+            var predictions = HeadPrediction.Of(network.Plan.Heads, outputs);
             for (var i = 0; i < outputs.Count; i++)
             {
                 if (network.Plan.Heads[i].Type is FeatureType.Representation)
@@ -73,7 +74,7 @@ internal sealed class Evaluator(
                 }
                 else
                 {
-                    Add(into, i, outputs[i], batch.Targets[i]);
+                    Add(into, i, predictions[i], batch.Targets[i]);
                 }
             }
         }
@@ -82,12 +83,11 @@ internal sealed class Evaluator(
     private void Add(
         IReadOnlyList<ModelMetrics> into,
         int index,
-        torch.Tensor output,
+        HeadPrediction prediction,
         torch.Tensor target
     )
     {
         var head = network.Plan.Heads[index];
-        var prediction = HeadPrediction.Of(head, output);
         switch (head.Type)
         {
             case FeatureType.Category:

@@ -7,10 +7,41 @@ using TorchSharp;
 namespace OrleansMl.Engines.Torch.Training;
 
 /// <summary>What a head says of some rows, as the exported graph says it.</summary>
-/// <param name="Values">Category: probabilities, rows × classes. Binary: the probability of true. Number: the value in its own unit. Representation: rows × width.</param>
+/// <param name="Values">Category: probabilities, rows × classes. Binary: the probability of true. Number: the value in its own unit, less <see cref="HeadPlan.TargetOffset"/>. Representation: rows × width.</param>
 /// <param name="Classes">Category: the class of the largest logit; else empty.</param>
 internal sealed record HeadPrediction(float[] Values, int[] Classes)
 {
+    /// <summary>Converts all of a network's outputs, with quantiles in order.</summary>
+    public static IReadOnlyList<HeadPrediction> Of(
+        IReadOnlyList<HeadPlan> heads,
+        IReadOnlyList<torch.Tensor> outputs
+    ) => SortQuantiles(heads, [.. heads.Select((head, i) => Of(head, outputs[i]))]);
+
+    /// <summary>Sorts each row's quantiles of one column, as the exported graph does. The given arrays are not changed.</summary>
+    public static IReadOnlyList<HeadPrediction> SortQuantiles(
+        IReadOnlyList<HeadPlan> heads,
+        IReadOnlyList<HeadPrediction> predictions
+    )
+    {
+        var sorted = predictions.ToArray();
+        foreach (var group in QuantileGroups.Of(heads))
+        {
+            foreach (var head in group)
+                sorted[head] = new HeadPrediction([.. predictions[head].Values], []);
+
+            var values = new float[group.Length];
+            for (var row = 0; row < sorted[group[0]].Values.Length; row++)
+            {
+                for (var i = 0; i < group.Length; i++)
+                    values[i] = sorted[group[i]].Values[row];
+                Array.Sort(values);
+                for (var i = 0; i < group.Length; i++)
+                    sorted[group[i]].Values[row] = values[i];
+            }
+        }
+        return sorted;
+    }
+
     /// <summary>From a head's output.</summary>
     public static HeadPrediction Of(HeadPlan head, torch.Tensor output)
     {

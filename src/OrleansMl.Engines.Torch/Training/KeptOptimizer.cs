@@ -42,10 +42,16 @@ internal static class KeptOptimizer
     )
     {
         var file = SafetensorsFile.Read(path);
-        var first = parameters.Trained[0].Spec.Name;
+        // Not the first parameter: that may belong to a new input.
+        var first = parameters
+            .Trained.Select(parameter => parameter.Spec.Name)
+            .FirstOrDefault(continuation.Weights.Parameters.ContainsKey);
         if (
-            !file.Metadata.TryGetValue(StepsKey, out var steps)
-            || optimizer.Slots.Any(slot => file.Find(NameOf(slot, first)) is null)
+            first is null
+            || !file.Metadata.TryGetValue(StepsKey, out var steps)
+            || optimizer.Slots.Any(slot =>
+                file.Find(NameOf(slot, continuation.Start.StoredName(first))) is null
+            )
         )
             return 0;
         foreach (var slot in optimizer.Slots)
@@ -56,7 +62,7 @@ internal static class KeptOptimizer
                 arrays,
                 name =>
                 {
-                    var tensor = file.Get(NameOf(slot, name));
+                    var tensor = file.Get(NameOf(slot, continuation.Start.StoredName(name)));
                     return (tensor.Shape, tensor.AsSingles().ToArray());
                 }
             );

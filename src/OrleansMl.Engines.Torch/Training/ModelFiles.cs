@@ -50,7 +50,7 @@ internal sealed class ModelFiles(string folder)
         Write(
             [new LearntModel(network.Plan, network.Parameters.ToNamed())],
             tables.RawInputs,
-            [.. network.Plan.Heads.Select((head, i) => HeadPrediction.Of(head, outputs[i]))],
+            HeadPrediction.Of(network.Plan.Heads, outputs),
             kept
         );
     }
@@ -148,6 +148,14 @@ internal sealed class ModelFiles(string folder)
                     signature[head.Name],
                     [prediction.Values.Length / width, width],
                     floats
+                );
+                break;
+            case FeatureType.Number when head.TargetOffset is { } offset:
+                var doubles = Array.ConvertAll(prediction.Values, value => value + offset);
+                yield return Tensor(
+                    signature[head.Name],
+                    [doubles.Length],
+                    MemoryMarshal.AsBytes(doubles.AsSpan()).ToArray()
                 );
                 break;
             default:

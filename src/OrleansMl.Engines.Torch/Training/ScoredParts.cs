@@ -16,33 +16,42 @@ internal static class ScoredParts
     /// <param name="dataset">Where the rows are from.</param>
     /// <param name="now">Scores the model, rows up to a version apart.</param>
     /// <param name="before">Scores what it went on from.</param>
+    /// <param name="warnings">Receives a warning for each way in which a warm start ended worse.</param>
     public static Evaluation Of(
         SplitTable table,
         ModelPlan plan,
         Continuation? continuation,
         DatasetManifest dataset,
         Func<int?, PartedScores> now,
-        Func<int?, PartedScores> before
+        Func<int?, PartedScores> before,
+        List<string> warnings
     )
     {
-        var since =
-            continuation?.Start is { } start && start.Knows(dataset)
-                ? start.Dataset?.Version
-                : null;
+        var since = continuation?.Start.Knows(dataset) is true
+            ? continuation.Start.Dataset?.Version
+            : null;
         var after = now(since);
         var evaluation = after.All.ToEvaluation(table.Split);
+        if (continuation is not null)
+        {
+            warnings.AddRange(WarmStartWarnings.AgainstBaseline(plan, continuation, evaluation));
+            warnings.AddRange(WarmStartWarnings.OfNewClasses(plan, continuation, evaluation));
+        }
         // A model whose outputs are all new never answered before.
         if (continuation?.Weights.Heads.Count != plan.Heads.Count)
             return evaluation with { Parts = after.ToParts(null), Since = since };
         var then = before(since);
-        return evaluation with
+        var start = then.All.ToEvaluation(table.Split);
+        evaluation = evaluation with
         {
             Metrics = evaluation
                 .Metrics.Concat(Forgetting.Of(plan, table.Parts, since, then, after))
                 .ToDictionary(),
             Parts = after.ToParts(then),
             Since = since,
-            RecallBefore = Forgetting.RecallOf(then.All.ToEvaluation(table.Split)),
+            RecallBefore = Forgetting.RecallOf(start),
         };
+        warnings.AddRange(WarmStartWarnings.AgainstStart(plan, continuation, evaluation, start));
+        return evaluation;
     }
 }

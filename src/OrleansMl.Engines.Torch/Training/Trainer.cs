@@ -166,8 +166,12 @@ internal sealed class Trainer : TrainingAttempt
     /// <inheritdoc/>
     public override IReadOnlyList<string> Notes =>
         _workers is { Count: var wanted } && _part.Of < wanted
-            ? [$"Trained by {_part.Of} of {wanted} workers: no more slots were free when it began."]
-            : [];
+            ?
+            [
+                $"Trained by {_part.Of} of {wanted} workers: no more slots were free when it began.",
+                .. base.Notes,
+            ]
+            : base.Notes;
 
     /// <inheritdoc/>
     public override void Write(ModelFiles files) =>

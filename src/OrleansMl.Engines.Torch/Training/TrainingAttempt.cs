@@ -20,6 +20,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     private readonly IReadOnlyList<OutputBaseline> _baselines;
     private readonly Continuation? _continuation;
     private readonly IReadOnlyList<float[]> _start = [];
+    private readonly List<string> _warnings = [];
     private long _lastCheckpoint;
 
     private protected TrainingAttempt(
@@ -105,7 +106,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     }
 
     /// <summary>What the person who asked should hear of the course of the training.</summary>
-    public virtual IReadOnlyList<string> Notes => [];
+    public virtual IReadOnlyList<string> Notes => _warnings;
 
     /// <summary>Writes the model.</summary>
     public virtual void Write(ModelFiles files) => files.Write(Network, Tables, Device);
@@ -120,7 +121,15 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     {
         return table.Parts.Count == 1 && _continuation is null
             ? Score(table).ToEvaluation(table.Split)
-            : ScoredParts.Of(table, Network.Plan, _continuation, _job.Dataset, Scores, Before);
+            : ScoredParts.Of(
+                table,
+                Network.Plan,
+                _continuation,
+                _job.Dataset,
+                Scores,
+                Before,
+                _warnings
+            );
 
         PartedScores Scores(int? since) =>
             PartedScores.Of(

@@ -73,11 +73,27 @@ internal sealed class ScoredHead
                 metrics
                     .Number(index)
                     .Add(
-                        Values(outputs, _head.Name),
-                        [.. rows.Select(row => (float)NumberOf(truth, row))]
+                        Predictions(outputs),
+                        [
+                            .. rows.Select(row =>
+                                (float)(NumberOf(truth, row) - (_head.TargetOffset ?? 0))
+                            ),
+                        ]
                     );
                 break;
         }
+    }
+
+    /// <summary>Returns a regression's predictions less the output's offset, which changes no metric.</summary>
+    private ReadOnlySpan<float> Predictions(IReadOnlyList<InferenceTensor> outputs)
+    {
+        if (_head.TargetOffset is not { } offset)
+            return Values(outputs, _head.Name);
+        var values = outputs.First(output => output.Name == _head.Name).Data.Span;
+        return Array.ConvertAll(
+            MemoryMarshal.Cast<byte, double>(values).ToArray(),
+            value => (float)(value - offset)
+        );
     }
 
     private static ReadOnlySpan<float> Values(

@@ -60,7 +60,7 @@ public sealed class ContinuedTrainingTests : IDisposable
         // It never gave the class that it didn't know.
         Assert.Equal(0, test.RecallBefore["elder"]);
         Assert.Contains(
-            "Goes on from before@1; new to it: the input 'shoe', the class 'elder'.",
+            "Warm start from before@1; new: the input 'shoe', the class 'elder'.",
             outcome.Notes
         );
     }

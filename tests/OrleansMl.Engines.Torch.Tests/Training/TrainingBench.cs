@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Engines.Onnx;
@@ -58,7 +59,14 @@ internal sealed class TrainingBench : IDisposable
         };
 
     /// <summary>Lets the engine that serves answer the rows that the trained model answered.</summary>
-    public static void CheckExport(TrainingOutcome outcome)
+    public static void CheckExport(TrainingOutcome outcome) =>
+        GoldenCheck.Verify(
+            RunExport(outcome),
+            GoldenSample.Parse(File.ReadAllBytes(outcome.GoldenPath))
+        );
+
+    /// <summary>Returns the exported model's predictions for the golden rows.</summary>
+    public static IReadOnlyList<InferenceTensor> RunExport(TrainingOutcome outcome)
     {
         using var services = new ServiceCollection()
             .AddLogging()
@@ -68,7 +76,8 @@ internal sealed class TrainingBench : IDisposable
         using var session = services
             .GetRequiredService<IInferenceEngine>()
             .Load(outcome.OnnxPath, outcome.Signature!);
-        GoldenCheck.Verify(session, GoldenSample.Parse(File.ReadAllBytes(outcome.GoldenPath)));
+        var sample = GoldenSample.Parse(File.ReadAllBytes(outcome.GoldenPath));
+        return session.Run(sample.Inputs, [.. sample.Outputs.Select(output => output.Name)]);
     }
 
     public static string Sha256(string path) =>

@@ -27,4 +27,12 @@ public sealed record JobNotes
     /// <summary>How the rows got their features; null: the model uses no feature view.</summary>
     [Id(4)]
     public Datasets.FeatureJoinSummary? Features { get; init; }
+
+    /// <summary>The columns in which missing values were imputed.</summary>
+    [Id(10)]
+    public IReadOnlyList<ImputedColumn> Imputed
+    {
+        get => field ?? [];
+        init;
+    }
 }

@@ -41,14 +41,17 @@ public sealed class DatasetInputs
         var byName = new Dictionary<string, DatasetColumn>(schema.Count);
         foreach (var column in schema)
             byName.TryAdd(column.Name, column);
+        var byInputName = inputs.InputOnlyNames.Any(byName.ContainsKey);
+        var trained = signature.Inputs.Select(input => input.Column ?? input.Name).ToHashSet();
         var columns = new InputColumn[inputs.Count];
         for (var i = 0; i < columns.Length; i++)
         {
             var input = signature.Inputs[i];
-            // The column of training comes first: another one may have the input's name.
+            // The training column comes first, and one input's column never stands in for another input of that name.
             var column =
-                (input.Column is null ? null : byName.GetValueOrDefault(input.Column))
-                ?? byName.GetValueOrDefault(input.Name)
+                (byInputName ? byName.GetValueOrDefault(input.Name) : null)
+                ?? byName.GetValueOrDefault(input.Column ?? input.Name)
+                ?? (trained.Contains(input.Name) ? null : byName.GetValueOrDefault(input.Name))
                 ?? throw new InvalidInputException(
                     $"The model's input '{input.Name}' has no column of its name{(input.Column is null ? "" : $", nor is there '{input.Column}', which it was trained on")}; the dataset has {Names(schema)}."
                 );

@@ -15,6 +15,10 @@ public sealed class ModelInputs
     private readonly int[] _shares;
     private readonly Dictionary<byte[], int>.AlternateLookup<ReadOnlySpan<byte>> _places;
 
+    // Inputs whose own name is the column of another input, and the names that show that a request uses input names.
+    private readonly Dictionary<byte[], int> _shadowed = new(Utf8Names.Comparer);
+    private readonly List<string> _inputOnlyNames = [];
+
     private ModelInputs(ModelSignature signature)
     {
         // What has a default belongs to a call, not to its rows; it comes last.
@@ -27,16 +31,30 @@ public sealed class ModelInputs
         _names = [.. _inputs.Select(input => Encoding.UTF8.GetBytes(input.Signature.Name))];
         _shares = new int[_inputs.Length];
         var places = new Dictionary<byte[], int>(_inputs.Length, Utf8Names.Comparer);
-        for (var i = 0; i < _names.Length; i++)
-            places.TryAdd(_names[i], i);
         var byColumn = new Dictionary<string, int>(_inputs.Length);
         for (var i = 0; i < _names.Length; i++)
         {
-            var column = signature.Inputs[i].Column ?? signature.Inputs[i].Name;
-            _shares[i] = byColumn.TryAdd(column, i) ? -1 : byColumn[column];
+            _shares[i] = byColumn.TryAdd(ColumnOf(i), i) ? -1 : byColumn[ColumnOf(i)];
             SharesColumns |= _shares[i] >= 0;
-            // An input's own name comes before another one's column.
-            places.TryAdd(Encoding.UTF8.GetBytes(column), i);
+            places.TryAdd(Encoding.UTF8.GetBytes(ColumnOf(i)), i);
+        }
+
+        // An exact column name wins over an input's name, which may be a normalized form of another column.
+        var shadowed = new HashSet<string>();
+        for (var i = 0; i < _names.Length; i++)
+        {
+            var name = _inputs[i].Signature.Name;
+            if (name == ColumnOf(i) || !byColumn.ContainsKey(name))
+                places[_names[i]] = i;
+            else if (shadowed.Add(name))
+                _shadowed[_names[i]] = i;
+        }
+
+        for (var i = 0; i < _names.Length; i++)
+        {
+            var name = _inputs[i].Signature.Name;
+            if (shadowed.Contains(ColumnOf(i)) && !byColumn.ContainsKey(name))
+                _inputOnlyNames.Add(name);
         }
         _places = places.GetAlternateLookup<ReadOnlySpan<byte>>();
     }
@@ -60,9 +78,24 @@ public sealed class ModelInputs
     public int Find(ReadOnlySpan<byte> name, out byte[]? known) =>
         _places.TryGetValue(name, out known, out var place) ? place : -1;
 
+    /// <summary>Finds an input like <see cref="Find"/>, but prefers an input's own name to another input's column.</summary>
+    public int FindByInputName(ReadOnlySpan<byte> name) =>
+        _shadowed.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out var place)
+            ? place
+            : Find(name, out _);
+
+    /// <summary>Whether a name is both an input's name and another input's column, as <c>margin</c> can be with the columns <c>margin %</c> and <c>margin</c>.</summary>
+    public bool HasAmbiguousNames => _shadowed.Count > 0;
+
+    /// <summary>Names such as <c>margin_2</c> that show that a row uses input names, not column names, where the two are ambiguous.</summary>
+    public IReadOnlyList<string> InputOnlyNames => _inputOnlyNames;
+
     /// <summary>Whether several inputs were trained on one column.</summary>
     public bool SharesColumns { get; }
 
     /// <summary>The first input that was trained on the same column, whose value this one gets where it is given none; -1: it has its own.</summary>
     public int SharedWith(int place) => _shares[place];
+
+    private string ColumnOf(int place) =>
+        _inputs[place].Signature.Column ?? _inputs[place].Signature.Name;
 }

@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Training.Architectures;
 /// <summary>
 /// One output feature. The exported graph gives, for Category: <c>{Name}</c> BYTES N (or INT64 N when the labels are whole
 /// numbers) and <c>{Name}_probabilities</c> FP32 N×C; for Binary: <c>{Name}</c> BOOL N and <c>{Name}_probability</c> FP32 N; for
-/// Number: <c>{Name}</c> FP32 N; for Representation: <c>{Name}</c> FP32 N×W, what the combiner gives.
+/// Number: <c>{Name}</c> FP32 N, or FP64 N with a <see cref="TargetOffset"/>; for Representation: <c>{Name}</c> FP32 N×W, what the combiner gives.
 /// </summary>
 public sealed record HeadPlan
 {
@@ -63,6 +63,12 @@ public sealed record HeadPlan
 
     /// <summary>Number: above 0.</summary>
     public float TargetScale { get; init; } = 1;
+
+    /// <summary>
+    /// Number: subtracted in double precision before training and added back by the graph, whose output is then FP64. It keeps the digits of a
+    /// target that is large compared with its spread. <see cref="TargetShift"/> applies to the remainder. Null: FP32 is precise enough.
+    /// </summary>
+    public double? TargetOffset { get; init; }
 
     /// <summary>Weight of its loss in the sum.</summary>
     public float Weight { get; init; } = 1;

@@ -186,14 +186,32 @@ internal static class HeadPlanner
     )
     {
         if (then is { Type: FeatureType.Number })
-            return head with { TargetShift = then.TargetShift, TargetScale = then.TargetScale };
+        {
+            head = head with
+            {
+                TargetShift = then.TargetShift,
+                TargetScale = then.TargetScale,
+                TargetOffset = then.TargetOffset,
+            };
+            return then.TargetOffset is null && TargetPrecision.NeedsDouble(column.Train)
+                ? TargetPrecision.WithOffset(head, then.TargetShift)
+                : head;
+        }
+
         var scaling = Scaling.Of(column.Train, output.Preprocessing.Scaling);
         if (!float.IsFinite((float)scaling.Shift))
             return column.Refuse<HeadPlan>(
                 "column",
                 $"'{column.Name}' has values that 32-bit floats can't hold; scale it before the import."
             );
-        return head with { TargetShift = (float)scaling.Shift, TargetScale = scaling.FiniteScale };
+        var offset = TargetPrecision.NeedsDouble(column.Train) ? column.Train.Mean : null;
+        return head with
+        {
+            TargetOffset = offset,
+            // Without scaling the shift is 0, and the offset alone centers the target.
+            TargetShift = scaling.Shift == 0 ? 0 : (float)(scaling.Shift - (offset ?? 0)),
+            TargetScale = scaling.FiniteScale,
+        };
     }
 
     /// <summary>What the classes weigh; none: all alike.</summary>

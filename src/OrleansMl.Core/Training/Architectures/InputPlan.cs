@@ -19,4 +19,7 @@ public sealed record InputPlan(
 {
     /// <summary>The column as its dataset describes it; null where nothing but the transform is known.</summary>
     public DatasetColumn? Source { get; init; }
+
+    /// <summary>The value that replaces a missing one when rows are scored; see <see cref="Contracts.Models.TensorSignature.ImputedValue"/>.</summary>
+    public string? ImputedValue { get; init; }
 }

@@ -61,6 +61,7 @@ internal static class InputPlanner
         return new InputPlan(input.Name, column.Name, transform, layers, width)
         {
             Source = column.Column,
+            ImputedValue = ImputedValues.Of(input, column, transform, then),
         };
     }
 

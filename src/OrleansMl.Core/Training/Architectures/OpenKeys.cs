@@ -63,9 +63,7 @@ internal static class OpenKeys
         if (config.Online is not null)
             return Online(config);
         if (start is not null)
-            return config is { Rows: LearntRows.New, StartFrom.Take: StartPart.All }
-                ? Continue(config, dataset, start)
-                : Step(config, dataset);
+            return WarmStart(config, dataset, start);
         var newton = config.Trainer.Optimizer.Kind is OptimizerKind.Newton;
         var solved =
             newton
@@ -75,6 +73,37 @@ internal static class OpenKeys
                 && WorkOf(config, dataset) <= MostSolvedWork
             );
         return solved ? Solve(config, newton) : Step(config, dataset);
+    }
+
+    private static (TrainingConfig, IReadOnlyList<ChosenKey>) WarmStart(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart start
+    )
+    {
+        if (config.StartFrom?.Take is not StartPart.All)
+            return Step(config, dataset);
+        if (!NewTargets.AreIn(config, dataset, start))
+            return config.Rows is LearntRows.New
+                ? Continue(config, dataset, start)
+                : Step(config, dataset);
+
+        // A new class starts from random weights and must outweigh the trained ones, which takes as many steps as a first training.
+        var all = RowsOf(dataset, "train");
+        var rows = all;
+        List<ChosenKey> replay = [];
+        if (config.Rows is LearntRows.New)
+        {
+            (config, replay) = Replay(config, dataset, start);
+            rows = Math.Min(all, NewTrainingRows(dataset, start) + (config.Replay ?? 0));
+        }
+        var (decided, chosen) = Step(
+            config,
+            dataset,
+            rows,
+            StepDefaults.NewClassRate(start.Plan, rows)
+        );
+        return (decided, [.. replay, .. chosen]);
     }
 
     /// <summary>Whether nothing but weighted sums stands between the inputs and the outputs, and the losses are those that Newton's method is for.</summary>
@@ -125,11 +154,23 @@ internal static class OpenKeys
     private static (TrainingConfig, IReadOnlyList<ChosenKey>) Step(
         TrainingConfig config,
         DatasetManifest dataset
+    ) =>
+        Step(
+            config,
+            dataset,
+            RowsOf(dataset, "train"),
+            StepDefaults.LearningRate(RowsOf(dataset, "train"))
+        );
+
+    private static (TrainingConfig, IReadOnlyList<ChosenKey>) Step(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        long rows,
+        double learningRate
     )
     {
         var chosen = new List<ChosenKey>();
         var trainer = config.Trainer;
-        var rows = RowsOf(dataset, "train");
         if (!config.Says("trainer.batch_size"))
         {
             trainer = trainer with
@@ -163,9 +204,7 @@ internal static class OpenKeys
         if (!config.Says("trainer.optimizer.learning_rate"))
         {
             // The mean of several slots' steps may go further than one slot's.
-            var rate =
-                StepDefaults.LearningRate(rows)
-                * Math.Min(2, Math.Sqrt(config.Workers?.Count ?? 1));
+            var rate = learningRate * Math.Min(2, Math.Sqrt(config.Workers?.Count ?? 1));
             rate = Math.Round(rate, 5);
             trainer = trainer with { Optimizer = trainer.Optimizer with { LearningRate = rate } };
             chosen.Add(new ChosenKey("trainer.optimizer.learning_rate", Write(rate)));

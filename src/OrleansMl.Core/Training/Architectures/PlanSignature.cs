@@ -28,6 +28,7 @@ public static class PlanSignature
                         Kind = input.Source?.Kind,
                         Values = Values(input.Transform),
                         Feature = input.Source?.Feature,
+                        ImputedValue = input.ImputedValue,
                     }
                 ),
             ],
@@ -44,6 +45,7 @@ public static class PlanSignature
                                     || head.Tag is not null
                                         ? null
                                         : head.Column,
+                                Tag = head.Tag?.Value,
                             }
                         )
                 ),
@@ -85,7 +87,8 @@ public static class PlanSignature
             : [];
     }
 
-    private static TensorSignature Input(InputPlan input) =>
+    /// <summary>Returns an input's name, datatype and shape.</summary>
+    internal static TensorSignature Input(InputPlan input) =>
         input.Transform switch
         {
             ImageTransform image => Tensor(
@@ -145,7 +148,10 @@ public static class PlanSignature
                 Tensor(head.Name, "BOOL", -1),
                 Tensor(ProbabilityOutput(head), "FP32", -1),
             ],
-            FeatureType.Number => [Tensor(head.Name, "FP32", -1)],
+            FeatureType.Number =>
+            [
+                Tensor(head.Name, head.TargetOffset is null ? "FP32" : "FP64", -1),
+            ],
             FeatureType.Representation => [Tensor(head.Name, "FP32", -1, width)],
             _ => throw new NotSupportedException(
                 $"An output of type {head.Type} has no signature."

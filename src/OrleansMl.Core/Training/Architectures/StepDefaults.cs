@@ -70,6 +70,20 @@ internal static class StepDefaults
     public static double LearningRate(long rows) =>
         rows < StepsPerEpoch * ManyRows.BatchSize ? 0.003 : ManyRows.Optimizer.LearningRate;
 
+    /// <summary>
+    /// Returns the peak learning rate of a warm start with new classes. Adam moves a weight by about this much per step, and the few weights of a
+    /// narrow linear model have to move far.
+    /// </summary>
+    public static double NewClassRate(ModelPlan start, long rows)
+    {
+        var isLinear =
+            start.Combiner.Count == 0
+            && start.Inputs.All(input => ParameterNames.OfLayers("", input.Encoder).Count == 0);
+        return isLinear
+            ? Math.Clamp(0.3 / start.CombinerWidth, LearningRate(rows), 0.05)
+            : LearningRate(rows);
+    }
+
     /// <summary>Ends long trainings when the validation rows are predicted no better; null: nothing to judge by, or no need.</summary>
     public static EarlyStoppingConfig? EarlyStopping(int epochs, long validationRows) =>
         epochs > ManyRows.Epochs && validationRows >= JudgingRows

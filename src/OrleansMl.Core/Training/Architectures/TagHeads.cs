@@ -12,12 +12,14 @@ internal static class TagHeads
     /// <param name="width">Features that the combiner gives.</param>
     /// <param name="columns">The dataset's.</param>
     /// <param name="names">Those that are taken.</param>
+    /// <param name="earlier">The outputs of a warm start's version. A tag keeps its name there, because generated names depend on the tags' order.</param>
     public static IReadOnlyList<HeadPlan> Plan(
         OutputFeatureConfig output,
         string path,
         int width,
         PlannedColumns columns,
-        FeatureNames names
+        FeatureNames names,
+        IReadOnlyList<HeadPlan> earlier
     )
     {
         if (columns.Find(output.Column, output.Type, path) is not { } column)
@@ -39,7 +41,13 @@ internal static class TagHeads
         [
             .. tags.Select(tag => new HeadPlan
             {
-                Name = names.Of($"{output.Name}_{tag.Tag}"),
+                Name =
+                    earlier
+                        .FirstOrDefault(head =>
+                            head.Tag?.Output == output.Name && head.Tag.Value == tag.Tag
+                        )
+                        ?.Name
+                    ?? names.Of($"{output.Name}_{tag.Tag}"),
                 Column = column.Name,
                 Source = column.Column,
                 Type = FeatureType.Binary,

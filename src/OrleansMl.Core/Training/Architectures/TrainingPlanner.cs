@@ -60,8 +60,9 @@ public static class TrainingPlanner
         var columns = new PlannedColumns(dataset, reading);
         var hasRows = columns.TrainRows > 0;
         var (listed, inputs, leftOut) = hasRows
-            ? AllInputs.List(config, dataset, reading)
+            ? AllInputs.List(config, dataset, reading, start?.InputNames())
             : (config, [], []);
+        start = start is null ? null : FeatureMatching.Align(start, listed);
         StartRules.Check(listed, dataset, start, reading);
         var (completed, chosen) = dataDecides
             ? OpenKeys.Decide(listed, dataset, start)
@@ -132,6 +133,7 @@ public static class TrainingPlanner
         var names = new FeatureNames([
             .. config.Inputs.Select(input => input.Name),
             .. config.Outputs.Select(output => output.Name),
+            .. start?.Plan.Heads.Select(head => head.Name) ?? [],
         ]);
         var heads = config
             .Outputs.SelectMany(
@@ -142,7 +144,8 @@ public static class TrainingPlanner
                             $"output_features[{i}]",
                             combiner.Width,
                             columns,
-                            names
+                            names,
+                            start?.Plan.Heads ?? []
                         )
                         : (IReadOnlyList<HeadPlan?>)
                             [
@@ -160,7 +163,7 @@ public static class TrainingPlanner
             .ToList();
         CheckTrainer(config, columns, reading);
         if (trees is not null)
-            ModelKindRules.CheckDirections(config, trees, "", reading);
+            TreeRules.Check(config, trees, columns.TrainRows, reading);
         if (reading.Failed)
             return null;
 
@@ -168,7 +171,9 @@ public static class TrainingPlanner
             [.. inputs.Select(i => i!)],
             combiner.Layers,
             combiner.Width,
-            [.. heads.Select(h => trees is null ? h! : h! with { Layers = [] })]
+            TargetPrecision.ShareOffsets([
+                .. heads.Select(h => trees is null ? h! : h! with { Layers = [] }),
+            ])
         )
         {
             Trees = trees,

@@ -1,10 +1,11 @@
+using System.Globalization;
 using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>
-/// What trees get of an input: numbers as they are, so that decisions can be read, and nothing in the place of missing ones, which go their
-/// own way at each decision.
+/// What trees get of an input: numbers as they are, so that decisions can be read, and missing values as they are if
+/// training has any: each split learns which way they go.
 /// </summary>
 internal static class TreeInputs
 {
@@ -13,16 +14,20 @@ internal static class TreeInputs
     /// <param name="then">The same input of the trees that the training goes on from, or null.</param>
     public static InputPlan Of(InputPlan input, InputPlan? then)
     {
+        // Trees that saw no missing value in a column would treat one as 0.
+        var fill = input is { Transform: NumberTransform, ImputedValue: { } imputed }
+            ? double.Parse(imputed, CultureInfo.InvariantCulture)
+            : double.NaN;
         InputTransform transform = input.Transform switch
         {
             NumberTransform { IsSingle: true } number
                 when then?.Transform is not NumberTransform { IsSingle: false } => number with
             {
-                Fill = double.NaN,
+                Fill = fill,
                 Shift = 0,
                 Scale = 1,
             },
-            NumberTransform number => number with { Fill = double.NaN },
+            NumberTransform number => number with { Fill = fill },
             VectorTransform vector => vector with
             {
                 Shift = [.. vector.Shift.Select(_ => 0f)],

@@ -36,29 +36,35 @@ public static class ColumnChooser
     /// <param name="without">Columns that are not looked at.</param>
     /// <param name="taken">Names that features can't have, because outputs have them.</param>
     /// <param name="takesRemarks">Whether remarks are inputs of type text, and lists of tags of type tags.</param>
+    /// <param name="inherited">Input names by column from the version that a warm start continues.</param>
     public static IReadOnlyList<ColumnChoice> Choose(
         DatasetManifest dataset,
         IReadOnlyCollection<string> without,
         IEnumerable<string> taken,
-        bool takesRemarks = false
+        bool takesRemarks = false,
+        IReadOnlyDictionary<string, string>? inherited = null
     )
     {
         ArgumentNullException.ThrowIfNull(dataset);
-        var names = new FeatureNames(taken);
         var statistics = dataset
             .Statistics.FirstOrDefault(s => s.Split == "train")
             ?.Columns.ToDictionary(c => c.Column);
-        return
+        List<ColumnChoice> choices =
         [
             .. dataset
                 .Schema.Where(column => !without.Contains(column.Name))
                 .Select(column =>
                     Choose(column, statistics?.GetValueOrDefault(column.Name), takesRemarks)
-                )
-                .Select(choice =>
-                    choice.Type is null ? choice : choice with { Name = names.Of(choice.Column) }
                 ),
         ];
+
+        var names = new FeatureNames(taken).Of(
+            [.. choices.Where(choice => choice.Type is not null).Select(choice => choice.Column)],
+            inherited
+        );
+        return choices.ConvertAll(choice =>
+            choice.Type is null ? choice : choice with { Name = names[choice.Column] }
+        );
     }
 
     private static ColumnChoice Choose(

@@ -9,6 +9,25 @@ namespace OrleansMl.Core.Training.Continuing;
 /// <param name="Dataset">What it was trained on; null: not known.</param>
 public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId? Dataset)
 {
+    /// <summary>For inputs and outputs that <see cref="FeatureMatching"/> renamed: the prefix of their arrays in the weights file, by the prefix in <see cref="Plan"/>.</summary>
+    internal IReadOnlyDictionary<string, string> StoredPrefixes { get; init; } =
+        new Dictionary<string, string>();
+
+    /// <summary>Returns the name that an array, or a prefix of arrays, has in this version's weights file.</summary>
+    public string StoredName(string name)
+    {
+        foreach (var (prefix, stored) in StoredPrefixes)
+        {
+            if (PartRates.Covers(prefix, name))
+                return stored + name[prefix.Length..];
+        }
+        return name;
+    }
+
+    /// <summary>Returns the names of its inputs by column.</summary>
+    internal Dictionary<string, string> InputNames() =>
+        Plan.Inputs.DistinctBy(input => input.Column).ToDictionary(i => i.Column, i => i.Name);
+
     /// <summary>Its input of a name, or null.</summary>
     public InputPlan? Input(string name) => Plan.Inputs.FirstOrDefault(input => input.Name == name);
 

@@ -3,23 +3,22 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Training.Continuing;
 
-/// <summary>Tells what a training takes of the version that it goes on from.</summary>
+/// <summary>Describes what a warm start reuses from its start version.</summary>
 internal static class StartNotes
 {
     private const int MostNamed = 5;
 
-    /// <summary>A sentence each.</summary>
+    /// <summary>Returns the notes, one sentence each.</summary>
     public static IReadOnlyList<string> Of(TrainingPlan plan, ModelStart start)
     {
         if (plan.Continuation is not { } continuation)
             return [];
         var taken = continuation.Weights;
-        List<string> fresh =
+        List<string> added =
         [
             .. plan
-                .Model.Inputs.Select(input => input.Name)
-                .Except(taken.Inputs)
-                .Select(name => $"the input '{name}'"),
+                .Model.Inputs.Where(input => !taken.Inputs.Contains(input.Name))
+                .Select(input => $"the input '{input.Column}'"),
             .. taken.Trunk ? [] : (string[])["the combiner"],
             .. plan
                 .Model.Heads.Select(head => head.Name)
@@ -30,12 +29,20 @@ internal static class StartNotes
                 .SelectMany(head => head.Classes.Except(start.Head(head.Name)!.Classes))
                 .Select(label => $"the class '{label}'"),
         ];
-        return
+        List<string> removed =
         [
-            fresh.Count == 0
-                ? $"Goes on from {start.Version}, of which everything is taken."
-                : $"Goes on from {start.Version}; new to it: {Join(fresh)}.",
+            .. start
+                .Plan.Inputs.Select(input => input.Column)
+                .Except(taken.Inputs.Select(name => start.Input(name)!.Column))
+                .Except(plan.Model.Inputs.Select(input => input.Column))
+                .Select(column => $"the input '{column}'"),
         ];
+
+        if (added.Count + removed.Count == 0)
+            return [$"Warm start from {start.Version}: all inputs and outputs match."];
+        var additions = added.Count == 0 ? "" : $"; new: {Join(added)}";
+        var removals = removed.Count == 0 ? "" : $"; removed: {Join(removed)}";
+        return [$"Warm start from {start.Version}{additions}{removals}."];
     }
 
     private static string Join(List<string> names) =>

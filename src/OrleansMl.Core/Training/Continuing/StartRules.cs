@@ -81,7 +81,7 @@ internal static class StartRules
             return reading.Refuse<Continuation>(
                 "",
                 "start_from",
-                $"nothing of {start.Version} fits this network. It has the inputs {Names(start.Plan.Inputs.Select(i => i.Name))}; name at least one alike, of the same type and encoder, or leave out start_from."
+                $"no weights of {start.Version} fit this network. Its inputs read the columns {Names(start.Plan.Inputs.Select(i => i.Column))}; use at least one of them with the same type and encoder, or remove start_from."
             );
         foreach (var part in from.Rates.Keys)
         {
@@ -117,7 +117,7 @@ internal static class StartRules
         };
     }
 
-    /// <summary>Trees that are there stay as they are: they need each input, and know no class more.</summary>
+    /// <summary>Reports what existing trees, which a warm start never changes, can't do.</summary>
     private static bool CheckTrees(
         ModelPlan model,
         ModelStart start,
@@ -125,25 +125,37 @@ internal static class StartRules
         PlanReading reading
     )
     {
-        var lacking = start.Plan.Inputs.Select(input => input.Name).Except(weights.Inputs).ToList();
-        if (lacking.Count > 0)
-            reading.ReportKey(
-                "",
-                "start_from",
-                $"the trees of {start.Version} decide by {Names(lacking)}, too, which this training doesn't have as an input of the same type; add what is missing, or leave out start_from."
-            );
-        var grown = model
-            .Heads.Where(head =>
-                !weights.Heads.Contains(head.Name) && start.Head(head.Name)?.Type == head.Type
-            )
+        var lacking = start
+            .Plan.Inputs.Where(input => !weights.Inputs.Contains(input.Name))
             .ToList();
-        foreach (var head in grown)
-            reading.ReportKey(
-                "",
-                "start_from",
-                $"'{head.Name}' has the new classes {Names(head.Classes.Except(start.Head(head.Name)!.Classes))}, and trees that are there can't learn a class more; leave out start_from."
+        if (lacking.Count > 0)
+            Report(
+                $"the trees of {start.Version} also need the columns {Names(lacking.Select(input => input.Column))}, which this configuration lacks or reads as another type, and existing trees can't drop an input; add the inputs, or remove start_from."
             );
-        return lacking.Count == 0 && grown.Count == 0;
+
+        foreach (var head in model.Heads.Where(head => !weights.Heads.Contains(head.Name)))
+        {
+            if (start.Head(head.Name) is { } earlier && earlier.Type == head.Type)
+                Report(
+                    $"the trees of {start.Version} predict the classes {Names(earlier.Classes)} for '{head.Name}', which now has {Names(head.Classes)}; keep the classes and their order, or remove start_from."
+                );
+        }
+
+        foreach (var input in model.Inputs)
+        {
+            var direction = model.Trees!.DirectionOf(input.Name, input.Column);
+            if (
+                direction != 0
+                && start.Input(input.Name) is { } earlier
+                && start.Plan.Trees!.DirectionOf(earlier.Name, earlier.Column) != direction
+            )
+                Report(
+                    $"the trees of {start.Version} were trained without this monotone constraint on '{input.Column}', so the model would not be monotone; remove the constraint, or remove start_from."
+                );
+        }
+        return !reading.Failed;
+
+        void Report(string message) => reading.ReportKey("", "start_from", message);
     }
 
     private static int? SinceOf(TrainingConfig config, ModelStart start) =>

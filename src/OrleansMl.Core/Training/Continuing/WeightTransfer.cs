@@ -7,7 +7,7 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Core.Training.Continuing;
 
 /// <summary>
-/// Which weights of one network another one begins with. Inputs and outputs match by name, categories and classes by value. A list of
+/// Which weights of one network another one begins with. Inputs and outputs match by the names that <see cref="FeatureMatching"/> aligned, categories and classes by value. A list of
 /// layers is taken whole or not at all, and what stands behind a list that begins anew does too: its features mean something else.
 /// </summary>
 public sealed class WeightTransfer
@@ -96,7 +96,7 @@ public sealed class WeightTransfer
         }
     }
 
-    /// <summary>Trees are taken whole, with every input that they decide by; an output with the classes that it had.</summary>
+    /// <summary>Reuses trees unchanged: they need all of their inputs, and an output keeps all of its classes.</summary>
     private void AddTrees(ModelPlan plan, ModelPlan start)
     {
         Trunk = true;
@@ -106,7 +106,12 @@ public sealed class WeightTransfer
         {
             var isThere = plan.Inputs.Any(now =>
                 now.Name == then.Name
-                && StartedTransforms.Continue(now.Transform, then.Transform) is not null
+                && (
+                    // Trees never split on the time of a date that was constant, so its scale is free to change.
+                    (now.Transform, then.Transform)
+                        is (DateTransform, DateTransform)
+                    || StartedTransforms.Continue(now.Transform, then.Transform) is not null
+                )
             );
             if (isThere)
                 _inputs.Add(then.Name);
@@ -121,7 +126,11 @@ public sealed class WeightTransfer
             plan.Heads.Where(head =>
                     start.Heads.Any(then =>
                         (then.Name, then.Type) == (head.Name, head.Type)
-                        && then.Classes.SequenceEqual(head.Classes)
+                        && (
+                            head.Classes.Count > 2
+                                ? !then.Classes.Except(head.Classes).Any()
+                                : then.Classes.SequenceEqual(head.Classes)
+                        )
                     )
                 )
                 .Select(head => head.Name)
@@ -235,8 +244,11 @@ public sealed class WeightTransfer
         return true;
     }
 
-    private static int[] ClassesOf(HeadPlan now, HeadPlan then)
+    /// <summary>Returns for each class its index in the earlier output; -1 for a new class.</summary>
+    public static int[] ClassesOf(HeadPlan now, HeadPlan then)
     {
+        ArgumentNullException.ThrowIfNull(now);
+        ArgumentNullException.ThrowIfNull(then);
         var places = then
             .Classes.Select((label, i) => (label, i))
             .ToDictionary(pair => pair.label, pair => pair.i);

@@ -9,6 +9,9 @@ namespace OrleansMl.Core.Training.Trees;
 /// <param name="text">The trees in LightGBM's own text; those of an iteration's classes one after the other.</param>
 public sealed class HeadTrees(double[] begin, string text)
 {
+    /// <summary>The initial score of a class that the trees never predict.</summary>
+    public const double Impossible = double.NegativeInfinity;
+
     private const string TextName = "trees";
     private const string BeginName = "begin";
     private IReadOnlyList<DecisionTree>? _trees;
@@ -22,27 +25,28 @@ public sealed class HeadTrees(double[] begin, string text)
     /// <summary>The trees.</summary>
     public IReadOnlyList<DecisionTree> Trees => _trees ??= DecisionTree.ReadAll(Text);
 
-    /// <summary>The same trees for rows whose features stand elsewhere.</summary>
-    /// <param name="places">For each feature, its place in such rows.</param>
+    /// <summary>Returns the same trees for rows whose features are in other positions.</summary>
+    /// <param name="places">For each feature, its index in such rows.</param>
     public HeadTrees Move(IReadOnlyList<int> places) =>
-        new(
-            Begin,
-            string.Join(
-                '\n',
-                Text.Split('\n')
-                    .Select(line =>
-                        line.StartsWith(DecisionTree.FeaturesKey, StringComparison.Ordinal)
-                            ? DecisionTree.FeaturesKey
-                                + string.Join(
-                                    ' ',
-                                    line[DecisionTree.FeaturesKey.Length..]
-                                        .Split(' ', StringSplitOptions.RemoveEmptyEntries)
-                                        .Select(feature => places[int.Parse(feature)])
-                                )
-                            : line
-                    )
+        new(Begin, TreeText.MoveFeatures(Text, places));
+
+    /// <summary>Returns the same trees for three or more classes. A new class gets empty trees and the initial score <see cref="Impossible"/>.</summary>
+    /// <param name="earlier">For each class, its index among the classes of these trees; -1 for a new class.</param>
+    public HeadTrees WithClasses(IReadOnlyList<int> earlier)
+    {
+        ArgumentNullException.ThrowIfNull(earlier);
+        // Two classes share one tree per iteration: the logistic function of s is the softmax of (0, s).
+        var isBinary = Begin.Length == 1;
+        double[] begins = isBinary ? [0, Begin[0]] : Begin;
+        return new HeadTrees(
+            [.. earlier.Select(index => index < 0 ? Impossible : begins[index])],
+            TreeText.MoveClasses(
+                Text,
+                Begin.Length,
+                [.. earlier.Select(index => isBinary ? index - 1 : index)]
             )
         );
+    }
 
     /// <summary>As arrays of a weights file.</summary>
     /// <param name="prefix">Begins their names.</param>

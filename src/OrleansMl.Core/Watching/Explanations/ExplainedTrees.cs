@@ -35,8 +35,9 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
             || output == PlanSignature.ProbabilitiesOutput(h)
             || output == PlanSignature.ProbabilityOutput(h)
         );
-        var learnt = trees[head.Name];
         var (ours, other) = (TreeRow.Of(plan, row), TreeRow.Of(plan, baseline));
+        head = SourceOf(head, ours);
+        var learnt = trees[head.Name];
         var (score, begin) = (Scores(learnt, ours), Scores(learnt, other));
         // Of two classes the trees tell the second from the first.
         var isOfTwo = head.Type is FeatureType.Category && score.Length == 1;
@@ -59,17 +60,33 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
             head.Type is FeatureType.Number ? head.TargetScale
             : isOfTwo && element == 0 ? -1
             : 1;
+        var shift = head.TargetShift + (head.TargetOffset ?? 0);
         var shapley = new TreeShapley(ours, other, PlayersOf(playerOf), players);
         for (var i = place; i < learnt.Trees.Count; i += score.Length)
             shapley.Add(learnt.Trees[i]);
         return (
             new AttributionResult(
-                (score[place] * scale) + head.TargetShift,
-                (begin[place] * scale) + head.TargetShift,
+                (score[place] * scale) + shift,
+                (begin[place] * scale) + shift,
                 [.. shapley.Contributions.Select(part => part * scale)]
             ),
             element
         );
+    }
+
+    /// <summary>Returns the output whose trees give a row's prediction: another quantile's, if the two cross and are swapped.</summary>
+    private HeadPlan SourceOf(HeadPlan head, float[] row)
+    {
+        foreach (var group in QuantileGroups.Of(plan.Heads))
+        {
+            var rank = Array.FindIndex(group, i => plan.Heads[i].Name == head.Name);
+            if (rank >= 0)
+                return group
+                    .Select(i => plan.Heads[i])
+                    .OrderBy(h => (Scores(trees[h.Name], row)[0] * h.TargetScale) + h.TargetShift)
+                    .ElementAt(rank);
+        }
+        return head;
     }
 
     private int[] PlayersOf(Func<string, int, int> playerOf) =>

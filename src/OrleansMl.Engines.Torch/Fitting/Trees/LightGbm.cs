@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using OrleansMl.Contracts;
 
 namespace OrleansMl.Engines.Torch.Fitting.Trees;
 
@@ -25,13 +26,19 @@ internal static unsafe partial class LightGbm
             );
     }
 
-    /// <summary>Throws what the library says.</summary>
+    /// <summary>Throws the library's last error if a call failed.</summary>
+    /// <exception cref="InvalidInputException">LightGBM rejects the settings or the data. Training is deterministic, so a retry would fail too.</exception>
+    /// <exception cref="InvalidOperationException">It ran out of memory, which a retry may not.</exception>
     public static void Check(int result)
     {
-        if (result != 0)
-            throw new InvalidOperationException(
-                $"LightGBM: {Marshal.PtrToStringUTF8(LGBM_GetLastError())}"
-            );
+        if (result == 0)
+            return;
+        var message = Marshal.PtrToStringUTF8(LGBM_GetLastError())?.Trim() ?? "";
+        if (message.Contains("bad_alloc", StringComparison.Ordinal))
+            throw new InvalidOperationException($"LightGBM: {message}");
+        throw new InvalidInputException(
+            $"LightGBM cannot train on this data with these settings; change those under 'trees'. It reports: {message}"
+        );
     }
 
     [LibraryImport(Library)]

@@ -34,11 +34,19 @@ internal sealed class StartedTrees : IFittedModel
         var file = SafetensorsFile.Read(start.WeightsPath);
         return new StartedTrees(
             plan,
-            taken.Heads.ToDictionary(
-                name => name,
-                name => HeadTrees.Read(file.Get, ParameterNames.Head(name)).Move(features)
-            )
+            plan.Heads.Where(head => taken.Heads.Contains(head.Name))
+                .ToDictionary(head => head.Name, TreesOf)
         );
+
+        HeadTrees TreesOf(HeadPlan head)
+        {
+            var prefix = continuation.Start.StoredName(ParameterNames.Head(head.Name));
+            var trees = HeadTrees.Read(file.Get, prefix).Move(features);
+            var earlier = continuation.Start.Head(head.Name)!;
+            return earlier.Classes.SequenceEqual(head.Classes)
+                ? trees
+                : trees.WithClasses(WeightTransfer.ClassesOf(head, earlier));
+        }
     }
 
     /// <inheritdoc/>

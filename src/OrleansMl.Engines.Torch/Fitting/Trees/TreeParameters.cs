@@ -43,15 +43,12 @@ internal static class TreeParameters
             if (input.Transform is CategoryTransform)
                 categories.Add(directions.Count);
             directions.AddRange(
-                Enumerable.Repeat(
-                    trees.MonotoneConstraints.GetValueOrDefault(input.Name),
-                    input.Width
-                )
+                Enumerable.Repeat(trees.DirectionOf(input.Name, input.Column), input.Width)
             );
         }
         if (categories.Count > 0)
             text.Append($"categorical_feature={string.Join(',', categories)} ");
-        if (trees.MonotoneConstraints.Count > 0)
+        if (directions.Exists(direction => direction != 0))
             text.Append($"monotone_constraints={string.Join(',', directions)} ");
         return text.ToString();
 

@@ -76,10 +76,16 @@ internal sealed class TreesLearner(
         if (target.Weights is { } weights)
             binned.SetWeights(weights);
         var (before, isNew) = (state.Heads.LastOrDefault(), !state.IsUnderWay);
+        var started = start?.GetValueOrDefault(head.Name);
         if (isNew || before is null)
-            state.Heads.Add(
-                before = start?.GetValueOrDefault(head.Name) ?? new HeadTrees(target.Begin, "")
-            );
+        {
+            before = started is null
+                ? new HeadTrees(target.Begin, "")
+                : NewClasses.Initialize(started, rows, target);
+            state.Heads.Add(before);
+        }
+        if (started is not null && NewClasses.AreIn(started))
+            parameters += NewClasses.Parameters;
         state.IsUnderWay = true;
         var first = IterationsOf(before);
         binned.SetBegin(before.AnswerByClass(rows));

@@ -37,13 +37,20 @@ internal sealed class AnswerColumn
                     );
                 var isScore = output.Datatype.StartsWith("FP", StringComparison.Ordinal);
                 return new AnswerColumn(
-                    $"predicted_{(isProbability ? $"{output.Name[..^ProbabilitiesSuffix.Length]}_probability" : output.Column ?? output.Name)}",
+                    $"predicted_{(isProbability ? $"{output.Name[..^ProbabilitiesSuffix.Length]}_probability" : NameOf(output, signature))}",
                     output.Name,
                     isScore ? signature.ClassLabels : [],
                     isProbability
                 );
             }),
         ];
+
+    /// <summary>Returns the predicted column's name, or the output's if several outputs predict that column, as quantiles do.</summary>
+    private static string NameOf(TensorSignature output, ModelSignature signature) =>
+        output.Column is { } column
+        && signature.Outputs.Count(other => (other.Column ?? other.Name) == column) == 1
+            ? column
+            : output.Name;
 
     /// <summary>The rows of its output.</summary>
     public TensorRows? Find(IReadOnlyList<TensorRows> outputs) =>

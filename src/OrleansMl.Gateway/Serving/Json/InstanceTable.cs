@@ -79,6 +79,7 @@ internal sealed class InstanceTable
     private void ReadObject(ref JsonCursor cursor, int index, int rows)
     {
         var given = 0;
+        var byInputName = _inputs.HasAmbiguousNames && UsesInputNames(cursor.Reader);
         for (
             var place = 0;
             cursor.Reader.Read() && cursor.Reader.TokenType == JsonTokenType.PropertyName;
@@ -86,9 +87,11 @@ internal sealed class InstanceTable
         )
         {
             var input =
-                place < _order.Length && cursor.Reader.ValueTextEquals(_names[place])
+                !_inputs.HasAmbiguousNames
+                && place < _order.Length
+                && cursor.Reader.ValueTextEquals(_names[place])
                     ? _order[place]
-                    : Find(ref cursor.Reader, place, index);
+                    : Find(ref cursor.Reader, place, index, byInputName);
             if (_given[input] == index + 1)
                 throw new InvalidInputException(
                     $"{InstanceReader.Instances}[{index}]: '{_columns[input].Name}' is given twice."
@@ -104,13 +107,30 @@ internal sealed class InstanceTable
             FillIn(ref cursor, index, rows);
     }
 
-    private int Find(ref Utf8JsonReader reader, int place, int index)
+    /// <summary>Looks ahead through an object's keys, on a copy of the reader.</summary>
+    private bool UsesInputNames(Utf8JsonReader reader)
     {
-        byte[]? name = null;
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            foreach (var name in _inputs.InputOnlyNames)
+            {
+                if (reader.ValueTextEquals(name))
+                    return true;
+            }
+            reader.Skip();
+        }
+        return false;
+    }
+
+    private int Find(ref Utf8JsonReader reader, int place, int index, bool byInputName)
+    {
         // Read first where it is escaped: it throws where it is no valid text.
-        var input = reader.ValueIsEscaped
-            ? _inputs.Find(System.Text.Encoding.UTF8.GetBytes(reader.GetString()!), out name)
-            : _inputs.Find(reader.ValueSpan, out name);
+        var key = reader.ValueIsEscaped
+            ? System.Text.Encoding.UTF8.GetBytes(reader.GetString()!)
+            : reader.ValueSpan;
+        var input = _inputs.Find(key, out var name);
+        if (byInputName)
+            input = _inputs.FindByInputName(key);
         if (input < 0)
             throw new InvalidInputException(
                 $"{InstanceReader.Instances}[{index}]: there is no input '{reader.GetString()}'; expected {Names()}."

@@ -109,7 +109,11 @@ public sealed class ModelExplainer(
                     );
             results[r] = (result, runs.Target!.Value);
         }
-        return Outputs(request.Inputs, maps, results);
+        // Only a model that was trained here gives FP64 because of a large target; explanations of imported ones stay FP32.
+        var isLarge =
+            signature.Inputs.Any(input => input.Kind is not null)
+            && signature.Outputs.Any(o => o.Name == output && o.Datatype == "FP64");
+        return Outputs(request.Inputs, maps, results, isLarge);
     }
 
     /// <summary>The player of a feature that trees get of an input: of a vector that of its element, else the input itself.</summary>
@@ -202,7 +206,8 @@ public sealed class ModelExplainer(
     private static InferenceTensor[] Outputs(
         IReadOnlyList<InferenceTensor> inputs,
         PlayerMap[] maps,
-        (AttributionResult Result, int Target)[] rows
+        (AttributionResult Result, int Target)[] rows,
+        bool isLarge
     )
     {
         var outputs = new List<InferenceTensor>();
@@ -220,8 +225,10 @@ public sealed class ModelExplainer(
             );
             first += count;
         }
-        outputs.Add(Floats("explanation_value", [rows.Length], rows.Select(r => r.Result.Value)));
-        outputs.Add(Floats("explanation_base", [rows.Length], rows.Select(r => r.Result.Base)));
+        outputs.Add(
+            Predictions("explanation_value", [.. rows.Select(r => r.Result.Value)], isLarge)
+        );
+        outputs.Add(Predictions("explanation_base", [.. rows.Select(r => r.Result.Base)], isLarge));
         outputs.Add(
             new InferenceTensor
             {
@@ -234,6 +241,18 @@ public sealed class ModelExplainer(
             }
         );
         return [.. outputs];
+    }
+
+    private static InferenceTensor Predictions(string name, double[] values, bool isLarge)
+    {
+        var tensor = Floats(name, [values.Length], values);
+        return isLarge
+            ? tensor with
+            {
+                Datatype = "FP64",
+                Data = MemoryMarshal.AsBytes<double>(values).ToArray(),
+            }
+            : tensor;
     }
 
     private static InferenceTensor Floats(

@@ -48,11 +48,13 @@ public sealed class StartRulesTests
     public void A_network_of_which_nothing_fits_is_refused()
     {
         var error = Assert.Throws<InvalidInputException>(() =>
-            Plan(
-                $"{First.Replace("name: image", "name: picture, column: image")}\nstart_from: fashion@1"
-            )
+            Plan($"{First.Replace("[32]", "[16]")}\nstart_from: fashion@1")
         );
-        Assert.Contains("It has the inputs 'image'", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "Its inputs read the columns 'image'",
+            error.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -77,7 +79,15 @@ public sealed class StartRulesTests
             "m@1 is made of trees, and a network goes on from a network",
             "model_type: trees"
         );
-        Refuse("", "the trees of m@1 decide by 'city', too", ", { name: city, type: category }");
+        Refuse(
+            "",
+            "the trees of m@1 also need the columns 'city'",
+            ", { name: city, type: category }"
+        );
+        Refuse(
+            "trees: { monotone_constraints: { age: 1 } }",
+            "trained without this monotone constraint on 'age'"
+        );
         Refuse("distillation: 1", "it is about a network's weights");
 
         void Refuse(string more, string message, string without = "\n\n")
@@ -104,7 +114,7 @@ public sealed class StartRulesTests
         var config = TrainingConfigParser.Parse(Yaml);
         var plan = Plan(Yaml);
         Assert.Equal(32, plan.Model.Inputs[0].Width);
-        Assert.Equal(["Goes on from fashion@1, of which everything is taken."], plan.Notes);
+        Assert.Equal(["Warm start from fashion@1: all inputs and outputs match."], plan.Notes);
         Assert.Contains(
             "epochs: 10",
             TrainingCheck.Of(config, Manifests.Fashion(), plan).Configuration,

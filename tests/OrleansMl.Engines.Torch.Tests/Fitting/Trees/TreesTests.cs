@@ -218,7 +218,7 @@ public sealed class TreesTests : IDisposable
         var (then, now) = (Test(first), Test(outcome));
         Assert.True(now["spent_rmse"] < then["spent_rmse"]);
         Assert.Equal(then["spent_r2"] - now["spent_r2"], now["spent_forgetting"], 6);
-        Assert.Contains("Goes on from before@1; new to it: the input 'taste'.", outcome.Notes);
+        Assert.Contains("Warm start from before@1; new: the input 'taste'.", outcome.Notes);
         Assert.Equal(80, Trees(outcome).Count);
         Assert.Equal(
             Trees(first).Select(tree => tree.Leaves),

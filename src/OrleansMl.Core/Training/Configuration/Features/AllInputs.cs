@@ -14,7 +14,12 @@ internal static class AllInputs
         TrainingConfig Config,
         IReadOnlyList<ChosenKey> Chosen,
         IReadOnlyList<string> Notes
-    ) List(TrainingConfig config, DatasetManifest dataset, DocumentReading reading)
+    ) List(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        DocumentReading reading,
+        IReadOnlyDictionary<string, string>? inherited = null
+    )
     {
         if (config.InputsExcept is not { } except)
             return (config, [], []);
@@ -33,7 +38,8 @@ internal static class AllInputs
             config.Outputs.SelectMany(output =>
                 new[] { output.Name, $"{output.Name}_probability", $"{output.Name}_probabilities" }
             ),
-            config.InputFeatures.Text
+            config.InputFeatures.Text,
+            inherited
         );
         if (config.LearnsRepresentation)
             choices =

@@ -1,44 +1,47 @@
-using System.Globalization;
-using System.Text;
+using OrleansMl.Core.Models;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>Makes names of features from names of columns: <c>leaf length (cm)</c> is leaf_length_cm. None is given twice.</summary>
+/// <summary>Generates unique feature names from column names: <c>leaf length (cm)</c> becomes leaf_length_cm.</summary>
 internal sealed class FeatureNames(IEnumerable<string> taken)
 {
-    private const int MaxLength = 60;
     private readonly HashSet<string> _taken = [.. taken];
 
-    /// <summary>The next free name for a column; the column's own where it can be one.</summary>
+    /// <summary>Returns the next free name for a column.</summary>
     public string Of(string column)
     {
-        var name = Spell(column);
+        var name = ColumnNames.Normalize(column);
         var free = name;
         for (var i = 2; !_taken.Add(free); i++)
             free = $"{name}_{i}";
         return free;
     }
 
-    private static string Spell(string column)
+    /// <summary>Names several columns. A column whose name is an identifier keeps it, even if an earlier column normalizes to the same name.</summary>
+    /// <param name="columns">Distinct column names.</param>
+    /// <param name="inherited">Names by column from the version that a warm start continues. They come first, so that its callers can switch.</param>
+    /// <returns>Names by column.</returns>
+    public Dictionary<string, string> Of(
+        IReadOnlyList<string> columns,
+        IReadOnlyDictionary<string, string>? inherited = null
+    )
     {
-        var name = new StringBuilder();
-        // Marks come after their letters in this form: é is e.
-        foreach (var c in column.Normalize(NormalizationForm.FormD))
+        var names = new Dictionary<string, string>();
+        foreach (var column in columns)
         {
-            if (char.IsAsciiLetterOrDigit(c) || c is '_')
-                name.Append(c);
-            else if (
-                char.GetUnicodeCategory(c) != UnicodeCategory.NonSpacingMark
-                && name is [.., not '_']
-            )
-                name.Append('_');
-            if (name.Length == MaxLength)
-                break;
+            if (inherited?.GetValueOrDefault(column) is { } name && _taken.Add(name))
+                names[column] = name;
         }
-        var text = name.ToString();
-        text = text.EndsWith('_') && !column.EndsWith('_') ? text.TrimEnd('_') : text;
-        return text.Length == 0 ? "column"
-            : char.IsAsciiDigit(text[0]) ? "_" + text
-            : text;
+
+        foreach (var column in columns.Where(column => !names.ContainsKey(column)))
+        {
+            if (ColumnNames.Normalize(column) == column && _taken.Add(column))
+                names[column] = column;
+        }
+
+        _taken.UnionWith(inherited?.Values ?? []);
+        foreach (var column in columns.Where(column => !names.ContainsKey(column)))
+            names[column] = Of(column);
+        return names;
     }
 }

@@ -34,12 +34,12 @@ internal static class TargetChooser
             throw new InvalidInputException(
                 $"{dataset.Id} has no column '{unknown}'{(NearestName.Find(unknown, columns) is { } nearest ? $"; did you mean '{nearest}'?" : $"; it has {Listed(columns)}.")}"
             );
-        var names = new FeatureNames([]);
+        var names = new FeatureNames([]).Of([.. targets.Distinct()]);
         return
         [
             .. targets
                 .Distinct()
-                .Select(target => (target, names.Of(target), TypeOf(dataset, target, findsTags))),
+                .Select(target => (target, names[target], TypeOf(dataset, target, findsTags))),
         ];
     }
 

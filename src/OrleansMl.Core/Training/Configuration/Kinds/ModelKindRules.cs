@@ -174,7 +174,12 @@ internal static class ModelKindRules
         DocumentReading reading
     )
     {
-        string[] names = [.. config.Inputs.Select(input => input.Name)];
+        string[] names =
+        [
+            .. config
+                .Inputs.Select(input => input.Name)
+                .Union(config.Inputs.Select(input => input.Column)),
+        ];
         foreach (var name in trees.MonotoneConstraints.Keys)
         {
             if (!names.Contains(name))

@@ -77,7 +77,7 @@ public sealed record TreesConfig
 
     /// <summary>Which way answers go with an input: 1, -1 or 0.</summary>
     [Key(
-        "By input: 1 where a larger number never lowers the answer, -1 where it never raises it.",
+        "By input or column name: 1 if a larger value must never lower the prediction, -1 if it must never raise it. Not for categorical inputs, nor with a quantile or mean_absolute loss.",
         Unset = "none"
     )]
     [Count(1, 1_000, Keys = "input names")]
@@ -92,4 +92,10 @@ public sealed record TreesConfig
     )]
     [Range(1, 10_000)]
     public int? EarlyStoppingRounds { get; init; }
+
+    /// <summary>Returns an input's monotone constraint, which is given by its name or by its column; 0 if it has none.</summary>
+    public int DirectionOf(string name, string column) =>
+        MonotoneConstraints.TryGetValue(name, out var direction)
+            ? direction
+            : MonotoneConstraints.GetValueOrDefault(column);
 }

@@ -1,0 +1,23 @@
+namespace OrleansMl.Contracts.Serving.Jobs;
+
+/// <summary>A column whose missing values were imputed for scoring, because it had none in training.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.ImputedColumn")]
+public sealed record ImputedColumn
+{
+    /// <summary>The column's name.</summary>
+    [Id(0)]
+    public required string Column { get; init; }
+
+    /// <summary>The value that the model received instead.</summary>
+    [Id(1)]
+    public required string Value { get; init; }
+
+    /// <summary>The number of rows in which it was missing.</summary>
+    [Id(2)]
+    public required long Rows { get; init; }
+
+    /// <summary>Formats it for a note: <c>'weight' with '2.4' (3 rows)</c>.</summary>
+    public override string ToString() =>
+        $"'{Column}' with '{Value}' ({Rows:N0} {(Rows == 1 ? "row" : "rows")})";
+}

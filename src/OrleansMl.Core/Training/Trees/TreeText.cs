@@ -1,0 +1,80 @@
+using System.Globalization;
+using System.Text;
+
+namespace OrleansMl.Core.Training.Trees;
+
+/// <summary>Edits a model in LightGBM's text format, so that a warm start can merge it into a new booster.</summary>
+internal static class TreeText
+{
+    private const string TreeStart = "\nTree=";
+    private const string TreesEnd = "end of trees";
+    private const string EmptyTree = "num_leaves=1\nnum_cat=0\nleaf_value=0\nshrinkage=1";
+
+    /// <summary>Renumbers the features that the trees split on.</summary>
+    /// <param name="text">The model.</param>
+    /// <param name="places">For each feature, its new index.</param>
+    public static string MoveFeatures(string text, IReadOnlyList<int> places)
+    {
+        var (header, trees) = Parse(text);
+        return Format(
+            header,
+            trees.Select(tree => string.Join('\n', tree.Split('\n').Select(Move)))
+        );
+
+        string Move(string line)
+        {
+            if (!line.StartsWith(DecisionTree.FeaturesKey, StringComparison.Ordinal))
+                return line;
+            var features = line[DecisionTree.FeaturesKey.Length..]
+                .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .Select(feature => places[int.Parse(feature, CultureInfo.InvariantCulture)]);
+            return DecisionTree.FeaturesKey + string.Join(' ', features);
+        }
+    }
+
+    /// <summary>Rearranges the trees of each iteration for another list of classes.</summary>
+    /// <param name="text">The model.</param>
+    /// <param name="treesPerIteration">How many trees each of its iterations has.</param>
+    /// <param name="sources">For each class, the index of its tree within an iteration; negative for an empty tree.</param>
+    public static string MoveClasses(string text, int treesPerIteration, IReadOnlyList<int> sources)
+    {
+        var (header, trees) = Parse(text);
+        Set(header, "num_class", sources.Count);
+        Set(header, "num_tree_per_iteration", sources.Count);
+        Set(header, "objective", $"multiclass num_class:{sources.Count}");
+        return Format(
+            header,
+            trees
+                .Chunk(treesPerIteration)
+                .SelectMany(iteration => sources.Select(i => i < 0 ? EmptyTree : iteration[i]))
+        );
+    }
+
+    private static void Set(List<string> header, string key, object value)
+    {
+        header.RemoveAll(line => line.StartsWith($"{key}=", StringComparison.Ordinal));
+        header.Add($"{key}={value}");
+    }
+
+    /// <summary>Splits a model into its header lines and its trees, without their numbers.</summary>
+    private static (List<string> Header, List<string> Trees) Parse(string text)
+    {
+        var parts = text.Split(TreesEnd)[0].Split(TreeStart);
+        // tree_sizes holds each tree's length in bytes, which any edit invalidates. Without it LightGBM reads the trees in sequence.
+        var header = parts[0]
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Where(line => !line.StartsWith("tree_sizes=", StringComparison.Ordinal));
+        return (
+            [.. header],
+            [.. parts.Skip(1).Select(tree => tree.Split('\n', 2)[1].TrimEnd('\n'))]
+        );
+    }
+
+    private static string Format(List<string> header, IEnumerable<string> trees)
+    {
+        var text = new StringBuilder().AppendJoin('\n', header).Append('\n');
+        foreach (var (index, tree) in trees.Index())
+            text.Append(TreeStart).Append(index).Append('\n').Append(tree).Append("\n\n");
+        return text.Append('\n').Append(TreesEnd).Append('\n').ToString();
+    }
+}
