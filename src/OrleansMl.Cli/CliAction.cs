@@ -109,10 +109,14 @@ internal static class CliAction
         }
         environment.Error.WriteLine($"error: {message}");
         foreach (var detail in details)
-            environment.Error.WriteLine(
+        {
+            var text =
                 detail.Line > 0
-                    ? $"  line {detail.Line}, column {detail.Column}: {detail.Message}"
-                    : $"  {detail.Message}"
-            );
+                    ? $"line {detail.Line}, column {detail.Column}: {detail.Message}"
+                    : detail.Message;
+            // The message quotes the first error for clients that ignore the details.
+            if (!message.Contains(text, StringComparison.Ordinal))
+                environment.Error.WriteLine($"  {text}");
+        }
     }
 }

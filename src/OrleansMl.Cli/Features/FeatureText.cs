@@ -33,10 +33,15 @@ internal static class FeatureText
             );
             return;
         }
+        var newest = published.Newest is null
+            ? ""
+            : $", newest event {TextFormat.Time(published.Newest)}";
         if (published.Dataset.Length > 0)
             session.Line(
-                $"answers are given from {published.Dataset}: {TextFormat.Count(published.Keys)} keys, {TextFormat.Count(published.Rows)} rows, the newest of {TextFormat.Time(published.Newest)}; snapshot {published.Snapshot}"
+                $"served from {published.Dataset}: {TextFormat.Count(published.Keys)} keys, {TextFormat.Count(published.Rows)} rows{newest}; snapshot {published.Snapshot}"
             );
+        foreach (var note in published.Notes ?? [])
+            session.Line($"note: {note.Text}");
         if (published.StaleSince is { } since)
             session.Line($"stale since {TextFormat.Time(since)}: nothing new came");
         if (published.Error is { } error)

@@ -29,6 +29,12 @@ internal static class ResultText
                 foreach (var anomaly in anomalies)
                     session.Line($"{(anomaly.Blocks ? "blocks" : "note")}: {anomaly.Text}");
                 break;
+            case "features":
+                FeatureResultText.ShowPublished(session, result);
+                break;
+            case "training-set":
+                FeatureResultText.ShowTrainingSet(session, result);
+                break;
             default:
                 session.Line(
                     result.Length <= Longest ? $"result {result}" : "--json shows its result"

@@ -39,6 +39,9 @@ internal static class WorkFollower
         return work =>
         {
             var state = (work.Phase, work.Attempt);
+            // The summary that follows shows the error.
+            if (work.Phase is WorkPhase.Failed)
+                return;
             if (session.Json || (state == told && time.GetElapsedTime(toldAt) < Pause))
                 return;
             (told, toldAt) = (state, time.GetTimestamp());

@@ -21,7 +21,7 @@ internal static class WorkText
         );
         if (work.Attempts is [.., var attempt])
             session.Line(
-                $"attempt {attempt.Number} on {attempt.Slot}{(attempt.Error is null ? "" : $": {attempt.Error}")}"
+                $"attempt {attempt.Number} on {attempt.Slot}{(attempt.Error is null || attempt.Error == work.Error ? "" : $": {attempt.Error}")}"
             );
         if (work.FoundIn is { } same)
             session.Line($"the same was done before, as {same}; --again does it anew");

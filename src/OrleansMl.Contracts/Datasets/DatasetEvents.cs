@@ -12,4 +12,8 @@ public sealed record DatasetEvents
     /// <summary>The first position of each partition that it doesn't have, with commas.</summary>
     [Id(1)]
     public required string Next { get; init; }
+
+    /// <summary>Values of all events so far that did not fit their column and were stored as missing; null: none were counted.</summary>
+    [Id(2)]
+    public IReadOnlyList<UnreadableValues>? Unreadable { get; init; }
 }

@@ -16,4 +16,11 @@ public sealed record FeatureOrigin
     /// <summary>The columns with the view's keys, in its order.</summary>
     [Id(2)]
     public required IReadOnlyList<string> Keys { get; init; }
+
+    /// <summary>
+    /// Set when the training rows are themselves events of the view: the column with each row's own event time. Point-in-time joins
+    /// then read only earlier events, so that no feature contains the row's own label. Null: the rows are not events of the view.
+    /// </summary>
+    [Id(3)]
+    public string? OwnEventTime { get; init; }
 }

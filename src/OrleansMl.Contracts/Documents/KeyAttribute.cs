@@ -15,6 +15,9 @@ public sealed class KeyAttribute(string text) : Attribute
     /// <summary>As it stands in the document; null: the property's name in snake_case.</summary>
     public string? Name { get; init; }
 
+    /// <summary>An earlier spelling of the key that documents may still use; null: there is none.</summary>
+    public string? Alias { get; init; }
+
     /// <summary>What it means when the key is left out, where that depends on something else than the initializer.</summary>
     public string? Unset { get; init; }
 

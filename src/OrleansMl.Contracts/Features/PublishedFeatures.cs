@@ -40,4 +40,8 @@ public sealed record PublishedFeatures
     /// <summary>Why the newest data couldn't be published; null: it was.</summary>
     [Id(8)]
     public string? Error { get; init; }
+
+    /// <summary>Rows and values of <see cref="Dataset"/> that the view could not use or treats specially; null: there are none.</summary>
+    [Id(9)]
+    public IReadOnlyList<FeatureViewNote>? Notes { get; init; }
 }

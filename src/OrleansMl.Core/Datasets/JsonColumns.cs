@@ -13,12 +13,16 @@ public sealed class JsonColumns
     private const int MostShown = 40;
 
     private readonly HashSet<int> _unusable = [];
+    private readonly Dictionary<string, UnreadableValues> _unreadable = [];
 
     /// <summary>Values that are there and can't be read.</summary>
     public long Unread { get; private set; }
 
     /// <summary>The first of them, for people; null: all could be read.</summary>
     public string? FirstUnread { get; private set; }
+
+    /// <summary>The same values, by column.</summary>
+    public IEnumerable<UnreadableValues> UnreadByColumn => _unreadable.Values;
 
     /// <summary>Rows whose image or vector can't be read, for which there is no missing value.</summary>
     public IReadOnlySet<int> Unusable => _unusable;
@@ -96,7 +100,16 @@ public sealed class JsonColumns
         if (read is null && !string.IsNullOrWhiteSpace(Text(value)))
         {
             Unread++;
-            FirstUnread ??= $"{column.Name} {Shorten(value!.Value.GetRawText())}";
+            var known =
+                _unreadable.GetValueOrDefault(column.Name)
+                ?? new UnreadableValues
+                {
+                    Column = column.Name,
+                    Count = 0,
+                    Example = Shorten(value!.Value.GetRawText()),
+                };
+            _unreadable[column.Name] = known with { Count = known.Count + 1 };
+            FirstUnread ??= $"{column.Name} {known.Example}";
         }
         return read;
     }
@@ -104,7 +117,7 @@ public sealed class JsonColumns
     private static string Shorten(string text) =>
         text.Length <= MostShown ? text : text[..MostShown] + "…";
 
-    private static double? Number(JsonElement? value) =>
+    internal static double? Number(JsonElement? value) =>
         value is { ValueKind: JsonValueKind.Number or JsonValueKind.String }
         && double.TryParse(
             Text(value),
@@ -116,7 +129,7 @@ public sealed class JsonColumns
             ? parsed
             : null;
 
-    private static long? Whole(JsonElement? value) =>
+    internal static long? Whole(JsonElement? value) =>
         long.TryParse(
             Text(value),
             NumberStyles.AllowLeadingSign,
@@ -129,9 +142,9 @@ public sealed class JsonColumns
         : null;
 
     private static long? Date(JsonElement? value) =>
-        DatasetDates.TryParse(Text(value), out var moment) ? moment : null;
+        Text(value) is { } text ? EventTimes.Parse(text) : null;
 
-    private static string? Text(JsonElement? value) =>
+    internal static string? Text(JsonElement? value) =>
         value is not { } there ? null
         : there.ValueKind is JsonValueKind.String ? there.GetString()
         : there.GetRawText();

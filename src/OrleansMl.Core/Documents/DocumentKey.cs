@@ -17,6 +17,9 @@ internal sealed record DocumentKey(string Name, ValueRule Rule, string Text)
     /// <summary>The word for <see cref="Nothing"/>.</summary>
     public const string None = "none";
 
+    /// <summary>An earlier spelling that is still accepted; null: there is none.</summary>
+    public string? Alias { get; init; }
+
     /// <summary>Whether it must be there.</summary>
     public bool Required { get; init; }
 
@@ -37,6 +40,13 @@ internal sealed record DocumentKey(string Name, ValueRule Rule, string Text)
 
     /// <summary>Whether the word <see cref="None"/> says that there is no such thing as the mapping.</summary>
     public bool OrNone { get; init; }
+
+    /// <summary>Checks whether a name is one of this key's spellings.</summary>
+    public bool IsCalled(string name) => name == Name || name == Alias;
+
+    /// <summary>Finds this key's value under either spelling; null: the mapping lacks it.</summary>
+    public DocumentNode? FindIn(MappingNode mapping) =>
+        mapping.Find(Name) ?? (Alias is null ? null : mapping.Find(Alias));
 
     /// <summary>Puts a value that was read where it belongs; false when it says that there is no such thing as the mapping.</summary>
     public bool Set(object target, object value)

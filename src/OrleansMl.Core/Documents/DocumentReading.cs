@@ -20,6 +20,9 @@ internal class DocumentReading(
 
     public IReadOnlyDictionary<string, (int Line, int Column)> Places => _places;
 
+    /// <summary>The names of all keys at any depth, as the document spells them.</summary>
+    public HashSet<string> Spellings { get; } = [];
+
     public void Place(string path, DocumentNode node) => _places[path] = (node.Line, node.Column);
 
     /// <summary>Reports an error at a key's place; a key that was left to its default has none, but its mapping does.</summary>

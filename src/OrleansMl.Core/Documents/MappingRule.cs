@@ -58,7 +58,7 @@ internal sealed class MappingRule : ValueRule
         if (Choice is null)
             return Read(mapping, path, Common, reading);
         var word = Choice.Default as string;
-        if (mapping.Find(Choice.Name) is { } given)
+        if (Choice.FindIn(mapping) is { } given)
         {
             word = Choice.Rule.Read(given, $"{path}.{Choice.Name}", reading) as string;
             if (word is null)
@@ -111,12 +111,24 @@ internal sealed class MappingRule : ValueRule
         var sound = true;
         foreach (var (name, node) in mapping.Entries)
         {
-            var keyPath = path.Length == 0 ? name.Text : $"{path}.{name.Text}";
+            var key = keys.FirstOrDefault(k => k.IsCalled(name.Text));
+            // Later checks look a key up by its standard name, however the document spells it.
+            var standard = key?.Name ?? name.Text;
+            var keyPath = path.Length == 0 ? standard : $"{path}.{standard}";
             reading.Place(keyPath, name);
-            var key = keys.FirstOrDefault(k => k.Name == name.Text);
+            reading.Spellings.Add(name.Text);
             if (key is null)
             {
                 reading.Report(name, path, Unknown(name.Text, keys));
+                sound = false;
+            }
+            else if (name.Text == key.Alias && mapping.Find(key.Name) is not null)
+            {
+                reading.Report(
+                    name,
+                    path,
+                    $"'{key.Alias}' is another spelling of '{key.Name}', and both are given; remove '{key.Alias}'."
+                );
                 sound = false;
             }
             else if (key.Rule.Read(node, keyPath, reading) is { } value)
@@ -128,7 +140,7 @@ internal sealed class MappingRule : ValueRule
                 sound = false;
             }
         }
-        foreach (var key in keys.Where(k => k.Required && mapping.Find(k.Name) is null))
+        foreach (var key in keys.Where(k => k.Required && k.FindIn(mapping) is null))
         {
             reading.Report(
                 mapping,
@@ -148,7 +160,7 @@ internal sealed class MappingRule : ValueRule
     {
         var hint = NearestName.Hint(name, [.. keys.Select(key => key.Name)]);
         var text = name.Length <= ShownCharacters ? name : name[..(ShownCharacters - 3)] + "...";
-        string[] others = [.. Words.Where(word => Only(word).Any(key => key.Name == name))];
+        string[] others = [.. Words.Where(word => Only(word).Any(key => key.IsCalled(name)))];
         return others.Length == 0 ? $"unknown key '{text}'{hint}"
             : Choice!.Name == TypeKey
                 ? $"'{text}' is a key of type {string.Join(", ", others.Select(word => $"'{word}'"))}, not of this type{hint}"
@@ -167,6 +179,8 @@ internal sealed class MappingRule : ValueRule
             if (ToJson(key.Default) is { } value)
                 schema["default"] = value;
             properties[key.Name] = schema;
+            if (key.Alias is not null)
+                properties[key.Alias] = AliasSchemaOf(key);
         }
         var result = new JsonObject
         {
@@ -174,11 +188,32 @@ internal sealed class MappingRule : ValueRule
             ["properties"] = properties,
             ["additionalProperties"] = false,
         };
-        string[] required = [.. keys.Where(key => key.Required).Select(key => key.Name)];
-        if (required.Length > 0)
-            result["required"] = new JsonArray([.. required.Select(name => (JsonNode)name)]);
+        var required = keys.Where(key => key.Required).ToLookup(key => key.Alias is not null);
+        if (required[false].Any())
+            result["required"] = new JsonArray([
+                .. required[false].Select(key => (JsonNode)key.Name),
+            ]);
+        if (required[true].Any())
+            result["allOf"] = new JsonArray([.. required[true].Select(RequireEitherSpelling)]);
         return result;
     }
+
+    private static JsonObject AliasSchemaOf(DocumentKey key)
+    {
+        var schema = key.Rule.ToJsonSchema();
+        schema["description"] = $"Earlier spelling of {key.Name}.";
+        schema["deprecated"] = true;
+        return schema;
+    }
+
+    private static JsonNode RequireEitherSpelling(DocumentKey key) =>
+        new JsonObject
+        {
+            ["oneOf"] = new JsonArray(
+                new JsonObject { ["required"] = new JsonArray(key.Name) },
+                new JsonObject { ["required"] = new JsonArray(key.Alias) }
+            ),
+        };
 
     private static JsonNode? ToJson(object? value) =>
         value switch

@@ -1,21 +1,27 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Features.Corrections;
 
 namespace OrleansMl.Core.Features;
 
 /// <summary>
 /// All events of one key, in the order in which they count: by their moment, then by when they were known, then as they stood. It is
 /// the same in a file and in memory: length, how many, the key, the order in which they became known, the events, their texts.
+/// A last section, written by <see cref="KeyRevisions"/>, is optional, so that files stay compatible with release 0.2.0 in both directions.
 /// </summary>
 public readonly ref struct FeatureBlock
 {
     internal const int HeaderSize = 4 * sizeof(int);
 
+    /// <summary>The place in the header of the offset of the section with corrections, which is 0 without one.</summary>
+    internal const int CorrectionsOffsetAt = 3 * sizeof(int);
+
     private readonly ReadOnlySpan<byte> _bytes;
     private readonly FeatureLayout _layout;
     private readonly int _since;
     private readonly int _events;
+    private readonly int _corrections;
 
     /// <summary>Looks at a block.</summary>
     /// <param name="bytes">It, and whatever follows.</param>
@@ -30,6 +36,7 @@ public readonly ref struct FeatureBlock
         Key = bytes.Slice(HeaderSize, key);
         _since = Align(HeaderSize + key);
         _events = EventsAt(key, Count, layout);
+        _corrections = BinaryPrimitives.ReadInt32LittleEndian(bytes[CorrectionsOffsetAt..]);
     }
 
     /// <summary>How many events.</summary>
@@ -42,7 +49,7 @@ public readonly ref struct FeatureBlock
     public static int LengthOf(ReadOnlySpan<byte> bytes) =>
         BinaryPrimitives.ReadInt32LittleEndian(bytes);
 
-    /// <summary>The event that counted at a moment; -1: none had happened and was known.</summary>
+    /// <summary>Finds the newest event that had happened and was available at a time, corrected or not; -1: there is none.</summary>
     public int Find(long at)
     {
         if (!_layout.HasKnown)
@@ -89,6 +96,32 @@ public readonly ref struct FeatureBlock
         _layout.HasKnown
             ? BinaryPrimitives.ReadInt64LittleEndian(Event(index)[sizeof(long)..])
             : long.MinValue;
+
+    /// <summary>Returns the time from which a correction replaces an event; <see cref="long.MaxValue"/>: none does.</summary>
+    public long ReplacedAt(int index) =>
+        _corrections == 0
+            ? KeyRevisions.Never
+            : BinaryPrimitives.ReadInt64LittleEndian(
+                _bytes[(_corrections + (index * sizeof(long)))..]
+            );
+
+    /// <summary>Checks whether an event was available at a time and not yet replaced.</summary>
+    public bool IsCurrent(int index, long at) => KnownOf(index) <= at && at < ReplacedAt(index);
+
+    /// <summary>The retractions that the block keeps, <see cref="KeyRevisions.RetractionSize"/> bytes each.</summary>
+    internal ReadOnlySpan<byte> Retractions =>
+        Ids.IsEmpty ? default : Ids[(Count * EventRevision.IdSize)..];
+
+    private ReadOnlySpan<byte> Ids =>
+        _corrections == 0
+            ? default
+            : _bytes[(_corrections + (Count * sizeof(long)))..LengthOf(_bytes)];
+
+    /// <summary>Returns an event's <see cref="EventRevision.Id"/>; 0 if the block keeps none.</summary>
+    internal UInt128 IdOf(int index) =>
+        Ids.IsEmpty
+            ? 0
+            : BinaryPrimitives.ReadUInt128LittleEndian(Ids[(index * EventRevision.IdSize)..]);
 
     /// <summary>Whether an event lacks a value.</summary>
     public bool IsMissing(int index, int value) =>

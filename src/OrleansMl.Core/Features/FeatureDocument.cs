@@ -28,12 +28,29 @@ public sealed record FeatureDocument
     [Words("number", "integer", "boolean", "text", "date")]
     public string Type { get; init; } = "number";
 
-    /// <summary>What is told of several rows.</summary>
-    [Key("What is told of a key's rows: the newest, or how many there are, their sum, …")]
+    /// <summary>The aggregation.</summary>
+    [Key(
+        "How a key's rows are aggregated; last is the value of the newest row.",
+        Name = "aggregation",
+        Alias = "take"
+    )]
     public FeatureTake Take { get; init; }
 
-    /// <summary>Which rows count.</summary>
-    [Key("How far back rows count, such as 1h or 7d.", Unset = "all before the asked moment")]
+    /// <summary>The length of the window.</summary>
+    [Key(
+        "The length of the window, such as 1h or 7d.",
+        Name = "window",
+        Alias = "over",
+        Unset = "all earlier rows"
+    )]
     [Form(typeof(SpanRule))]
     public TimeSpan? Over { get; init; }
+
+    /// <summary>The distance between the end of the window and the time of the read.</summary>
+    [Key(
+        "How long before the time of the read the window ends, for labels that arrive late.",
+        Unset = "the view's gap"
+    )]
+    [Form(typeof(SpanRule))]
+    public TimeSpan? Gap { get; init; }
 }

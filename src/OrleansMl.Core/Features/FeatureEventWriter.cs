@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Features.Corrections;
 
 namespace OrleansMl.Core.Features;
 
@@ -21,21 +22,32 @@ public sealed class FeatureEventWriter(FeatureLayout layout)
         long known,
         IReadOnlyList<ColumnBatch> values,
         int row
+    ) => Write(time, known, values, row, id: 0);
+
+    /// <summary>Writes a row that only replaces earlier revisions of its event.</summary>
+    internal ReadOnlySpan<byte> WriteRetraction(long time, long known, UInt128 id)
+    {
+        var target = Begin(time, known, texts: 0);
+        return End(target, layout.EventSize, new EventRevision(id, IsRetraction: true));
+    }
+
+    /// <summary>Writes a row as a revision of the event with this id.</summary>
+    internal ReadOnlySpan<byte> Write(
+        long time,
+        long known,
+        IReadOnlyList<ColumnBatch> values,
+        int row,
+        UInt128 id
     )
     {
         ArgumentNullException.ThrowIfNull(values);
-        _bytes.ResetWrittenCount();
         var texts = 0;
         for (var i = 0; i < layout.Kinds.Count; i++)
         {
             if (layout.Kinds[i] is ColumnKind.Text && values[i].Texts![row] is { } text)
                 texts += Encoding.UTF8.GetMaxByteCount(text.Length);
         }
-        var target = _bytes.GetSpan(layout.EventSize + texts);
-        target[..layout.EventSize].Clear();
-        BinaryPrimitives.WriteInt64LittleEndian(target, time);
-        if (layout.HasKnown)
-            BinaryPrimitives.WriteInt64LittleEndian(target[sizeof(long)..], known);
+        var target = Begin(time, known, texts);
         var end = layout.EventSize;
         for (var i = 0; i < layout.Kinds.Count; i++)
         {
@@ -52,7 +64,24 @@ public sealed class FeatureEventWriter(FeatureLayout layout)
             else
                 target[layout.MissingAt + (i / 8)] |= (byte)(1 << (i % 8));
         }
-        return target[..end];
+        return End(target, end, new EventRevision(id, IsRetraction: false));
+    }
+
+    private Span<byte> Begin(long time, long known, int texts)
+    {
+        var target = _bytes.GetSpan(layout.EventSize + texts + layout.RevisionSize);
+        target[..layout.EventSize].Clear();
+        BinaryPrimitives.WriteInt64LittleEndian(target, time);
+        if (layout.HasKnown)
+            BinaryPrimitives.WriteInt64LittleEndian(target[sizeof(long)..], known);
+        return target;
+    }
+
+    private Span<byte> End(Span<byte> target, int length, EventRevision revision)
+    {
+        if (layout.RevisionSize > 0)
+            revision.WriteTo(target[length..]);
+        return target[..(length + layout.RevisionSize)];
     }
 
     // Null: missing, or a text.

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Features.Corrections;
 
 namespace OrleansMl.Core.Features;
 
@@ -10,7 +11,7 @@ namespace OrleansMl.Core.Features;
 /// <param name="layout">The events'.</param>
 /// <param name="byContent">
 /// Which of two events counts that happened and were known at the same moments: the one with the greater bytes, where events have no order
-/// of their own; else the one that was added last.
+/// of their own; else the one that was added last. Such events come from a topic, so their blocks keep what later corrections need.
 /// </param>
 public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
 {
@@ -18,9 +19,16 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
 
     private readonly List<ReadOnlyMemory<byte>> _chunks = [];
     private readonly List<Entry> _entries = [];
+    private readonly KeyRevisions _revisions = new(layout.Corrections, keepsIds: byContent);
 
-    /// <summary>How many events there are.</summary>
-    public int Count => _entries.Count;
+    /// <summary>The number of events that were written, without retractions.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>The number of written events that a correction replaces.</summary>
+    public long Corrected => _revisions.Corrected;
+
+    /// <summary>See <see cref="FeatureFileFacts.SameTime"/>.</summary>
+    public long SameTime => _revisions.SameTime;
 
     /// <summary>A key's hash, the same everywhere and for ever.</summary>
     public static ulong HashOf(ReadOnlySpan<byte> key) => XxHash3.HashToUInt64(key);
@@ -82,11 +90,37 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         {
             content.ResetWrittenCount();
             block.CopyEvent(i, content);
-            var size = RecordSize(block.Key.Length, content.WrittenCount);
-            WriteRecord(hash, block.Key, content.WrittenSpan, records.GetSpan(size));
+            if (layout.RevisionSize > 0)
+            {
+                var revision = new EventRevision(block.IdOf(i), IsRetraction: false);
+                revision.WriteTo(content.GetSpan(EventRevision.Size));
+                content.Advance(EventRevision.Size);
+            }
+            Append(block.Key, content.WrittenSpan);
+        }
+
+        var writer = new FeatureEventWriter(layout);
+        for (
+            var rest = block.Retractions;
+            !rest.IsEmpty;
+            rest = rest[KeyRevisions.RetractionSize..]
+        )
+            Append(
+                block.Key,
+                writer.WriteRetraction(
+                    BinaryPrimitives.ReadInt64LittleEndian(rest),
+                    BinaryPrimitives.ReadInt64LittleEndian(rest[sizeof(long)..]),
+                    BinaryPrimitives.ReadUInt128LittleEndian(rest[(2 * sizeof(long))..])
+                )
+            );
+        AddRecords(records.WrittenMemory);
+
+        void Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> bytes)
+        {
+            var size = RecordSize(key.Length, bytes.Length);
+            WriteRecord(hash, key, bytes, records.GetSpan(size));
             records.Advance(size);
         }
-        AddRecords(records.WrittenMemory);
     }
 
     /// <summary>Writes a block for each key, in the order of their hashes.</summary>
@@ -115,11 +149,36 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
                     same++;
                 if (same < group.Length)
                     same = Part(group, key);
-                index(group[0].Hash, target.WrittenCount);
-                WriteBlock(key, group[..same], target);
+                var hash = group[0].Hash;
+                var events = ResolveCorrections(group[..same]);
+                if (!events.IsEmpty || _revisions.SectionSize > 0)
+                {
+                    index(hash, target.WrittenCount);
+                    WriteBlock(key, events, target);
+                }
+                Count += events.Length;
                 group = group[same..];
             }
         }
+    }
+
+    /// <summary>Resolves the corrections among a key's entries and returns those that are not retractions.</summary>
+    private Span<Entry> ResolveCorrections(Span<Entry> entries)
+    {
+        if (layout.Corrections is CorrectionRule.None)
+            return entries;
+
+        _revisions.Clear();
+        var kept = 0;
+        foreach (var entry in entries)
+        {
+            var revision = EventRevision.ReadFromEnd(ContentOf(entry));
+            _revisions.Add(entry.Time, layout.HasKnown ? entry.Known : entry.Time, revision);
+            if (!revision.IsRetraction)
+                entries[kept++] = entry;
+        }
+        _revisions.Resolve();
+        return entries[..kept];
     }
 
     /// <summary>Puts a key's entries first, all in their order.</summary>
@@ -143,7 +202,9 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         var events = FeatureBlock.EventsAt(key.Length, entries.Length, layout);
         var size = (long)events;
         foreach (var entry in entries)
-            size += ContentOf(entry).Length;
+            size += ContentOf(entry).Length - layout.RevisionSize;
+        var section = _revisions.SectionSize;
+        size += section;
         if (size > int.MaxValue / 2)
             throw new InvalidInputException(
                 $"'{System.Text.Encoding.UTF8.GetString(key[..Math.Min(key.Length, 40)])}' has {entries.Length:N0} events, {size >> 20:N0} MiB: more than a single key may have. Is it a value that stands for many?"
@@ -159,12 +220,21 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         var texts = events + (entries.Length * layout.EventSize);
         for (var i = 0; i < entries.Length; i++)
         {
-            var content = ContentOf(entries[i]);
+            var content = ContentOf(entries[i])[..^layout.RevisionSize];
             var place = block.Slice(events + (i * layout.EventSize), layout.EventSize);
             content[..layout.EventSize].CopyTo(place);
             content[layout.EventSize..].CopyTo(block[texts..]);
             Move(place, texts - layout.EventSize);
             texts += content.Length - layout.EventSize;
+        }
+        if (section > 0)
+        {
+            var offset = block.Length - (int)section;
+            BinaryPrimitives.WriteInt32LittleEndian(
+                block[FeatureBlock.CorrectionsOffsetAt..],
+                offset
+            );
+            _revisions.WriteSection(block[offset..]);
         }
         target.Advance(block.Length);
     }

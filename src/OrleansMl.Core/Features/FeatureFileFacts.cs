@@ -19,4 +19,10 @@ public sealed record FeatureFileFacts
 
     /// <summary>The newest event's moment; null: there is none.</summary>
     public long? Newest { get; init; }
+
+    /// <summary>Events that a correction replaces; null: none.</summary>
+    public long? Corrected { get; init; }
+
+    /// <summary>Events that arrived after another event of the same key and time, but have another identity; null: none.</summary>
+    public long? SameTime { get; init; }
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Features.Corrections;
 
 namespace OrleansMl.Core.Features;
 
@@ -26,8 +27,14 @@ public sealed class FeatureLayout
     /// <summary>Whether events have a moment from which they were known.</summary>
     public bool HasKnown { get; }
 
+    /// <summary>How the writer resolves corrections. Readers do not need it: a block stores the result.</summary>
+    public CorrectionRule Corrections { get; init; }
+
     /// <summary>Bytes of an event without its texts.</summary>
     public int EventSize { get; }
+
+    /// <summary>Bytes of the <see cref="EventRevision"/> that follows an event's texts until the event is put into a block.</summary>
+    internal int RevisionSize => Corrections is CorrectionRule.None ? 0 : EventRevision.Size;
 
     internal int MissingAt { get; }
 

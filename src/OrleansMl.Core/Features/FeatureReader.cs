@@ -1,57 +1,73 @@
-using System.Text;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Features.Windows;
 
 namespace OrleansMl.Core.Features;
 
-/// <summary>
-/// What a view says of a key at a moment, from the key's events alone: the one way to a feature's value, for training sets and for answers.
-/// Immutable.
-/// </summary>
+/// <summary>Computes a view's features at a point in time from one key's events, for training sets and online reads alike. Immutable.</summary>
 /// <param name="features">The features.</param>
-/// <param name="validFor">Microseconds for which an event holds; null: until the next one.</param>
+/// <param name="validFor">The time to live after a key's newest event, in microseconds; null: unlimited.</param>
 public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? validFor)
 {
+    // Scanning this many events is cheaper than looking for a timeline.
+    private const int ShortScan = 32;
+
+    private readonly PlannedFeature[] _features = [.. features];
+    private readonly long _leastGap = features.Min(feature => feature.Gap);
+
     /// <summary>The features.</summary>
-    public IReadOnlyList<PlannedFeature> Features => features;
+    public IReadOnlyList<PlannedFeature> Features => _features;
+
+    /// <summary>Whether the view is a static lookup table: its events have the time 0, and every read sees all of them.</summary>
+    public bool IsStatic { get; init; }
 
     /// <summary>Reads features.</summary>
-    /// <param name="events">The key's.</param>
-    /// <param name="at">The moment: what happened or was known later doesn't count.</param>
+    /// <param name="events">The key's events.</param>
+    /// <param name="moment">The point in time.</param>
     /// <param name="asked">Places among <see cref="Features"/>.</param>
-    /// <param name="sink">Told each asked feature once.</param>
-    /// <returns>Whether anything was known, and when the newest of it happened.</returns>
+    /// <param name="sink">Receives each requested feature once.</param>
+    /// <param name="timelines">Speeds up many reads of the same key; null: each window is scanned.</param>
+    /// <returns>Whether the key had a valid event, and the time of the newest.</returns>
     public (FeatureStatus Status, long Time) Read<TSink>(
         FeatureBlock events,
-        long at,
+        FeatureMoment moment,
         ReadOnlySpan<int> asked,
-        ref TSink sink
+        ref TSink sink,
+        KeyTimelines? timelines = null
     )
         where TSink : IFeatureSink
     {
-        var newest = events.Find(at);
-        var status =
-            newest < 0 ? FeatureStatus.Unseen
-            : at - events.TimeOf(newest) > validFor ? FeatureStatus.Outdated
-            : FeatureStatus.Known;
-        if (status is FeatureStatus.Unseen)
-        {
-            Miss(asked, ref sink);
-            return (status, 0);
-        }
+        if (IsStatic)
+            moment = default;
+        var ofView = FindNewest(events, moment, _leastGap, timelines);
+
+        var (gap, newest) = (_leastGap, ofView);
         for (var i = 0; i < asked.Length; i++)
         {
-            var feature = features[asked[i]];
-            if (feature.Take is not FeatureTake.Last)
-                Sum(events, feature, at, i, ref sink);
-            else if (status is FeatureStatus.Outdated || at - events.TimeOf(newest) >= feature.Over)
+            var feature = _features[asked[i]];
+            if (feature.Gap != gap)
+                (gap, newest) = (feature.Gap, FindNewest(events, moment, feature.Gap, timelines));
+
+            if (newest.Status is not FeatureStatus.Known)
+                WriteEmpty(feature, i, ref sink);
+            else if (feature.Take is not FeatureTake.Last)
+                WriteAggregate(events, feature, moment, timelines, i, ref sink);
+            else if (moment.At - gap - newest.Time >= feature.Over)
                 sink.Missing(i);
             else
-                Tell(events, newest, feature, i, ref sink);
+                WriteValue(events, newest.Index, feature, i, ref sink);
         }
-        return (status, events.TimeOf(newest));
+        return (ofView.Status, ofView.Time);
     }
 
-    /// <summary>Tells that nothing is known.</summary>
+    /// <summary>Reads the features of a key that has no events: counts are 0, and everything else is missing.</summary>
+    public void ReadUnseen<TSink>(ReadOnlySpan<int> asked, ref TSink sink)
+        where TSink : IFeatureSink
+    {
+        for (var i = 0; i < asked.Length; i++)
+            WriteEmpty(_features[asked[i]], i, ref sink);
+    }
+
+    /// <summary>Reports every feature as missing, for a row without a key or a time.</summary>
     public static void Miss<TSink>(ReadOnlySpan<int> asked, ref TSink sink)
         where TSink : IFeatureSink
     {
@@ -59,8 +75,95 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
             sink.Missing(i);
     }
 
-    private static void Tell<TSink>(
-        FeatureBlock events,
+    private (FeatureStatus Status, int Index, long Time) FindNewest(
+        in FeatureBlock events,
+        FeatureMoment moment,
+        long gap,
+        KeyTimelines? timelines
+    )
+    {
+        var at = moment.At;
+        var window = new Window(FeatureTake.Last, 0, default, null, gap, moment.IsExclusive);
+        var end = events.Find(at) + 1;
+        if (window.MinimumAge > 0)
+            end = Math.Min(end, events.HappenedBy(at - window.MinimumAge));
+
+        // Nearly always the first event that is tried; corrected and late events are skipped.
+        var near = Math.Max(0, end - ShortScan);
+        var index = WindowScan.FindLast(events, at, near, end);
+        if (index < 0)
+            index = (int)Evaluate(events, window, at, 0, near, timelines);
+        if (index < 0)
+            return (FeatureStatus.Unseen, index, 0);
+
+        var time = events.TimeOf(index);
+        var isExpired = at - gap - time > validFor;
+        return (isExpired ? FeatureStatus.Outdated : FeatureStatus.Known, index, time);
+    }
+
+    private static long Evaluate(
+        in FeatureBlock events,
+        in Window window,
+        long at,
+        int start,
+        int end,
+        KeyTimelines? timelines
+    ) =>
+        end - start > ShortScan && timelines?.Find(events, window, end - start) is { } timeline
+            ? timeline.At(at)
+            : WindowScan.Aggregate(events, window, at, start, end);
+
+    private static void WriteAggregate<TSink>(
+        in FeatureBlock events,
+        PlannedFeature feature,
+        FeatureMoment moment,
+        KeyTimelines? timelines,
+        int place,
+        ref TSink sink
+    )
+        where TSink : IFeatureSink
+    {
+        var window = new Window(
+            feature.Take,
+            feature.Value,
+            feature.Of,
+            feature.Over,
+            feature.Gap,
+            moment.IsExclusive
+        );
+        var start = window.ExpiryAge is { } expiry ? events.HappenedBy(moment.At - expiry) : 0;
+        var end = events.HappenedBy(moment.At - window.MinimumAge);
+        var result = Evaluate(events, window, moment.At, start, end, timelines);
+
+        var number = BitConverter.Int64BitsToDouble(result);
+        switch (feature.Take)
+        {
+            case FeatureTake.Count or FeatureTake.Distinct:
+                sink.Integer(place, result);
+                break;
+            case FeatureTake.Sum or FeatureTake.Mean when !double.IsNaN(number):
+                sink.Number(place, number);
+                break;
+            case FeatureTake.Min or FeatureTake.Max when result >= 0:
+                WriteValue(events, (int)result, feature, place, ref sink);
+                break;
+            default:
+                sink.Missing(place);
+                break;
+        }
+    }
+
+    private static void WriteEmpty<TSink>(PlannedFeature feature, int place, ref TSink sink)
+        where TSink : IFeatureSink
+    {
+        if (feature.Take is FeatureTake.Count or FeatureTake.Distinct)
+            sink.Integer(place, 0);
+        else
+            sink.Missing(place);
+    }
+
+    private static void WriteValue<TSink>(
+        in FeatureBlock events,
         int index,
         PlannedFeature feature,
         int place,
@@ -73,71 +176,10 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
         else if (feature.Kind is ColumnKind.Text)
             sink.Text(place, events.TextOf(index, feature.Value));
         else if (feature.Kind is ColumnKind.Number)
-            sink.Number(place, Number(events, index, feature.Value));
+            sink.Number(place, BitConverter.Int64BitsToDouble(events.BitsOf(index, feature.Value)));
         else if (feature.Kind is ColumnKind.Boolean)
             sink.Boolean(place, events.BitsOf(index, feature.Value) != 0);
         else
             sink.Integer(place, events.BitsOf(index, feature.Value));
     }
-
-    private static void Sum<TSink>(
-        FeatureBlock events,
-        PlannedFeature feature,
-        long at,
-        int place,
-        ref TSink sink
-    )
-        where TSink : IFeatureSink
-    {
-        var end = events.HappenedBy(at);
-        var start = feature.Over is { } over ? events.HappenedBy(at - over) : 0;
-        HashSet<long>? numbers = null;
-        HashSet<string>? texts = null;
-        var (count, sum, best) = (0L, 0.0, -1);
-        for (var i = start; i < end; i++)
-        {
-            if (events.KnownOf(i) > at || events.IsMissing(i, feature.Value))
-                continue;
-            count++;
-            switch (feature.Take)
-            {
-                case FeatureTake.Sum or FeatureTake.Mean:
-                    sum += Plain(events, i, feature);
-                    break;
-                case FeatureTake.Min when best < 0 || Compare(events, i, best, feature) < 0:
-                case FeatureTake.Max when best < 0 || Compare(events, i, best, feature) > 0:
-                    best = i;
-                    break;
-                case FeatureTake.Distinct when feature.Of is ColumnKind.Text:
-                    (texts ??= []).Add(Encoding.UTF8.GetString(events.TextOf(i, feature.Value)));
-                    break;
-                case FeatureTake.Distinct:
-                    (numbers ??= []).Add(events.BitsOf(i, feature.Value));
-                    break;
-            }
-        }
-        if (feature.Take is FeatureTake.Count)
-            sink.Integer(place, count);
-        else if (feature.Take is FeatureTake.Distinct)
-            sink.Integer(place, texts?.Count ?? numbers?.Count ?? 0);
-        else if (count == 0)
-            sink.Missing(place);
-        else if (best >= 0)
-            Tell(events, best, feature, place, ref sink);
-        else
-            sink.Number(place, feature.Take is FeatureTake.Mean ? sum / count : sum);
-    }
-
-    private static double Number(FeatureBlock events, int index, int value) =>
-        BitConverter.Int64BitsToDouble(events.BitsOf(index, value));
-
-    private static double Plain(FeatureBlock events, int index, PlannedFeature feature) =>
-        feature.Of is ColumnKind.Number
-            ? Number(events, index, feature.Value)
-            : events.BitsOf(index, feature.Value);
-
-    private static int Compare(FeatureBlock events, int x, int y, PlannedFeature feature) =>
-        feature.Of is ColumnKind.Number
-            ? Number(events, x, feature.Value).CompareTo(Number(events, y, feature.Value))
-            : events.BitsOf(x, feature.Value).CompareTo(events.BitsOf(y, feature.Value));
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Features.Corrections;
 
 namespace OrleansMl.Core.Features;
 
@@ -9,7 +10,9 @@ public sealed class FeatureRows : IDisposable
     private readonly FeatureViewPlan _plan;
     private readonly FeatureEventWriter _writer;
     private readonly FeatureKeys _keys;
+    private readonly EventIdHasher _ids;
     private readonly int[] _keyPlaces;
+    private readonly int[] _idPlaces;
     private readonly int _time;
     private readonly int _known;
     private readonly IReadOnlyList<(int Column, int Expression)> _values;
@@ -26,7 +29,9 @@ public sealed class FeatureRows : IDisposable
         _writer = new FeatureEventWriter(plan.Layout);
         _keys = new FeatureKeys(plan.Keys);
         _keyPlaces = [.. plan.Keys.Select(PlaceOf)];
-        _time = PlaceOf(plan.Time);
+        _ids = new EventIdHasher(plan.Identity.Rule);
+        _idPlaces = [.. plan.Identity.Columns.Select(PlaceOf)];
+        _time = plan.Time is { } time ? PlaceOf(time) : -1;
         _known = plan.Known is { } known ? PlaceOf(known) : -1;
         List<RowExpression> expressions = [];
         _values =
@@ -54,8 +59,8 @@ public sealed class FeatureRows : IDisposable
     /// <summary>Takes an event with its key; both are gone when it returns.</summary>
     public delegate void Taker(ReadOnlySpan<byte> key, ReadOnlySpan<byte> content);
 
-    /// <summary>Rows that had no key or no moment, and so never happened to anybody.</summary>
-    public long Skipped { get; private set; }
+    /// <summary>The rows so far that could not become events.</summary>
+    public SkippedRows Skipped { get; } = new();
 
     /// <inheritdoc/>
     public void Dispose() => _program?.Dispose();
@@ -68,10 +73,37 @@ public sealed class FeatureRows : IDisposable
     {
         ArgumentNullException.ThrowIfNull(columns);
         ArgumentNullException.ThrowIfNull(take);
-        var computed = _program?.Run(
-            [.. columns.Where((_, i) => FeatureColumns.Holds(_plan.Columns[i].Kind))],
-            rows
-        );
+        IReadOnlyList<ColumnBatch>? computed;
+        try
+        {
+            computed = _program?.Run(
+                [.. columns.Where((_, i) => FeatureColumns.Holds(_plan.Columns[i].Kind))],
+                rows
+            );
+        }
+        // A table can be fixed and imported again. An event stays in its topic, and must not block all later ones.
+        catch (Contracts.InvalidInputException error) when (_plan.HasTopic)
+        {
+            if (rows == 1)
+            {
+                Skipped.AddFailed(error.Message);
+                return;
+            }
+            var half = rows / 2;
+            Read([.. columns.Select(column => Slice(column, 0..half))], half, take);
+            Read([.. columns.Select(column => Slice(column, half..rows))], rows - half, take);
+            return;
+        }
+        Write(columns, computed, rows, take);
+    }
+
+    private void Write(
+        IReadOnlyList<ColumnBatch> columns,
+        IReadOnlyList<ColumnBatch>? computed,
+        int rows,
+        Taker take
+    )
+    {
         ColumnBatch[] values =
         [
             .. _values.Select(value =>
@@ -79,30 +111,47 @@ public sealed class FeatureRows : IDisposable
             ),
         ];
         ColumnBatch[] keys = [.. _keyPlaces.Select(place => columns[place])];
+        ColumnBatch[] identity = [.. _idPlaces.Select(place => columns[place])];
         var where = _where < 0 ? null : computed![_where];
+
         for (var row = 0; row < rows; row++)
         {
-            if (where is not null && (where.Missing![row] || !where.Booleans![row]))
+            // A row that fails the filter may still correct one that passed it.
+            var passes = where is null || (!where.Missing![row] && where.Booleans![row]);
+            var id = _ids.Of(identity, row);
+            if (!passes && id == 0)
                 continue;
+
             var key = _keys.Of(keys, row);
-            if (key.IsEmpty || IsMissing(_time, row) || (_known >= 0 && IsMissing(_known, row)))
+            if (key.IsEmpty || (_time >= 0 && IsMissing(_time, row)))
             {
-                Skipped++;
+                Skipped.AddIncomplete(lacksKey: key.IsEmpty);
                 continue;
             }
+
+            var time = _time < 0 ? 0 : columns[_time].Integers![row];
+            var known =
+                _known < 0 || IsMissing(_known, row) ? time : columns[_known].Integers![row];
             take(
                 key,
-                _writer.Write(
-                    columns[_time].Integers![row],
-                    _known < 0 ? 0 : columns[_known].Integers![row],
-                    values,
-                    row
-                )
+                passes
+                    ? _writer.Write(time, known, values, row, id)
+                    : _writer.WriteRetraction(time, known, id)
             );
         }
 
         bool IsMissing(int column, int row) => columns[column].Missing?[row] == true;
     }
+
+    private static ColumnBatch Slice(ColumnBatch column, Range rows) =>
+        new()
+        {
+            Numbers = column.Numbers?[rows],
+            Integers = column.Integers?[rows],
+            Booleans = column.Booleans?[rows],
+            Texts = column.Texts?[rows],
+            Missing = column.Missing?[rows],
+        };
 
     private int PlaceOf(DatasetColumn column) => _plan.Columns.ToList().IndexOf(column);
 }

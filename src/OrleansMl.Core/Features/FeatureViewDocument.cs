@@ -13,6 +13,17 @@ public sealed record FeatureViewDocument
 {
     private static readonly DocumentLimits Limits = new() { MaxDocumentBytes = 256 << 10 };
 
+    private static readonly string[] KeysSince020 =
+    [
+        "aggregation",
+        "window",
+        "ttl",
+        "available_at",
+        "gap",
+        "event_id",
+        "corrections",
+    ];
+
     /// <summary>What it is.</summary>
     [Key("What the values are, for those who look for them.", Unset = "none")]
     [Text("a text of 1 to 2000 characters", 2_000)]
@@ -58,29 +69,54 @@ public sealed record FeatureViewDocument
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string> Keys { get; init; } = [];
 
-    /// <summary>When they changed.</summary>
+    /// <summary>The event time.</summary>
     [Key(
-        "The column with the moment from which the values hold.",
-        Unset = "of a topic, when an event was published"
+        "The column with the event time, from which the values hold.",
+        Unset = "a dataset is a static lookup table; a topic uses the time of publication"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
 
-    /// <summary>From when they were known.</summary>
+    /// <summary>The time at which a row became available.</summary>
     [Key(
-        "The column with the moment at which the values became known, where that was later.",
-        Unset = "they were known at once; of a topic, when an event was published"
+        "The column with the time at which a row became available; an empty cell means the event time.",
+        Name = "available_at",
+        Alias = "known",
+        Unset = "the event time; for a topic, the time of publication"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Known { get; init; }
 
-    /// <summary>How long they hold.</summary>
+    /// <summary>The columns that identify an event.</summary>
     [Key(
-        "How long values hold, such as 60d; older ones are missing.",
-        Unset = "until the next ones"
+        "Columns that identify an event among those of its key: a later row with the same values corrects it.",
+        Unset = "with available_at, the event time and the text and integer columns that the view does not read"
+    )]
+    [Count(1, 10)]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public IReadOnlyList<string> EventId { get; init; } = [];
+
+    /// <summary>Whether rows can correct earlier rows.</summary>
+    [Key("Whether rows can correct earlier rows; with false, every row is a separate event.")]
+    public bool Corrections { get; init; } = true;
+
+    /// <summary>The time to live.</summary>
+    [Key(
+        "How long a key's features stay valid after its newest event, such as 60d.",
+        Name = "ttl",
+        Alias = "valid",
+        Unset = "they never expire"
     )]
     [Form(typeof(SpanRule))]
     public TimeSpan? Valid { get; init; }
+
+    /// <summary>The gap of features that set none.</summary>
+    [Key(
+        "How old an event must be before features use it, such as 30d for labels that arrive late.",
+        Unset = "none"
+    )]
+    [Form(typeof(SpanRule))]
+    public TimeSpan? Gap { get; init; }
 
     /// <summary>Which rows count.</summary>
     [Key("A condition of SQL: rows that don't meet it are left out.", Unset = "all rows count")]
@@ -103,6 +139,14 @@ public sealed record FeatureViewDocument
         : View is not null ? $"view {View}"
         : Model is not null ? $"model {Model}"
         : $"dataset {(Dataset!.Version is null ? Dataset.Name : $"{Dataset}")}";
+
+    /// <summary>Whether the view is a lookup table whose values do not change with time.</summary>
+    [JsonIgnore]
+    public bool IsStatic => Dataset is not null && Topic is null && Time is null;
+
+    /// <summary>Whether a silo of release 0.2.0 would reject the document.</summary>
+    [JsonIgnore]
+    public bool IsNewerThan020 { get; private init; }
 
     /// <summary>What decides about the values, as text: two documents with the same give the same values.</summary>
     [JsonIgnore]
@@ -129,7 +173,10 @@ public sealed record FeatureViewDocument
             (FeatureViewDocument read, DocumentReading reading) =>
             {
                 Check(read, reading);
-                return read;
+                return read with
+                {
+                    IsNewerThan020 = read.IsStatic || reading.Spellings.Overlaps(KeysSince020),
+                };
             },
             out document,
             out errors
@@ -171,35 +218,18 @@ public sealed record FeatureViewDocument
                 "the topic's events are added to the newest version; name the dataset without one."
             );
         if (!computed)
-        {
-            if (view.Keys.Count == 0)
-                reading.ReportKey(
-                    "",
-                    "keys",
-                    "expected the columns that say whose values they are."
-                );
-            if (view.Time is null && view.Topic is null)
-                reading.ReportKey(
-                    "",
-                    "time",
-                    "expected the column with the moment from which the values hold."
-                );
-        }
+            CheckTable(view, reading);
         foreach (
             var (key, isThere) in new[]
             {
                 ("keys", view.Keys.Count > 0),
                 ("time", view.Time is not null),
-                ("known", view.Known is not null),
-                ("valid", view.Valid is not null),
                 ("where", view.Where is not null),
-                ("stale_after", view.StaleAfter is not null),
-            }
+            }.Concat(TimeKeys(view))
         )
         {
             if (computed && isThere)
                 reading.ReportKey(
-                    "",
                     key,
                     "these features are computed when they are asked for, of a row or another view; remove it."
                 );
@@ -210,4 +240,41 @@ public sealed record FeatureViewDocument
         if (twice is not null)
             reading.ReportKey("", "features", $"'{twice.Key}' is there twice.");
     }
+
+    private static void CheckTable(FeatureViewDocument view, DocumentReading reading)
+    {
+        if (view.Keys.Count == 0)
+            reading.ReportKey("", "keys", "expected the columns that say whose values they are.");
+        if (view is { Corrections: false, EventId.Count: > 0 })
+            reading.ReportKey(
+                "event_id",
+                "this key identifies corrections, and corrections is false; remove one of the two."
+            );
+        if (!view.IsStatic)
+            return;
+
+        const string NeedsTime =
+            "this key needs an event time, and a view without 'time' is a static lookup table; add 'time: COLUMN', or remove the key.";
+        foreach (var (key, _) in TimeKeys(view).Where(key => key.IsGiven))
+            reading.ReportKey(key, NeedsTime);
+        foreach (var (i, feature) in view.Features.Index())
+        {
+            if (feature.Over is not null)
+                reading.ReportKey($"features[{i}]", "window", NeedsTime);
+        }
+    }
+
+    /// <summary>Lists the keys that only make sense for a table with event times.</summary>
+    private static IEnumerable<(string Key, bool IsGiven)> TimeKeys(FeatureViewDocument view) =>
+        [
+            ("available_at", view.Known is not null),
+            ("event_id", view.EventId.Count > 0),
+            ("corrections", !view.Corrections),
+            ("ttl", view.Valid is not null),
+            ("gap", view.Gap is not null),
+            ("stale_after", view.StaleAfter is not null),
+            .. view.Features.Select(
+                (feature, i) => ($"features[{i}].gap", feature.Gap is not null)
+            ),
+        ];
 }

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Features.Corrections;
 
 namespace OrleansMl.Core.Features;
 
@@ -10,11 +11,17 @@ public sealed record FeatureViewPlan
     /// <summary>Whose values they are.</summary>
     public required IReadOnlyList<DatasetColumn> Keys { get; init; }
 
-    /// <summary>When they hold from.</summary>
-    public required DatasetColumn Time { get; init; }
+    /// <summary>The event time; null: the view is a static lookup table.</summary>
+    public required DatasetColumn? Time { get; init; }
 
     /// <summary>From when they were known; null: at once.</summary>
     public DatasetColumn? Known { get; init; }
+
+    /// <summary>Whether the table receives a topic's events.</summary>
+    public bool HasTopic { get; init; }
+
+    /// <summary>How corrections are recognized.</summary>
+    public required EventIdentity Identity { get; init; }
 
     /// <summary>The table's columns that are needed, each once; those above among them.</summary>
     public required IReadOnlyList<DatasetColumn> Columns { get; init; }
@@ -29,7 +36,11 @@ public sealed record FeatureViewPlan
     public required FeatureReader Reader { get; init; }
 
     /// <summary>How a row is kept.</summary>
-    public FeatureLayout Layout => new([.. Values.Select(value => value.Kind)], Known is not null);
+    public FeatureLayout Layout =>
+        new([.. Values.Select(value => value.Kind)], Known is not null)
+        {
+            Corrections = Identity.Rule,
+        };
 
     /// <summary>Whether a value is a column as it stands.</summary>
     public bool IsColumn(RowExpression value) =>
@@ -48,10 +59,12 @@ public sealed record FeatureViewPlan
     {
         ArgumentNullException.ThrowIfNull(view);
         var keys = view.Keys.Select(name => FeatureColumns.Key(table, schema, name)).ToList();
-        var time = FeatureColumns.Date(table, schema, view.Time ?? FeatureColumns.Published);
+        var time = view.IsStatic
+            ? null
+            : FeatureColumns.Date(table, schema, view.Time ?? FeatureColumns.Published);
         var knownName = view.Known ?? (view.Topic is null ? null : FeatureColumns.Published);
         var known =
-            knownName is null || knownName == time.Name
+            knownName is null || knownName == time?.Name
                 ? null
                 : FeatureColumns.Date(table, schema, knownName);
         IReadOnlyList<FeatureDocument> features =
@@ -62,7 +75,8 @@ public sealed record FeatureViewPlan
                     .. schema
                         .Where(column =>
                             !view.Keys.Contains(column.Name)
-                            && column.Name != time.Name
+                            && column.Name != time?.Name
+                            && !view.EventId.Contains(column.Name)
                             && column.Name != known?.Name
                             && column.Name != FeatureColumns.Published
                             && FeatureColumns.Holds(column.Kind)
@@ -73,6 +87,7 @@ public sealed record FeatureViewPlan
             throw new InvalidInputException(
                 $"{table} has no column beside keys and times: the view would give nothing."
             );
+        var neverMissing = time ?? keys[0];
         List<RowExpression> values = [];
         List<PlannedFeature> planned = [];
         foreach (var feature in features)
@@ -81,7 +96,7 @@ public sealed record FeatureViewPlan
             var counts = feature.Take is FeatureTake.Count && feature.Value == feature.Name;
             var value =
                 counts && !schema.Any(column => column.Name == feature.Name)
-                    ? new RowExpression(feature.Name, time.Name, time.Kind)
+                    ? new RowExpression(feature.Name, neverMissing.Name, neverMissing.Kind)
                     : ValueOf(feature, table, schema);
             var place = values.FindIndex(other =>
                 other.Sql == value.Sql && other.Kind == value.Kind
@@ -91,14 +106,18 @@ public sealed record FeatureViewPlan
                 place = values.Count;
                 values.Add(value);
             }
-            planned.Add(FeatureOf(feature, value.Kind, place));
+            var gap = Microseconds(feature.Gap ?? view.Gap) ?? 0;
+            planned.Add(FeatureOf(feature, value.Kind, place) with { Gap = gap });
         }
+        var identity = EventIdentity.Of(view, table, schema, values);
         var isSql = view.Where is not null || values.Exists(v => !schema.Any(c => c.Name == v.Sql));
         return new FeatureViewPlan
         {
             Keys = keys,
             Time = time,
             Known = known,
+            HasTopic = view.Topic is not null,
+            Identity = identity,
             // An expression may name any column that rows of SQL have.
             Columns =
             [
@@ -107,6 +126,7 @@ public sealed record FeatureViewPlan
                     || keys.Contains(column)
                     || column == time
                     || column == known
+                    || identity.Columns.Contains(column)
                     || values.Exists(value => value.Sql == column.Name)
                 ),
             ],
@@ -114,7 +134,10 @@ public sealed record FeatureViewPlan
             Where = view.Where is null
                 ? null
                 : new RowExpression("where", view.Where, ColumnKind.Boolean),
-            Reader = new FeatureReader(planned, Microseconds(view.Valid)),
+            Reader = new FeatureReader(planned, Microseconds(view.Valid))
+            {
+                IsStatic = time is null,
+            },
         };
     }
 

@@ -9,11 +9,13 @@ namespace OrleansMl.Core.Features;
 /// <param name="Of">What that is.</param>
 /// <param name="Take">What is told of the events.</param>
 /// <param name="Over">The microseconds before the asked moment within which events count; null: all before it.</param>
+/// <param name="Gap">The microseconds between the end of the window and the time of the read.</param>
 public sealed record PlannedFeature(
     string Name,
     ColumnKind Kind,
     int Value,
     ColumnKind Of,
     FeatureTake Take = FeatureTake.Last,
-    long? Over = null
+    long? Over = null,
+    long Gap = 0
 );

@@ -93,6 +93,7 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         file.Write(FeatureFiles.Mark);
         var places = new byte[_parts.Length * FeatureFiles.EntrySize];
         var (keys, events, newest) = (0L, 0L, (long?)null);
+        var (corrected, sameTime) = (0L, 0L);
         var ordered = _parts
             .AsParallel()
             .AsOrdered()
@@ -115,6 +116,8 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
             );
             keys += part.Index.Count;
             events += part.Events;
+            corrected += part.Corrected;
+            sameTime += part.SameTime;
         }
         var facts = new FeatureFileFacts
         {
@@ -123,6 +126,8 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
             Keys = keys,
             Events = events,
             Newest = newest,
+            Corrected = corrected > 0 ? corrected : null,
+            SameTime = sameTime > 0 ? sameTime : null,
         };
         WriteEnd(file, places, JsonSerializer.SerializeToUtf8Bytes(facts, ContractsJson.Options));
         return Facts = facts;
@@ -148,6 +153,9 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
     private long? Later(long? newest, ReadOnlySpan<byte> bytes)
     {
         var block = new FeatureBlock(bytes, _layout);
+        // A key may have nothing but retractions.
+        if (block.Count == 0)
+            return newest;
         var last = block.TimeOf(block.Count - 1);
         return newest > last ? newest : last;
     }
@@ -185,7 +193,7 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         var blocks = new ArrayBufferWriter<byte>(1024);
         List<(ulong, int)> index = [];
         events.Write(blocks, (hash, at) => index.Add((hash, at)));
-        return new Ordered(blocks, index, events.Count);
+        return new Ordered(blocks, index, events.Count, events.Corrected, events.SameTime);
     }
 
     private void Close(Part part)
@@ -236,6 +244,8 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
     private sealed record Ordered(
         ArrayBufferWriter<byte> Blocks,
         List<(ulong Hash, int At)> Index,
-        int Events
+        int Events,
+        long Corrected,
+        long SameTime
     );
 }

@@ -88,7 +88,9 @@ internal static class DatasetChecks
         for (var i = 0; i < parent.Schema.Count; i++)
         {
             var (was, now) = (parent.Schema[i], commit.Schema[i]);
-            var fits = was.Kind == now.Kind || DatasetSchemas.Widens(was, now);
+            // No stored file has the old type once the commit replaces them all.
+            var replacesAll = commit.Rewrites == parent.Shards.Count;
+            var fits = was.Kind == now.Kind || DatasetSchemas.Widens(was, now) || replacesAll;
             if (was.Name != now.Name || !fits || !was.Shape.SequenceEqual(now.Shape))
                 throw new InvalidInputException(
                     $"dataset {parent.Id}, column {i + 1}: expected {Write(was)}, the rows to append have {Write(now)}."

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
@@ -83,7 +82,14 @@ internal sealed partial class FeatureSnapshotGrain(
                     ? made with
                     {
                         StaleAfter = view.StaleAfter,
-                        Facts = made.Facts! with { Snapshot = Snapshot.Number + 1 },
+                        // A file that was recomputed to the same bytes keeps its snapshot.
+                        Facts =
+                            made.Facts!.Snapshot == 0
+                                ? made.Facts with
+                                {
+                                    Snapshot = Snapshot.Number + 1,
+                                }
+                                : made.Facts,
                     }
                     : view
             ),
@@ -162,27 +168,18 @@ internal sealed partial class FeatureSnapshotGrain(
         await _state.CommitAsync(_state.Current with { Work = id });
         await GrainFactory
             .GetGrain<IWorkGrain>(id)
-            .SubmitAsync(
-                new WorkSpec
-                {
-                    Kind = PublishWork.Kind,
-                    Document = JsonSerializer.Serialize(new { views = due }),
-                    SubmittedBy = "features",
-                    KeepFor = TimeSpan.FromHours(1),
-                },
-                CancellationToken.None
-            );
+            .SubmitAsync(PublishWork.SpecOf(due), CancellationToken.None);
     }
 
     private async Task<bool> IsDueAsync(PublishedView view)
     {
-        if (view.Dataset is not { } dataset || (view.IsPinned && view.File is not null))
+        if (view.Dataset is not { } dataset || (view.IsPinned && view.HasCurrentFile()))
             return false;
         var age = time.GetUtcNow() - view.TriedAt;
         // What couldn't be published isn't tried each minute.
         if (view.Facts?.Error is not null && age < LongestHeld)
             return false;
-        if (view.File is null)
+        if (!view.HasCurrentFile())
             return true;
         try
         {

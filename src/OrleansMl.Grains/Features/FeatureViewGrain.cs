@@ -10,6 +10,7 @@ using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Features;
 
@@ -22,6 +23,7 @@ internal sealed class FeatureViewGrain(
     FeatureStore store,
     Derivations derivations,
     ICatalog catalog,
+    IClusterUpgrade upgrade,
     TimeProvider time,
     IGrainContext context,
     ILogger<FeatureViewGrain> logger
@@ -58,6 +60,12 @@ internal sealed class FeatureViewGrain(
             );
         if (!FeatureViewDocument.TryParse(document, out var view, out var errors))
             throw DocumentError.Refuse("feature view", errors);
+        if (view.IsNewerThan020)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Feature views without a time column, or with the keys aggregation, window, ttl, available_at, gap, event_id or corrections,",
+                cancellationToken
+            );
         var state = _state.Current;
         var newest = state.Versions is [.., var last] ? last : null;
         var met = await views.MeetAsync(Name, view, cancellationToken);

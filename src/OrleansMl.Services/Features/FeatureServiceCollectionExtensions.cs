@@ -26,6 +26,13 @@ public static class FeatureServiceCollectionExtensions
             .AddSingleton(provider => new Lazy<IInputFeatures>(
                 provider.GetRequiredService<IInputFeatures>
             ))
-            .AddWork<TrainingSetWork>(TrainingSetWork.Kind, work)
+            .AddWork<TrainingSetWork>(
+                TrainingSetWork.Kind,
+                rules =>
+                {
+                    rules.Version = TrainingSetWork.Version;
+                    work?.Invoke(rules);
+                }
+            )
             .AddWork<PublishWork>(PublishWork.Kind, work);
 }

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
@@ -171,6 +172,7 @@ public sealed partial class FeatureStore(
             var known = before?.Views.FirstOrDefault(old =>
                 old.Published.Id == view.Id
                 && old.Published.File == view.File
+                && old.Published.Table == view.Table
                 && (old.Of is null || served.Contains(old.Of))
             );
             try
@@ -228,6 +230,12 @@ public sealed partial class FeatureStore(
         try
         {
             var file = files.Open(lease.Path);
+            if (!file.Layout.Kinds.SequenceEqual(view.Plan!.Layout.Kinds))
+            {
+                // An earlier release wrote the file with other types, and it is about to be published again.
+                lease.Dispose();
+                return new ServedView(published, null);
+            }
             await Task.Run(file.Warm, stop);
             TopicTail? tail = null;
             if (
@@ -235,7 +243,17 @@ public sealed partial class FeatureStore(
                 && TopicPosition.TryParse(published.Next ?? "", out var next)
             )
             {
-                tail = new TopicTail(view, file, next, events, signals, sql, time, logger);
+                tail = new TopicTail(
+                    view,
+                    file,
+                    next,
+                    events,
+                    signals,
+                    sql,
+                    token => RepublishAsync(published, token),
+                    time,
+                    logger
+                );
                 await tail.BeginAsync(stop);
             }
             return new ServedView(published, view)
@@ -251,6 +269,14 @@ public sealed partial class FeatureStore(
             throw;
         }
     }
+
+    /// <summary>Requests a new file for a view. Every silo submits the same work id, so it is written once.</summary>
+    private Task<WorkSnapshot> RepublishAsync(PublishedView view, CancellationToken stop) =>
+        grains
+            .GetGrain<IWorkGrain>(
+                $"features-{Lineage.Derivations.HashOf(view.Id, $"{view.Table}")[..24]}"
+            )
+            .SubmitAsync(PublishWork.SpecOf([view.Name]), stop);
 
     [LoggerMessage(LogLevel.Information, "Answers from feature snapshot {Number}, {Count} views.")]
     private partial void LogServes(long number, int count);

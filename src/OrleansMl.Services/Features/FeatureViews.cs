@@ -59,7 +59,8 @@ public sealed class FeatureViews(
     internal static IReadOnlyList<DatasetColumn> Added(
         FeatureAsk ask,
         MetView view,
-        DatasetManifest rows
+        DatasetManifest rows,
+        string? time
     )
     {
         IReadOnlyList<string> keys = ask.Keys.Count > 0 ? ask.Keys : view.Keys;
@@ -74,6 +75,7 @@ public sealed class FeatureViews(
             else
                 FeatureColumns.Find($"{rows.Id}", rows.Schema, key);
         }
+        var ownEventTime = view.FindOwnEventTime(rows, time);
         var names = ask.Columns.Count > 0 ? ask.Columns : [.. view.Features.Select(f => f.Name)];
         return
         [
@@ -91,6 +93,7 @@ public sealed class FeatureViews(
                         View = view.Id,
                         Name = name,
                         Keys = [.. keys],
+                        OwnEventTime = ownEventTime,
                     },
                 };
             }),
@@ -122,7 +125,7 @@ public sealed class FeatureViews(
                 calls
             );
         }
-        var keys = columns[0].Feature!.Keys;
+        var origin = columns[0].Feature!;
         if (view.Of is { } of)
         {
             var joined = await JoinAsync(
@@ -132,12 +135,7 @@ public sealed class FeatureViews(
                     {
                         Name = feature.Name,
                         Kind = feature.Kind,
-                        Feature = new FeatureOrigin
-                        {
-                            View = of.Id,
-                            Name = feature.Name,
-                            Keys = keys,
-                        },
+                        Feature = origin with { View = of.Id, Name = feature.Name },
                     }),
                 ],
                 schema,
@@ -150,48 +148,52 @@ public sealed class FeatureViews(
                     sql.Prepare(joined.Columns, [.. asked.Select(place => view.Expressions[place])])
             );
         }
-        var (file, owner) = await OpenAsync(view, stop);
+        var (file, owner, notes) = await OpenAsync(view, stop);
         return new LookedUpView(
             $"{view.Id} of {view.Table!.Id}",
             columns,
             view.Plan!.Reader,
             asked,
-            keys,
+            notes,
             file,
             owner
         );
     }
 
     /// <summary>A view's events by key: those that answers are given from where they are of the same rows, else a file of its own.</summary>
-    private async Task<(IFeatureFile File, IDisposable Owner)> OpenAsync(
-        MetView view,
-        CancellationToken stop
-    )
+    private async Task<(
+        IFeatureFile File,
+        IDisposable Owner,
+        IReadOnlyList<FeatureViewNote> Notes
+    )> OpenAsync(MetView view, CancellationToken stop)
     {
         var snapshot = await grains
             .GetGrain<IFeatureSnapshotGrain>(IFeatureSnapshotGrain.Key)
             .GetAsync();
         var published = snapshot.Views.FirstOrDefault(other =>
-            other.Id == view.Id && other.Table == view.Table!.Id
+            other.Id == view.Id && other.Table == view.Table!.Id && other.HasCurrentFile()
         );
         if (published?.File is { } artifact)
         {
             try
             {
                 var lease = await artifacts.AcquireAsync(artifact, stop);
-                return (files.Open(lease.Path), lease);
+                return (files.Open(lease.Path), lease, published.Facts?.Notes ?? []);
             }
             catch (ArtifactNotFoundException)
             {
                 // A newer one took its place just now.
             }
         }
-        var writer = await WriteAsync(view, stop);
-        return (files.Open(writer.FilePath), writer);
+        var (writer, notes) = await WriteAsync(view, stop);
+        return (files.Open(writer.FilePath), writer, notes);
     }
 
     /// <summary>Writes a view's events into a file of its own. The caller disposes of it.</summary>
-    internal async Task<IFeatureFileWriter> WriteAsync(MetView view, CancellationToken stop)
+    internal async Task<(
+        IFeatureFileWriter Writer,
+        IReadOnlyList<FeatureViewNote> Notes
+    )> WriteAsync(MetView view, CancellationToken stop)
     {
         var (plan, table) = (view.Plan!, view.Table!);
         var writer = files.Create(
@@ -219,8 +221,8 @@ public sealed class FeatureViews(
                     stop
                 );
             }
-            await ScoringCalls.OffPoolAsync(() => writer.Write(stop), stop);
-            return writer;
+            var facts = await ScoringCalls.OffPoolAsync(() => writer.Write(stop), stop);
+            return (writer, FeatureViewNotes.Of(plan, table, rows.Skipped, facts));
         }
         catch
         {
@@ -355,9 +357,13 @@ public sealed class FeatureViews(
         List<RowExpression> expressions = [];
         foreach (var feature in view.Features)
         {
-            if (feature.Take is not FeatureTake.Last || feature.Over is not null)
+            if (
+                feature.Take is not FeatureTake.Last
+                || feature.Over is not null
+                || feature.Gap is not null
+            )
                 throw new InvalidInputException(
-                    $"features: '{feature.Name}' is computed of what {of.Id} tells at a moment; sums over time belong there."
+                    $"features: '{feature.Name}' cannot have an aggregation, window or gap in a derived view; define it in source view {of.Id}."
                 );
             expressions.Add(
                 schema.FirstOrDefault(column => column.Name == feature.Value) is { } column
@@ -394,11 +400,15 @@ public sealed class FeatureViews(
         if (feature is { Take: not FeatureTake.Last })
             text =
                 $"{feature.Take.ToString().ToLowerInvariant()} of {(text.Length > 0 ? text : name)}";
+        if (feature?.Over is { } over)
+            text += $" over {SpanText.Format(over)}";
+        if ((feature?.Gap ?? view.Gap) is { } gap)
+            text += $" with a gap of {SpanText.Format(gap)}";
         return new FeatureDescription
         {
             Name = name,
             Kind = kind,
-            Text = feature?.Over is { } over ? $"{text} over {SpanText.Format(over)}".Trim() : text,
+            Text = text.Trim(),
         };
     }
 }

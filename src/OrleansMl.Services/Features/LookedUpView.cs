@@ -1,6 +1,8 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Features;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Features.Windows;
 
 namespace OrleansMl.Services.Features;
 
@@ -9,7 +11,7 @@ namespace OrleansMl.Services.Features;
 /// <param name="columns">What it adds.</param>
 /// <param name="reader">Reads the view.</param>
 /// <param name="asked">Places of the features in it, in the columns' order.</param>
-/// <param name="keys">The rows' columns with its keys.</param>
+/// <param name="notes">The rows of its table that it could not use or treats specially.</param>
 /// <param name="file">Its events.</param>
 /// <param name="owner">What the file goes with.</param>
 internal sealed class LookedUpView(
@@ -17,7 +19,7 @@ internal sealed class LookedUpView(
     IReadOnlyList<DatasetColumn> columns,
     FeatureReader reader,
     int[] asked,
-    IReadOnlyList<string> keys,
+    IReadOnlyList<FeatureViewNote> notes,
     IFeatureFile file,
     IDisposable owner
 ) : JoinedView(columns)
@@ -26,6 +28,8 @@ internal sealed class LookedUpView(
     private const int Together = 64;
 
     private readonly long[] _counts = new long[3];
+    private readonly FeatureOrigin _origin = columns[0].Feature!;
+    private readonly TimelineCache _timelines = new();
 
     public override string Note
     {
@@ -36,10 +40,15 @@ internal sealed class LookedUpView(
                 _counts[(int)FeatureStatus.Unseen],
                 _counts[(int)FeatureStatus.Outdated]
             );
+            var why = reader.IsStatic ? "their key is not in the table" : "nothing was known yet";
+            var own = _origin.OwnEventTime is { } column
+                ? $" The rows are events of this view, so each row sees only events before its own '{column}'."
+                : "";
             return $"{source}: {Share(_counts[(int)FeatureStatus.Known])} of the rows have values"
-                + (unseen > 0 ? $", {Share(unseen)} have none as nothing was known yet" : "")
+                + (unseen > 0 ? $", {Share(unseen)} have none as {why}" : "")
                 + (old > 0 ? $", {Share(old)} as what was known was too old" : "")
-                + ".";
+                + $".{own}"
+                + string.Concat(notes.Select(note => $" {note.Text}"));
 
             string Share(long rows) => $"{Math.Round(100.0 * rows / all, 1)} %";
         }
@@ -55,13 +64,17 @@ internal sealed class LookedUpView(
             found[i] = ColumnBatch.Of(Columns[i].Kind, rows.Rows);
         var sink = new ColumnSink(found);
         var counts = new long[_counts.Length];
-        var keyed = rows.KeysOf(keys);
+        var keyed = rows.KeysOf(_origin.Keys);
+        var ownTimes = FindOwnEventTimes(rows);
+        // Rows are visited by key, so the next row often needs the same timelines.
+        (int Row, KeyTimelines? Timelines) previous = (-1, null);
         for (var i = 0; i < rows.Rows; i++)
         {
             if (i % Together == 0)
                 file.Expect(keyed.Ordered.AsSpan(i, Math.Min(Together, rows.Rows - i)));
             sink.Row = keyed.Order[i];
-            counts[(int)Read(keyed, rows.Moments!, sink.Row, ref sink)]++;
+            var moment = MomentOf(rows.Moments, ownTimes, sink.Row);
+            counts[(int)Read(keyed, moment, ref previous, ref sink)]++;
         }
         for (var i = 0; i < counts.Length; i++)
             Interlocked.Add(ref _counts[i], counts[i]);
@@ -70,16 +83,52 @@ internal sealed class LookedUpView(
 
     public override void Dispose() => owner.Dispose();
 
-    private FeatureStatus Read(RowKeys keyed, ColumnBatch moments, int row, ref ColumnSink sink)
+    /// <summary>Finds each row's own event time, or else its join time; null: the rows are not events of the view.</summary>
+    private ColumnBatch? FindOwnEventTimes(AskedRows rows)
     {
-        var key = keyed[row];
-        if (
-            !key.IsEmpty
-            && moments.Missing?[row] != true
-            && file.TryFind(keyed.Hashes[row], key, out var events)
-        )
-            return reader.Read(events, moments.Integers![row], asked, ref sink).Status;
-        FeatureReader.Miss(asked, ref sink);
-        return FeatureStatus.Unseen;
+        if (_origin.OwnEventTime is not { } name)
+            return null;
+        var place = rows
+            .Schema.ToList()
+            .FindIndex(column => column.Name == name && column.Kind is ColumnKind.Date);
+        return place < 0 ? rows.Moments : rows.Columns[place];
+    }
+
+    private FeatureMoment? MomentOf(ColumnBatch? times, ColumnBatch? ownTimes, int row)
+    {
+        if (reader.IsStatic)
+            return default(FeatureMoment);
+        if (times!.Missing?[row] == true)
+            return null;
+
+        var at = times.Integers![row];
+        if (ownTimes is null)
+            return new FeatureMoment(at);
+        var ownTime = ownTimes.Missing?[row] == true ? at : ownTimes.Integers![row];
+        return FeatureMoment.Before(ownTime, at);
+    }
+
+    private FeatureStatus Read(
+        RowKeys keyed,
+        FeatureMoment? moment,
+        ref (int Row, KeyTimelines? Timelines) previous,
+        ref ColumnSink sink
+    )
+    {
+        var key = keyed[sink.Row];
+        if (key.IsEmpty || moment is null)
+        {
+            FeatureReader.Miss(asked, ref sink);
+            return FeatureStatus.Unseen;
+        }
+        if (!file.TryFind(keyed.Hashes[sink.Row], key, out var events))
+        {
+            reader.ReadUnseen(asked, ref sink);
+            return FeatureStatus.Unseen;
+        }
+
+        if (previous.Timelines is null || !key.SequenceEqual(keyed[previous.Row]))
+            previous = (sink.Row, _timelines.Find(events));
+        return reader.Read(events, moment.Value, asked, ref sink, previous.Timelines).Status;
     }
 }

@@ -25,8 +25,11 @@ internal sealed record MetView(string Id, FeatureViewDocument Document)
     /// <summary>What is read of it.</summary>
     public FeatureViewPlan? Plan { get; init; }
 
-    /// <summary>The table at the bottom; null: nothing changes with time.</summary>
+    /// <summary>The table at the bottom; null: the features are a model's predictions.</summary>
     public DatasetVersionId? Root => Table?.Id ?? Of?.Root;
+
+    /// <summary>Whether the features change with time, so that a point-in-time join needs each row's time.</summary>
+    public bool IsTimed => Of?.IsTimed ?? Plan?.Time is not null;
 
     /// <summary>The other view.</summary>
     public MetView? Of { get; init; }
@@ -51,6 +54,13 @@ internal sealed record MetView(string Id, FeatureViewDocument Document)
         Table is not null ? Things.Of(Table.Id)
         : Model is { } model ? Things.Of(model)
         : Things.OfView(Of!.Id);
+
+    /// <summary>Finds the <see cref="FeatureOrigin.OwnEventTime"/> for a join to a dataset with this time column.</summary>
+    /// <exception cref="InvalidInputException">The view is a static table of the same dataset.</exception>
+    public string? FindOwnEventTime(DatasetManifest rows, string? time) =>
+        Plan is null
+            ? Of?.FindOwnEventTime(rows, time)
+            : OwnEvents.FindTimeColumn(Id, Plan, Table!, rows, time);
 
     /// <summary>A feature's place.</summary>
     /// <exception cref="InvalidInputException">There is none of this name.</exception>

@@ -1,7 +1,9 @@
+using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
@@ -45,6 +47,7 @@ public sealed class PublishWork(
             ),
         ];
         List<PublishedView> made = [];
+        List<string> errors = [];
         List<string> notes = [];
         foreach (var view in wanted)
         {
@@ -52,17 +55,18 @@ public sealed class PublishWork(
             if (next != view)
                 made.Add(next);
             if (next.Facts?.Error is { } error)
-                notes.Add($"{view.Id}: {error}");
+                errors.Add($"{view.Id}: {error}");
+            notes.AddRange((next.Facts?.Notes ?? []).Select(note => $"{view.Id}: {note.Text}"));
             await work.ReportAsync(wanted.IndexOf(view) + 1, wanted.Count, "views");
         }
         if (made.Count > 0)
             snapshot = await Patience.CallAsync(() => snapshots.PublishAsync(made), time, stop);
-        if (notes.Count > 0 && notes.Count == wanted.Count)
-            throw new InvalidInputException(string.Join(' ', notes));
+        if (errors.Count > 0 && errors.Count == wanted.Count)
+            throw new InvalidInputException(string.Join(' ', errors));
         return new PublishResult(
             snapshot.Number,
             [.. made.Where(view => view.Facts?.Error is null).Select(view => view.Id)],
-            notes
+            [.. errors, .. notes]
         );
     }
 
@@ -75,7 +79,7 @@ public sealed class PublishWork(
                 new FeaturePins(),
                 stop
             );
-            if (view.File is not null && view.Table == met.Table!.Id)
+            if (view.HasCurrentFile() && view.Table == met.Table!.Id)
                 return view;
             // What answers are given from isn't deleted: a silo that starts reads its columns again. The hold also tells whose files are no
             // longer needed, should this process die before the snapshot names them.
@@ -86,14 +90,20 @@ public sealed class PublishWork(
                     new DatasetHold { Holder = holder, Version = met.Table.Id.Version },
                     stop
                 );
-            using var writer = await views.WriteAsync(met, stop);
+            var (written, notes) = await views.WriteAsync(met, stop);
+            using var writer = written;
             var facts = writer.Facts!;
             await using var file = File.OpenRead(writer.FilePath);
             var stored = await store.PutAsync(file, stop);
             await references.AddAsync(holder, [stored.Id], stop);
+            FeatureTelemetry.CountUnusable(view.Name, view.Facts?.Notes ?? [], notes);
+
+            // The file of an earlier release had the right values.
+            var isUnchanged = view.File == stored.Id && view.Table == met.Table.Id;
             return view with
             {
                 File = stored.Id,
+                Format = PublishedView.CurrentFormat,
                 Table = met.Table!.Id,
                 Next =
                     met.Table.Events?.Next
@@ -106,15 +116,19 @@ public sealed class PublishWork(
                 TriedAt = time.GetUtcNow(),
                 Facts = new PublishedFeatures
                 {
-                    Snapshot = 0,
+                    Snapshot = isUnchanged ? view.Facts!.Snapshot : 0,
                     Dataset = $"{met.Table.Id}",
-                    At = time.GetUtcNow(),
+                    At = isUnchanged ? view.Facts!.At : time.GetUtcNow(),
+                    Notes = notes.Count > 0 ? notes : null,
                     Keys = facts.Keys,
                     Rows = facts.Events,
                     Bytes = stored.Bytes,
-                    Newest = facts.Newest is { } newest
-                        ? DateTimeOffset.UnixEpoch.AddTicks(newest * TimeSpan.TicksPerMicrosecond)
-                        : null,
+                    Newest =
+                        met.IsTimed && facts.Newest is { } newest
+                            ? DateTimeOffset.UnixEpoch.AddTicks(
+                                newest * TimeSpan.TicksPerMicrosecond
+                            )
+                            : null,
                 },
             };
         }
@@ -129,6 +143,16 @@ public sealed class PublishWork(
             };
         }
     }
+
+    /// <summary>Describes the work that the cluster submits by itself to publish views.</summary>
+    internal static WorkSpec SpecOf(IEnumerable<string> views) =>
+        new()
+        {
+            Kind = Kind,
+            Document = JsonSerializer.Serialize(new { views }),
+            SubmittedBy = "features",
+            KeepFor = TimeSpan.FromHours(1),
+        };
 
     /// <summary>Who needs a table, and the file that was made of it.</summary>
     internal static string HolderOf(string view, DatasetVersionId? table) =>

@@ -9,6 +9,9 @@ namespace OrleansMl.Services.Features;
 [Alias("oml.PublishedView")]
 internal sealed record PublishedView
 {
+    /// <summary>Is raised when the same rows would give another file, so that older files are written again.</summary>
+    public const int CurrentFormat = 1;
+
     /// <summary>The view's name.</summary>
     [Id(0)]
     public required string Name { get; init; }
@@ -57,8 +60,15 @@ internal sealed record PublishedView
     [Id(11)]
     public string? Of { get; init; }
 
+    /// <summary>The <see cref="CurrentFormat"/> with which the file was written; 0 for release 0.2.0.</summary>
+    [Id(12)]
+    public int Format { get; init; }
+
     /// <summary><c>name@version</c>.</summary>
     public string Id => $"{Name}@{Version}";
+
+    /// <summary>Checks whether the view has a file that this release would write the same way.</summary>
+    public bool HasCurrentFile() => File is not null && Format >= CurrentFormat;
 
     /// <summary>Since when nothing new came for longer than it says it may; null: it is fresh, or doesn't say.</summary>
     public DateTimeOffset? StaleSince(DateTimeOffset now) =>

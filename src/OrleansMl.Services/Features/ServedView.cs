@@ -52,14 +52,23 @@ internal sealed class ServedView(PublishedView published, MetView? view) : IDisp
     /// <summary>Places of all its features.</summary>
     public int[] All { get; } = [.. Enumerable.Range(0, view?.Features.Count ?? 0)];
 
+    /// <summary>Reads features of a key at a time in microseconds since 1970, including the events of exactly that time.</summary>
+    public (FeatureStatus Status, long Time) Read<TSink>(
+        IReadOnlyList<string?> parts,
+        long at,
+        int[] asked,
+        ref TSink sink
+    )
+        where TSink : IFeatureSink => Read(parts, new FeatureMoment(at), asked, ref sink);
+
     /// <summary>Reads features of a key.</summary>
     /// <param name="parts">The key's parts, in the view's order, as people write them; null: missing.</param>
-    /// <param name="at">The moment, in microseconds since 1970.</param>
+    /// <param name="at">The point in time.</param>
     /// <param name="asked">Places of the features.</param>
     /// <param name="sink">Takes them.</param>
     public (FeatureStatus Status, long Time) Read<TSink>(
         IReadOnlyList<string?> parts,
-        long at,
+        FeatureMoment at,
         int[] asked,
         ref TSink sink
     )
@@ -85,7 +94,10 @@ internal sealed class ServedView(PublishedView published, MetView? view) : IDisp
             )
         )
         {
-            FeatureReader.Miss(asked, ref sink);
+            if (key.IsEmpty)
+                FeatureReader.Miss(asked, ref sink);
+            else
+                plan.Reader.ReadUnseen(asked, ref sink);
             return (FeatureStatus.Unseen, 0);
         }
         var found = plan.Reader.Read(events, at, asked, ref sink);
@@ -104,7 +116,7 @@ internal sealed class ServedView(PublishedView published, MetView? view) : IDisp
 
     private (FeatureStatus Status, long Time) Compute<TSink>(
         IReadOnlyList<string?> parts,
-        long at,
+        FeatureMoment at,
         int[] asked,
         ref TSink sink
     )

@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
 using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Features.Topics;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Scoring;
 
@@ -78,45 +79,6 @@ public sealed class TopicTables(
         }
     }
 
-    /// <summary>Events as rows of a table.</summary>
-    internal static IReadOnlyList<ColumnBatch> Read(
-        IReadOnlyList<LoggedEvent> events,
-        IReadOnlyList<DatasetColumn> schema,
-        JsonColumns reader
-    )
-    {
-        List<JsonDocument> rows = [.. events.Select(e => JsonColumns.Parse(e.Message.Data))];
-        try
-        {
-            return
-            [
-                .. schema.Select(column =>
-                {
-                    var values = reader.Read(column, rows);
-                    if (column.Name == FeatureColumns.Published)
-                        Publish(events, values);
-                    return values;
-                }),
-            ];
-        }
-        finally
-        {
-            rows.ForEach(row => row.Dispose());
-        }
-    }
-
-    // Who publishes what happened long ago may say when it was known.
-    private static void Publish(IReadOnlyList<LoggedEvent> events, ColumnBatch values)
-    {
-        for (var row = 0; row < events.Count; row++)
-        {
-            if (!values.Missing![row])
-                continue;
-            values.Missing[row] = false;
-            values.Integers![row] = DatasetDates.Of(events[row].PublishedAt.UtcDateTime);
-        }
-    }
-
     /// <summary>Adds the next events; false: there are none any more.</summary>
     private async Task<bool> AddAsync(
         IDatasetGrain dataset,
@@ -143,13 +105,31 @@ public sealed class TopicTables(
                 : throw new InvalidInputException(
                     $"Topic '{topic}' has no events yet, by which its columns were known: publish one first, or name a dataset with such rows."
                 );
-        var schema = latest?.Schema ?? SchemaOf(read, view);
+        using var parsed = new ParsedEvents(read);
+        var schema = latest is null
+            ? TopicSchema.Infer(parsed.Rows, view)
+            : TopicSchema.Widen(latest, parsed.Rows, view);
         if (schema.All(column => column.Name != FeatureColumns.Published) && view.Known is null)
             throw new InvalidInputException(
-                $"{latest!.Id} has no column '{FeatureColumns.Published}' with the moment from which each row was known: import it with one, or name another under known."
+                $"{latest!.Id} has no column '{FeatureColumns.Published}' with the moment from which each row was known: import it with one, or name another under available_at."
             );
+        var widened = latest?.Schema.Except(schema).ToList() ?? [];
+        var toText = widened.FindAll(was =>
+            schema.Any(now => now.Name == was.Name && now.Kind is ColumnKind.Text)
+        );
+        if (toText.Count > 0)
+        {
+            // The next round adds the events.
+            await ConvertToTextAsync(dataset, latest!, toText, cancellationToken);
+            return true;
+        }
+
         var values = new JsonColumns();
-        var rows = new DatasetBatch(read.Count, new byte[read.Count], Read(read, schema, values));
+        var rows = new DatasetBatch(
+            read.Count,
+            new byte[read.Count],
+            parsed.ToColumns(schema, values)
+        );
         var written = await writer.WriteAsync(schema, rows, cancellationToken);
         var source = $"events of topic {topic}";
         // A topic that gets little gets no file for each little.
@@ -162,7 +142,7 @@ public sealed class TopicTables(
             : (
                 await writer.WriteAsync(
                     schema,
-                    await JoinAsync(last, rows, schema, cancellationToken),
+                    Join([.. await ReadAsync(last, schema, cancellationToken), rows]),
                     cancellationToken
                 )
             ).Shard;
@@ -185,14 +165,13 @@ public sealed class TopicTables(
                         new StatisticsLimits()
                     ),
                 Source = source,
-                Reading =
-                    values.Unread == 0
-                        ? []
-                        :
-                        [
-                            $"{values.Unread:N0} values could not be read and count as missing, the first of them {values.FirstUnread}.",
-                        ],
-                Events = new DatasetEvents { Topic = topic, Next = $"{next}" },
+                Reading = [.. DescribeReading(widened, values)],
+                Events = new DatasetEvents
+                {
+                    Topic = topic,
+                    Next = $"{next}",
+                    Unreadable = CountUnreadable(latest, values),
+                },
             },
             cancellationToken
         );
@@ -207,80 +186,127 @@ public sealed class TopicTables(
         return true;
     }
 
-    /// <summary>A file's rows, and more behind them.</summary>
-    private async Task<DatasetBatch> JoinAsync(
+    private static IEnumerable<string> DescribeReading(
+        List<DatasetColumn> widened,
+        JsonColumns values
+    )
+    {
+        foreach (var column in widened)
+            yield return $"'{column.Name}' changed from integer to number to hold an event's value.";
+        if (values.Unread > 0)
+            yield return $"{values.Unread:N0} values could not be read and count as missing, the first of them {values.FirstUnread}.";
+    }
+
+    /// <summary>Adds the values that could not be read to those of earlier events.</summary>
+    private static List<UnreadableValues>? CountUnreadable(
+        DatasetManifest? latest,
+        JsonColumns values
+    )
+    {
+        List<UnreadableValues> all =
+        [
+            .. (latest?.Events?.Unreadable ?? [])
+                .Concat(values.UnreadByColumn)
+                .GroupBy(unreadable => unreadable.Column)
+                .Select(column => column.First() with { Count = column.Sum(part => part.Count) }),
+        ];
+        return all.Count > 0 ? all : null;
+    }
+
+    /// <summary>Commits the same rows with integer columns as text. Stored files cannot be read that way, so each is rewritten.</summary>
+    private async Task ConvertToTextAsync(
+        IDatasetGrain dataset,
+        DatasetManifest latest,
+        IReadOnlyList<DatasetColumn> converted,
+        CancellationToken cancellationToken
+    )
+    {
+        DatasetColumn[] schema =
+        [
+            .. latest.Schema.Select(column =>
+                converted.Contains(column) ? column with { Kind = ColumnKind.Text } : column
+            ),
+        ];
+        List<DatasetShard> shards = [];
+        IReadOnlyList<SplitStatistics> statistics = [];
+        foreach (var shard in latest.Shards)
+        {
+            var rows = Join(await ReadAsync(shard, latest.Schema, cancellationToken));
+            var columns = rows.Columns.Select(
+                (values, i) => converted.Contains(latest.Schema[i]) ? ToText(values) : values
+            );
+            var written = await writer.WriteAsync(
+                schema,
+                rows with
+                {
+                    Columns = [.. columns],
+                },
+                cancellationToken
+            );
+            shards.Add(written.Shard);
+            statistics = DatasetStatistics.Combine(
+                statistics,
+                written.Statistics,
+                new StatisticsLimits()
+            );
+        }
+
+        var names = string.Join(", ", converted.Select(column => $"'{column.Name}'"));
+        await dataset.CommitAsync(
+            new DatasetCommit
+            {
+                CommandId = Derivations.HashOf(["text", names, $"{latest.Id}"]),
+                AppendTo = latest.Id.Version,
+                Schema = schema,
+                NewShards = shards,
+                Rewrites = latest.Shards.Count,
+                Splits = latest.Splits,
+                Statistics = statistics,
+                Source = $"{latest.Id} with {names} as text",
+                Reading = [$"{names} changed from integer to text to hold an event's value."],
+            },
+            cancellationToken
+        );
+    }
+
+    private static ColumnBatch ToText(ColumnBatch integers) =>
+        new()
+        {
+            Texts =
+            [
+                .. integers.Integers!.Select(
+                    (value, row) =>
+                        integers.Missing![row] ? null : value.ToString(CultureInfo.InvariantCulture)
+                ),
+            ],
+        };
+
+    private async Task<List<DatasetBatch>> ReadAsync(
         DatasetShard shard,
-        DatasetBatch rows,
         IReadOnlyList<DatasetColumn> schema,
         CancellationToken cancellationToken
     )
     {
         using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
         string[] names = [.. schema.Select(column => column.Name)];
-        // With room for what is missing, as the events have it.
+        // Every batch then has flags for missing values, like those of events.
         DatasetColumn[] columns = [.. schema.Select(column => column with { Nullable = true })];
-        List<DatasetBatch> parts = await ScoringCalls.OffPoolAsync(
+        return await ScoringCalls.OffPoolAsync(
             () => reader.ReadShard(file.Path, columns, names).ToList(),
             cancellationToken
         );
-        parts.Add(rows);
-        return new DatasetBatch(
+    }
+
+    private static DatasetBatch Join(List<DatasetBatch> parts) =>
+        new(
             parts.Sum(part => part.Rows),
             [.. parts.SelectMany(part => part.Splits)],
             [
-                .. schema.Select(
-                    (_, place) => ColumnBatch.Join([.. parts.Select(part => part.Columns[place])])
-                ),
+                .. parts[0]
+                    .Columns.Select(
+                        (_, place) =>
+                            ColumnBatch.Join([.. parts.Select(part => part.Columns[place])])
+                    ),
             ]
         );
-    }
-
-    /// <summary>What the members of events are: the JSON says it, and texts that are all dates are dates.</summary>
-    private static List<DatasetColumn> SchemaOf(
-        IReadOnlyList<LoggedEvent> events,
-        FeatureViewDocument view
-    )
-    {
-        var kinds = new Dictionary<string, HashSet<ColumnKind>>();
-        foreach (var logged in events)
-        {
-            using var json = JsonColumns.Parse(logged.Message.Data);
-            if (json.RootElement.ValueKind is not JsonValueKind.Object)
-                continue;
-            foreach (var member in json.RootElement.EnumerateObject())
-            {
-                if (KindOf(member.Value, view.Keys.Contains(member.Name)) is { } kind)
-                {
-                    if (!kinds.TryGetValue(member.Name, out var seen))
-                        kinds[member.Name] = seen = [];
-                    seen.Add(kind);
-                }
-            }
-        }
-        kinds[FeatureColumns.Published] = [ColumnKind.Date];
-        return
-        [
-            .. kinds.Select(pair => new DatasetColumn
-            {
-                Name = pair.Key,
-                Kind = pair.Value.Count == 1 ? pair.Value.First() : ColumnKind.Text,
-                Nullable = true,
-            }),
-        ];
-    }
-
-    // A number without a fraction says nothing of the next one, unless somebody is found by it.
-    private static ColumnKind? KindOf(JsonElement value, bool isKey) =>
-        value.ValueKind switch
-        {
-            JsonValueKind.True or JsonValueKind.False => ColumnKind.Boolean,
-            JsonValueKind.Number when isKey => value.TryGetInt64(out _)
-                ? ColumnKind.Integer
-                : ColumnKind.Text,
-            JsonValueKind.Number => ColumnKind.Number,
-            JsonValueKind.String => DatasetDates.TryParse(value.GetString(), out _)
-                ? ColumnKind.Date
-                : ColumnKind.Text,
-            _ => null,
-        };
 }

@@ -5,6 +5,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Services.Features.Topics;
 
 namespace OrleansMl.Services.Features;
 
@@ -28,7 +29,11 @@ internal sealed partial class TopicTail : IDisposable
     private readonly ILogger _logger;
     private readonly FeatureRows _rows;
     private readonly string _topic;
+    private readonly FeatureLayout _layout;
+    private readonly Func<CancellationToken, Task> _republish;
     private TopicPosition _next;
+    private bool _needsWiderColumns;
+    private bool _isRepublishing;
 
     public TopicTail(
         MetView view,
@@ -37,12 +42,14 @@ internal sealed partial class TopicTail : IDisposable
         IEventLog events,
         EventSignals signals,
         IRowExpressions sql,
+        Func<CancellationToken, Task> republish,
         TimeProvider time,
         ILogger logger
     )
     {
         (_view, _file, _next, _events, _signals) = (view, file, from, events, signals);
         (_time, _logger, _topic) = (time, logger, view.Document.Topic!);
+        (_layout, _republish) = (view.Plan!.Layout, republish);
         _rows = new FeatureRows(view.Plan!, sql);
     }
 
@@ -66,7 +73,7 @@ internal sealed partial class TopicTail : IDisposable
             block = default;
             return false;
         }
-        block = new FeatureBlock(entry.Block ?? Join(entry, hash, key), _view.Plan!.Layout);
+        block = new FeatureBlock(entry.Block ?? Join(entry, hash, key), _layout);
         return true;
     }
 
@@ -83,7 +90,7 @@ internal sealed partial class TopicTail : IDisposable
         {
             if (entry.Block is { } made)
                 return made;
-            var events = new FeatureEvents(_view.Plan!.Layout, byContent: true);
+            var events = new FeatureEvents(_layout, byContent: true);
             if (_file.TryFind(hash, key, out var earlier))
                 events.AddBlock(earlier);
             events.AddRecords(entry.Records.WrittenMemory.ToArray());
@@ -101,6 +108,11 @@ internal sealed partial class TopicTail : IDisposable
         {
             try
             {
+                if (_needsWiderColumns && !_isRepublishing)
+                {
+                    await _republish(stop);
+                    _isRepublishing = true;
+                }
                 var signal = _signals.NextAsync(_topic);
                 if (!await ReadAsync(stop))
                     await EventSignals.WaitAsync(signal, LookAgain, _time, stop);
@@ -122,13 +134,30 @@ internal sealed partial class TopicTail : IDisposable
     {
         var (events, next) = await _events.ReadAsync(_topic, _next, Page, cancellationToken);
         if (events.Count > 0)
-            _rows.Read(
-                TopicTables.Read(events, _view.Plan!.Columns, new JsonColumns()),
-                events.Count,
-                Add
-            );
+            Add(events);
         _next = next;
         return events.Count > 0;
+    }
+
+    /// <summary>
+    /// Adds events to their keys. One that needs a wider column type does not fit the file's layout: it counts from the next file on,
+    /// which is requested at once. Unusable events are counted when a file is published, once for all silos.
+    /// </summary>
+    private void Add(IReadOnlyList<LoggedEvent> events)
+    {
+        using var parsed = new ParsedEvents(events);
+        var table = _view.Table!;
+        if (TopicSchema.Widen(table, parsed.Rows, _view.Document).SequenceEqual(table.Schema))
+        {
+            _rows.Read(parsed.ToColumns(_view.Plan!.Columns, new JsonColumns()), events.Count, Add);
+            return;
+        }
+
+        _needsWiderColumns = true;
+        if (events.Count == 1)
+            return;
+        foreach (var logged in events)
+            Add([logged]);
     }
 
     private void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> content)

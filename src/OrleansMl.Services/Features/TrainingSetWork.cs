@@ -24,6 +24,9 @@ public sealed class TrainingSetWork(
     /// <summary>Its kind.</summary>
     public const string Kind = "training-set";
 
+    /// <summary>Is raised when the same inputs would give other values, so that cached training sets are computed again.</summary>
+    public const int Version = 2;
+
     // Of a shard's rows, what is joined at a time.
     private const int TogetherBytes = 64 << 20;
 
@@ -166,11 +169,11 @@ public sealed class TrainingSetWork(
         foreach (var ask in document.Features)
         {
             var view = await views.FindAsync(ask, pins, cancellationToken);
-            if (document.Time is null && view.Root is not null)
+            if (document.Time is null && view.IsTimed)
                 throw new InvalidInputException(
                     $"time: expected the column of {rows.Id} with each row's moment, as {view.Id} changes with time."
                 );
-            var columns = FeatureViews.Added(ask, view, rows);
+            var columns = FeatureViews.Added(ask, view, rows, document.Time);
             if (columns.FirstOrDefault(column => !names.Add(column.Name)) is { } twice)
                 throw new InvalidInputException(
                     $"'{twice.Name}' would be there twice; put a text before the names of one view with prefix."

@@ -53,9 +53,9 @@ public sealed class FeatureFileTests
                 var (key, at) = (random.Next(keys + 1), (long)random.Next(-5, span + 25));
                 var utf8 = Encoding.UTF8.GetBytes($"{key}");
                 if (file.TryFind(FeatureEvents.HashOf(utf8), utf8, out var events))
-                    reader.Read(events, at, all, ref sink);
+                    reader.Read(events, new FeatureMoment(at), all, ref sink);
                 else
-                    FeatureReader.Miss(all, ref sink);
+                    reader.ReadUnseen(all, ref sink);
                 var expected = Look(rows, key, at, hasKnown, valid);
                 if (!sink.Found.AsSpan().SequenceEqual(expected))
                     Assert.Fail(
@@ -167,8 +167,9 @@ public sealed class FeatureFileTests
                 row.Key == key && row.Time <= at && (!hasKnown || row.Known <= at)
             )
             .ToList();
+        string?[] empty = [null, null, null, null, "0", null, null, null, null, "0"];
         if (seen.Count == 0)
-            return new string?[Features.Length];
+            return empty;
         var newest = seen[0];
         foreach (var row in seen)
         {
@@ -178,16 +179,17 @@ public sealed class FeatureFileTests
             )
                 newest = row;
         }
-        var old = at - newest.Time > valid;
+        if (at - newest.Time > valid)
+            return empty;
         var inOrder = seen.OrderBy(row => row.Time)
             .ThenBy(row => hasKnown ? row.Known : 0)
             .ToList();
         return
         [
-            old ? null : Text(newest.Amount),
-            old ? null : newest.Place,
-            old ? null : Text(newest.Visits),
-            old || newest.Time <= at - 9 ? null : Text(newest.Amount),
+            Text(newest.Amount),
+            newest.Place,
+            Text(newest.Visits),
+            newest.Time <= at - 9 ? null : Text(newest.Amount),
             Text((long?)seen.Count(row => !double.IsNaN(row.Amount))),
             Text(Sum(inOrder.Where(row => row.Time > at - 7).Select(row => row.Amount))),
             Text(Mean(inOrder.Where(row => row.Time > at - 12).Select(row => row.Visits))),
@@ -244,7 +246,7 @@ public sealed class FeatureFileTests
                 random.Next(keys),
                 time,
                 hasKnown ? time + random.Next(-3, 10) : 0,
-                random.Next(5) == 0 ? double.NaN : random.Next(100) / 7.0,
+                random.Next(5) == 0 ? double.NaN : random.Next(100) / 8.0,
                 random.Next(4) == 0 ? null : $"place {random.Next(4)}",
                 random.Next(4) == 0 ? null : random.Next(9)
             );

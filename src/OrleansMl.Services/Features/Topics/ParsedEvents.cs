@@ -1,0 +1,48 @@
+using System.Text.Json;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Events;
+using OrleansMl.Core.Features;
+
+namespace OrleansMl.Services.Features.Topics;
+
+/// <summary>A topic's events with their data parsed as JSON.</summary>
+internal sealed class ParsedEvents(IReadOnlyList<LoggedEvent> events) : IDisposable
+{
+    /// <summary>Each event's data; JSON null where it is not JSON.</summary>
+    public IReadOnlyList<JsonDocument> Rows { get; } =
+    [.. events.Select(logged => JsonColumns.Parse(logged.Message.Data))];
+
+    /// <summary>Converts the events to columns; <paramref name="reader"/> counts the values that do not fit.</summary>
+    public IReadOnlyList<ColumnBatch> ToColumns(
+        IReadOnlyList<DatasetColumn> schema,
+        JsonColumns reader
+    ) =>
+        [
+            .. schema.Select(column =>
+            {
+                var values = reader.Read(column, Rows);
+                if (column.Name == FeatureColumns.Published)
+                    FillPublicationTimes(values);
+                return values;
+            }),
+        ];
+
+    public void Dispose()
+    {
+        foreach (var row in Rows)
+            row.Dispose();
+    }
+
+    // A backfill can state in each event when it was first published.
+    private void FillPublicationTimes(ColumnBatch values)
+    {
+        for (var row = 0; row < events.Count; row++)
+        {
+            if (!values.Missing![row])
+                continue;
+            values.Missing[row] = false;
+            values.Integers![row] = DatasetDates.Of(events[row].PublishedAt.UtcDateTime);
+        }
+    }
+}
