@@ -23,10 +23,13 @@ public sealed record FeatureDocument
         init;
     }
 
-    /// <summary>What an expression gives.</summary>
-    [Key("What an expression gives.")]
+    /// <summary>The type of an expression's result; null: it is inferred.</summary>
+    [Key(
+        "The type of an expression's result.",
+        Unset = "text or date if the expression returns one, else number"
+    )]
     [Words("number", "integer", "boolean", "text", "date")]
-    public string Type { get; init; } = "number";
+    public string? Type { get; init; }
 
     /// <summary>The aggregation.</summary>
     [Key(

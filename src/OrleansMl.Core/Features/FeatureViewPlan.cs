@@ -151,11 +151,7 @@ public sealed record FeatureViewPlan
             // A single word that is no column is a mistake that SQL would call a missing column, too, but without the nearest one.
             return feature.Value.All(c => char.IsLetterOrDigit(c) || c == '_')
                 ? throw FeatureColumns.Missing(table, schema, feature.Value)
-                : new RowExpression(
-                    feature.Name,
-                    feature.Value,
-                    Enum.Parse<ColumnKind>(feature.Type, ignoreCase: true)
-                );
+                : new RowExpression(feature.Name, feature.Value, FeatureTypes.KindOf(feature));
         return FeatureColumns.Holds(column.Kind)
             ? new RowExpression(feature.Name, column.Name, column.Kind)
             : throw new InvalidInputException(

@@ -19,8 +19,10 @@ internal sealed partial class DatasetGrain
             throw NoDataset();
         if (document is not null)
         {
-            if (!DataExpectations.TryParse(document, out _, out var errors))
+            if (!DataExpectations.TryParse(document, out var expected, out var errors))
                 throw DocumentError.Refuse("expectations", errors);
+            if (await GetVersionAsync(null, cancellationToken) is { } latest)
+                ConditionCheck.Require(expected, latest.Schema, sql);
             // Silos of the last release would forget them, and what is blocked.
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since010,

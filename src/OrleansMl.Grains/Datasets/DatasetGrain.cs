@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
 
@@ -21,6 +22,7 @@ internal sealed partial class DatasetGrain(
     IOptions<DatasetOptions> options,
     IClusterUpgrade upgrade,
     INotices notices,
+    IRowExpressions sql,
     TimeProvider time,
     IGrainContext context,
     ILogger<DatasetGrain> logger

@@ -282,7 +282,11 @@ public sealed class FeatureViews(
             ? await topics.FindAsync(view, topic, pins.Next, cancellationToken)
             : await TableAsync(view.Dataset!, pins.Next, cancellationToken);
         pins.Add(Things.Of(table.Id));
-        var plan = FeatureViewPlan.Of(view, $"{table.Id}", table.Schema);
+        var plan = FeatureViewPlan.Of(
+            FeatureTypes.Infer(view, table.Schema, sql),
+            $"{table.Id}",
+            table.Schema
+        );
         // What is wrong with an expression is told now.
         using (new FeatureRows(plan, sql))
             return new MetView(id, view)
@@ -355,7 +359,7 @@ public sealed class FeatureViews(
             .. of.Features.Select(f => new DatasetColumn { Name = f.Name, Kind = f.Kind }),
         ];
         List<RowExpression> expressions = [];
-        foreach (var feature in view.Features)
+        foreach (var feature in FeatureTypes.Infer(view, schema, sql).Features)
         {
             if (
                 feature.Take is not FeatureTake.Last
@@ -367,12 +371,8 @@ public sealed class FeatureViews(
                 );
             expressions.Add(
                 schema.FirstOrDefault(column => column.Name == feature.Value) is { } column
-                    ? new RowExpression(feature.Name, $"\"{column.Name}\"", column.Kind)
-                    : new RowExpression(
-                        feature.Name,
-                        feature.Value,
-                        Enum.Parse<ColumnKind>(feature.Type, ignoreCase: true)
-                    )
+                    ? new RowExpression(feature.Name, column.Name, column.Kind)
+                    : new RowExpression(feature.Name, feature.Value, FeatureTypes.KindOf(feature))
             );
         }
         if (expressions.Count == 0)

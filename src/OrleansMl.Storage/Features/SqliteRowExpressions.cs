@@ -1,15 +1,12 @@
-using System.Text;
-using Microsoft.Data.Sqlite;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Features;
+using OrleansMl.Storage.Features.Syntax;
+using OrleansMl.Storage.Features.Translation;
 
 namespace OrleansMl.Storage.Features;
 
-/// <summary>
-/// Expressions as generated columns of a table of one row in memory. SQLite itself refuses there whatever looks beyond the row, such as
-/// sums and other tables, and whatever is another value each time.
-/// </summary>
+/// <summary>Type-checks SQL expressions and translates them for SQLite, with the meaning that they have in DuckDB.</summary>
 internal sealed class SqliteRowExpressions : IRowExpressions
 {
     public IRowProgram Prepare(
@@ -17,92 +14,51 @@ internal sealed class SqliteRowExpressions : IRowExpressions
         IReadOnlyList<RowExpression> expressions
     )
     {
-        var database = new SqliteConnection("Data Source=:memory:");
-        try
-        {
-            database.Open();
-            var given = string.Join(", ", columns.Select(column => Quote(column.Name)));
-            Execute(database, $"CREATE TABLE row (\"\" INTEGER PRIMARY KEY, {given})");
-            for (var i = 0; i < expressions.Count; i++)
-                Try(
-                    expressions[i],
-                    () =>
-                        Execute(
-                            database,
-                            $"ALTER TABLE row ADD COLUMN {Name(i)} AS ({Divide(expressions[i])})"
-                        )
-                );
-            return new SqliteRowProgram(
-                database,
-                $"INSERT OR REPLACE INTO row (\"\", {given}) VALUES (1{string.Concat(columns.Select((_, i) => $", ?{i + 1}"))}) RETURNING {string.Join(", ", expressions.Select((_, i) => Name(i)))}",
-                columns,
-                expressions
-            );
-        }
-        catch
-        {
-            database.Dispose();
-            throw;
-        }
-    }
+        var translator = new Translator(columns);
+        List<(RowExpression Source, TypedSql Sql)> translated =
+        [
+            .. expressions.Select(each =>
+                (each, Named(each.Name, () => Translate(translator, each)))
+            ),
+        ];
 
-    /// <summary>Says which expression SQLite complains of.</summary>
-    internal static void Try(RowExpression expression, Action run)
-    {
         try
         {
-            run();
+            return new SqliteRowProgram(columns, translated);
         }
-        catch (SqliteException error)
+        catch (SqlExpressionException error)
         {
+            // SQLite does not say which expression it rejects.
+            foreach (var one in translated)
+                Named(one.Source.Name, () => new SqliteRowProgram(columns, [one])).Dispose();
             throw new InvalidInputException(
-                $"'{expression.Name}' can't be computed from a row: {Told(error)}. Expected an expression of SQLite's SQL over the row's own columns.",
+                $"The {expressions.Count:N0} expressions cannot be computed together: {error.Message}. Use fewer of them.",
                 error
             );
         }
     }
 
-    private static string Told(SqliteException error)
+    public ColumnKind InferKind(IReadOnlyList<DatasetColumn> columns, string name, string sql) =>
+        Named(name, () => Results.KindOf(new Translator(columns).Translate(sql, isText: false)));
+
+    private static TypedSql Translate(Translator translator, RowExpression expression) =>
+        Results.Convert(
+            translator.Translate(expression.Sql, isText: expression.Kind is ColumnKind.Text),
+            expression.Kind
+        );
+
+    private static T Named<T>(string name, Func<T> translate)
     {
-        // SQLite Error 1: 'no such column: x'.
-        var parts = error.Message.Split('\'', 2);
-        return parts.Length == 2 ? parts[1].TrimEnd('.', '\'') : error.Message;
-    }
-
-    private static void Execute(SqliteConnection database, string sql)
-    {
-        using var command = database.CreateCommand();
-        command.CommandText = sql;
-        command.ExecuteNonQuery();
-    }
-
-    // No name that people give: theirs may have any letters.
-    private static string Name(int expression) => $"\"\u0001{expression}\"";
-
-    private static string Quote(string name) =>
-        $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
-
-    /// <summary>Lets whole numbers be divided as people expect: 1 / 2 is a half. Texts and names are left alone.</summary>
-    private static string Divide(RowExpression expression)
-    {
-        var text = new StringBuilder(expression.Sql.Length + 16);
-        char? quote = null;
-        for (var i = 0; i < expression.Sql.Length; i++)
+        try
         {
-            var letter = expression.Sql[i];
-            var next = i + 1 < expression.Sql.Length ? expression.Sql[i + 1] : ' ';
-            if (quote is not null)
-                quote = letter == quote ? null : quote;
-            else if (letter is '\'' or '"' or '`' or '[')
-                quote = letter == '[' ? ']' : letter;
-            else if ((letter, next) is ('/', '*') or ('-', '-') || letter is ';')
-                throw new InvalidInputException(
-                    $"'{expression.Name}' can't be computed from a row: expected a single expression without comments, got '{letter}{next}'."
-                );
-            else if (letter == '/')
-                text.Append("* 1.0 ");
-            text.Append(letter);
+            return translate();
         }
-        return text.ToString();
+        catch (SqlExpressionException error)
+        {
+            throw new InvalidInputException(
+                $"The SQL expression '{name}' is invalid: {error.Message}.",
+                error
+            );
+        }
     }
 }

@@ -1,33 +1,57 @@
-using System.Globalization;
 using Microsoft.Data.Sqlite;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
+using OrleansMl.Storage.Features.Syntax;
+using OrleansMl.Storage.Features.Translation;
 using SQLitePCL;
 
 namespace OrleansMl.Storage.Features;
 
-/// <summary>Puts one row after the other into the table, and reads what its expressions are. Without the layers of a database's driver, which cost ten times as much.</summary>
+/// <summary>
+/// Computes expressions as the generated columns of a one-row table in memory, where SQLite rejects aggregates and non-deterministic
+/// functions. It calls SQLite directly, because the ADO.NET layer costs ten times as much per row.
+/// </summary>
 internal sealed class SqliteRowProgram : IRowProgram
 {
-    private const int MaxShown = 40;
+    // printf() or zeroblob() could otherwise build a gigabyte per row.
+    private const int MaxValueBytes = 16 << 20;
 
-    private readonly SqliteConnection _database;
+    private readonly SqliteConnection _database = new("Data Source=:memory:");
     private readonly sqlite3_stmt _statement;
-    private readonly IReadOnlyList<DatasetColumn> _columns;
-    private readonly IReadOnlyList<RowExpression> _expressions;
+    private readonly (int Index, ColumnKind Kind)[] _inputs;
+    private readonly RowExpression[] _expressions;
+    private RowExpression? _failed;
 
+    /// <exception cref="SqlExpressionException">SQLite rejects an expression.</exception>
     public SqliteRowProgram(
-        SqliteConnection database,
-        string sql,
         IReadOnlyList<DatasetColumn> columns,
-        IReadOnlyList<RowExpression> expressions
+        IReadOnlyList<(RowExpression Source, TypedSql Sql)> expressions
     )
     {
-        (_database, _columns, _expressions) = (database, columns, expressions);
-        Check(raw.sqlite3_prepare_v2(database.Handle, sql, out _statement));
+        _expressions = [.. expressions.Select(expression => expression.Source)];
+        try
+        {
+            _database.Open();
+            raw.sqlite3_limit(_database.Handle, raw.SQLITE_LIMIT_LENGTH, MaxValueBytes);
+
+            var writer = new SqliteWriter();
+            List<string> outputs =
+            [
+                .. expressions.Select(each => Write(each.Source, each.Sql, writer)),
+            ];
+            _inputs = [.. writer.Columns.Select(index => (index, columns[index].Kind))];
+            _statement = CreateTable(outputs);
+        }
+        catch
+        {
+            _database.Dispose();
+            throw;
+        }
     }
+
+    private string LastError => raw.sqlite3_errmsg(_database.Handle).utf8_to_string();
 
     public void Dispose()
     {
@@ -43,99 +67,124 @@ internal sealed class SqliteRowProgram : IRowProgram
         ];
         for (var row = 0; row < rows; row++)
         {
-            for (var i = 0; i < columns.Count; i++)
-                Check(Bind(i + 1, _columns[i].Kind, columns[i], row));
-            var step = raw.sqlite3_step(_statement);
-            if (step != raw.SQLITE_ROW)
-                Check(step);
+            for (var i = 0; i < _inputs.Length; i++)
+            {
+                if (Bind(i + 1, _inputs[i].Kind, columns[_inputs[i].Index], row) != raw.SQLITE_OK)
+                    throw RowError();
+            }
+
+            if (raw.sqlite3_step(_statement) != raw.SQLITE_ROW)
+                throw RowError();
+
             for (var i = 0; i < results.Length; i++)
-                Take(i, results[i], row);
+                Read(i, results[i], row);
             raw.sqlite3_reset(_statement);
         }
         return results;
     }
 
-    private int Bind(int place, ColumnKind kind, ColumnBatch values, int row) =>
+    private string Write(RowExpression source, TypedSql expression, SqliteWriter writer)
+    {
+        var registered = writer.Callbacks.Count;
+        var sql = expression.Write(writer);
+        for (var i = registered; i < writer.Callbacks.Count; i++)
+            Require(
+                SqliteCallbacks.Register(
+                    _database.Handle!,
+                    SqliteWriter.CallbackName(i),
+                    writer.Callbacks[i],
+                    () => _failed = source
+                )
+            );
+        return sql;
+    }
+
+    private sqlite3_stmt CreateTable(List<string> outputs)
+    {
+        var inputs = string.Concat(_inputs.Select((_, i) => $", c{i}"));
+        var generated = string.Concat(outputs.Select((sql, i) => $", e{i} AS ({sql})"));
+        Require(
+            raw.sqlite3_exec(
+                _database.Handle,
+                $"CREATE TABLE row (id INTEGER PRIMARY KEY{inputs}{generated})"
+            )
+        );
+
+        var parameters = string.Concat(_inputs.Select((_, i) => $", ?{i + 1}"));
+        var returned = string.Join(", ", outputs.Select((_, i) => $"e{i}").DefaultIfEmpty("id"));
+        Require(
+            raw.sqlite3_prepare_v2(
+                _database.Handle,
+                $"INSERT OR REPLACE INTO row (id{inputs}) VALUES (1{parameters}) RETURNING {returned}",
+                out var statement
+            )
+        );
+        return statement;
+    }
+
+    private int Bind(int parameter, ColumnKind kind, ColumnBatch values, int row) =>
         kind switch
         {
             ColumnKind.Text when values.Texts![row] is { } text => raw.sqlite3_bind_text(
                 _statement,
-                place,
+                parameter,
                 text
             ),
             ColumnKind.Number when !double.IsNaN(values.Numbers![row]) => raw.sqlite3_bind_double(
                 _statement,
-                place,
+                parameter,
                 values.Numbers[row]
             ),
-            ColumnKind.Text or ColumnKind.Number => raw.sqlite3_bind_null(_statement, place),
-            _ when values.Missing?[row] == true => raw.sqlite3_bind_null(_statement, place),
+            ColumnKind.Text or ColumnKind.Number => raw.sqlite3_bind_null(_statement, parameter),
+            _ when values.Missing?[row] == true => raw.sqlite3_bind_null(_statement, parameter),
             ColumnKind.Boolean => raw.sqlite3_bind_int(
                 _statement,
-                place,
+                parameter,
                 values.Booleans![row] ? 1 : 0
             ),
-            // As SQLite's functions of dates take and give them.
-            ColumnKind.Date => raw.sqlite3_bind_text(
-                _statement,
-                place,
-                DatasetDates.Format(values.Integers![row])
-            ),
-            _ => raw.sqlite3_bind_int64(_statement, place, values.Integers![row]),
+            _ => raw.sqlite3_bind_int64(_statement, parameter, values.Integers![row]),
         };
 
-    private void Take(int place, ColumnBatch results, int row)
+    private void Read(int column, ColumnBatch results, int row)
     {
-        var kind = _expressions[place].Kind;
-        var type = raw.sqlite3_column_type(_statement, place);
-        if (type == raw.SQLITE_NULL)
-        {
+        // A blob is NaN. Datasets hold neither NaN nor infinity, so both are missing values.
+        if (raw.sqlite3_column_type(_statement, column) is raw.SQLITE_NULL or raw.SQLITE_BLOB)
             results.Miss(row);
-            return;
-        }
-        if (results.Texts is { } texts)
-            texts[row] = raw.sqlite3_column_text(_statement, place).utf8_to_string();
-        else if (kind is ColumnKind.Date && type == raw.SQLITE_TEXT && Moment(place) is { } moment)
-            results.Integers![row] = moment;
-        else if (kind is ColumnKind.Date || type is not (raw.SQLITE_INTEGER or raw.SQLITE_FLOAT))
-            throw Unfit(place);
-        else if (results.Numbers is { } numbers)
-            numbers[row] = raw.sqlite3_column_double(_statement, place);
+        else if (results.Texts is { } texts)
+            texts[row] = raw.sqlite3_column_text(_statement, column).utf8_to_string();
         else if (results.Booleans is { } flags)
-            flags[row] = raw.sqlite3_column_double(_statement, place) != 0;
-        else if (
-            type == raw.SQLITE_INTEGER
-            || Math.Truncate(raw.sqlite3_column_double(_statement, place))
-                == raw.sqlite3_column_double(_statement, place)
-        )
-            results.Integers![row] = raw.sqlite3_column_int64(_statement, place);
+            flags[row] = raw.sqlite3_column_int64(_statement, column) != 0;
+        else if (results.Integers is { } integers)
+            integers[row] = raw.sqlite3_column_int64(_statement, column);
         else
-            throw Unfit(place);
+        {
+            var number = raw.sqlite3_column_double(_statement, column);
+            results.Numbers![row] = double.IsFinite(number) ? number : double.NaN;
+        }
     }
 
-    private long? Moment(int place) =>
-        DatasetDates.TryParse(
-            raw.sqlite3_column_text(_statement, place).utf8_to_string(),
-            out var moment
-        )
-            ? moment
-            : null;
-
-    private InvalidInputException Unfit(int place)
+    private void Require(int result)
     {
-        var text = raw.sqlite3_column_text(_statement, place).utf8_to_string();
-        return new InvalidInputException(
-            $"'{_expressions[place].Name}' gave '{(text.Length <= MaxShown ? text : $"{text[..MaxShown]}…")}' for a row, and {FeatureColumns.Describe(_expressions[place].Kind)} were expected; name another type, or mend the expression."
-        );
+        if (result != raw.SQLITE_OK)
+            throw new SqlExpressionException(
+                LastError.Replace(
+                    "no such function:",
+                    "there is no function with these arguments:",
+                    StringComparison.Ordinal
+                )
+            );
     }
 
-    private void Check(int result)
+    private InvalidInputException RowError()
     {
-        if (result is raw.SQLITE_OK or raw.SQLITE_DONE)
-            return;
+        var cause = LastError;
         raw.sqlite3_reset(_statement);
-        throw new InvalidInputException(
-            $"{string.Join(", ", _expressions.Select(expression => $"'{expression.Name}'"))}: a row can't be computed: {raw.sqlite3_errmsg(_database.Handle).utf8_to_string()}."
+
+        // An error of SQLite's own functions does not identify its expression.
+        var suspects = _failed is null ? _expressions : [_failed];
+        _failed = null;
+        return new InvalidInputException(
+            $"The SQL expression {string.Join(" or ", suspects.Select(each => $"'{each.Name}'"))} failed for a row: {cause}."
         );
     }
 }

@@ -295,7 +295,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
                 ),
                 (
                     "{ dataset: marks, keys: [who], time: day, features: [{ name: n, value: avg(mark) }] }",
-                    "'n' can't be computed from a row"
+                    "'n' is invalid: avg() aggregates several rows"
                 ),
                 (
                     "{ dataset: marks, topic: x, view: y, keys: [who] }",

@@ -3,7 +3,6 @@ using System.Text;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Features;
 using OrleansMl.Core.Validation;
 using OrleansMl.Data.Datasets;
 using OrleansMl.Data.Tests.Datasets;
@@ -401,13 +400,5 @@ public sealed class DataValidationTests : IDisposable
             );
         }
         return text.ToString();
-    }
-
-    private sealed class NoExpressions : IRowExpressions
-    {
-        public IRowProgram Prepare(
-            IReadOnlyList<DatasetColumn> columns,
-            IReadOnlyList<RowExpression> expressions
-        ) => throw new InvalidOperationException("No conditions are asked.");
     }
 }

@@ -1,0 +1,126 @@
+using OrleansMl.Storage.Features.Syntax;
+
+namespace OrleansMl.Storage.Features.Translation;
+
+/// <summary>Passes the functions that are not translated on to SQLite, which rejects those that it does not know.</summary>
+internal static class SqliteFunctions
+{
+    public static TypedSql Translate(string name, IReadOnlyList<TypedSql> arguments)
+    {
+        if (name is "now" or "today" or "random" or "uuid" or "get_current_timestamp")
+            throw NotDeterministic($"{name}()");
+        if (
+            name
+            is "sum"
+                or "avg"
+                or "mean"
+                or "count"
+                or "total"
+                or "min"
+                or "max"
+                or "median"
+                or "group_concat"
+        )
+            throw new SqlExpressionException(
+                $"{name}() aggregates several rows, and an expression sees only its own row; a feature view aggregates with a feature's own settings"
+            );
+        if (
+            name is "format"
+            && arguments is [{ Value: string format }, ..]
+            && format.Contains('{', StringComparison.Ordinal)
+        )
+            throw new SqlExpressionException(
+                "format() takes printf's placeholders such as %d here, not {}"
+            );
+        if (name is "date" or "datetime" or "time" or "julianday" or "unixepoch" or "timediff")
+            return DateFunction(name, arguments);
+
+        var type = name switch
+        {
+            "printf" or "format" or "hex" or "char" or "quote" or "typeof" or "json_type" or "->" =>
+                SqlType.Text,
+            "unicode" or "octet_length" or "json_array_length" or "json_valid" => SqlType.Integer,
+            _ => SqlType.Any,
+        };
+        return Call(type, name, arguments) with
+        {
+            Traits = type is SqlType.Text ? SqlTraits.NumericText : SqlTraits.None,
+        };
+    }
+
+    /// <summary>Whether a strftime specifier is missing in DuckDB, or means something else there.</summary>
+    public static bool IsOwnSpecifier(string specifier) =>
+        specifier is "e" or "f" or "F" or "g" or "J" or "k" or "l" or "P" or "R" or "s";
+
+    public static TypedSql Strftime(
+        IReadOnlyList<TypedSql> arguments,
+        IEnumerable<string> specifiers
+    )
+    {
+        // SQLite would return NULL for every row.
+        var unknown = specifiers.FirstOrDefault(specifier =>
+            !IsOwnSpecifier(specifier)
+            && (
+                specifier.Length != 1
+                || !"dGHIjmMpSTuUVwWY%".Contains(specifier, StringComparison.Ordinal)
+            )
+        );
+        if (unknown is not null)
+            throw new SqlExpressionException(
+                $"strftime() does not support '%{unknown}' in SQLite's form; write strftime(timestamp, format)"
+            );
+
+        RequireFixedTime("strftime", [.. arguments.Skip(1)]);
+        return Call(SqlType.Text, "strftime", arguments);
+    }
+
+    public static SqlExpressionException NotDeterministic(string what) =>
+        new(
+            $"{what} is non-deterministic, so training and serving would get different values; use a column of the row or a literal"
+        );
+
+    private static TypedSql DateFunction(string name, IReadOnlyList<TypedSql> arguments)
+    {
+        RequireFixedTime(name, arguments);
+        var hasFraction = arguments.Any(argument =>
+            argument.Value is string modifier
+            && modifier.StartsWith("subsec", StringComparison.OrdinalIgnoreCase)
+        );
+        return name switch
+        {
+            "date" => Casts.To(Call(SqlType.Text, name, arguments), SqlType.Date),
+            "datetime" => Casts.To(Call(SqlType.Text, name, arguments), SqlType.Timestamp),
+            "time" or "timediff" => Call(SqlType.Text, name, arguments),
+            "unixepoch" when !hasFraction => Call(SqlType.Integer, name, arguments),
+            _ => Casts.To(Call(SqlType.Any, name, arguments), SqlType.Double),
+        };
+    }
+
+    private static void RequireFixedTime(string name, IReadOnlyList<TypedSql> arguments)
+    {
+        if (arguments.Count == 0)
+            throw NotDeterministic($"{name}() without a time");
+
+        foreach (var argument in arguments)
+        {
+            if (
+                argument.Value is string text
+                && text.ToLowerInvariant() is "now" or "localtime" or "utc"
+            )
+                throw NotDeterministic($"'{text}'");
+        }
+    }
+
+    private static TypedSql Call(SqlType type, string name, IReadOnlyList<TypedSql> arguments) =>
+        TypedSql.Native(type, name, [.. arguments.Select(Plain)]);
+
+    /// <summary>SQLite's functions take dates as text.</summary>
+    private static TypedSql Plain(TypedSql value)
+    {
+        if (value.IsTemporal)
+            return Casts.To(value, SqlType.Text);
+        return value.Type is SqlType.Interval or SqlType.Months
+            ? Casts.To(value, SqlType.Double)
+            : value;
+    }
+}
