@@ -88,7 +88,9 @@ public static class GatewayServiceCollectionExtensions
         services.AddCors();
         services.AddSingleton<ServingMetrics>();
         services.AddSingleton<InferenceService>();
+        services.AddSingleton<PredictionStream>();
         services.AddSingleton<FilePredictions>();
+        services.AddSingleton<DatasetPredictions>();
         services.AddSingleton<ServerHealth>();
         services.AddSingleton<ServingDescription>();
         services.AddSingleton<ModelRepository>();

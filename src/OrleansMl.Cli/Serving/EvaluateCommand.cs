@@ -49,7 +49,7 @@ internal static class EvaluateCommand
         );
         var batch = command.Option(
             "--batch-size",
-            "Examples a request, 1 to 1000.",
+            "With --images: examples per request, 1 to 1000.",
             otherwise: 100
         );
         batch.Validators.Add(result =>
@@ -85,14 +85,12 @@ internal static class EvaluateCommand
             var size = session.Get(batch);
             IEvaluationSource source =
                 session.Get(file) is { } path
-                    ? new FileExamples(path, table(session), session.Get(target))
+                    ? TableExamples.OfFile(path, table(session), session.Get(target))
                 : session.Get(dataset) is { } rows
-                    ? new DatasetExamples(
-                        session.Client,
+                    ? TableExamples.OfDataset(
                         DatasetReference.Parse(rows),
                         session.Get(split),
-                        session.Get(target),
-                        size
+                        session.Get(target)
                     )
                 : await IdxExamples.ReadAsync(
                     session.Get(images)!,

@@ -88,6 +88,7 @@ internal sealed class EvaluationReport
             {
                 model = _version,
                 source = $"{_source}",
+                features = _source.Features,
                 examples = _tally.Examples,
                 correct = confusion?.Correct,
                 accuracy,
@@ -137,6 +138,8 @@ internal sealed class EvaluationReport
     private void ShowText(CliSession session)
     {
         session.Line($"{_version} on {_source}");
+        if (_source.Features is { } features)
+            session.Line($"{features}");
         if (_tally.Confusion is { } confusion)
             ShowConfusion(session, confusion);
         session.Table(

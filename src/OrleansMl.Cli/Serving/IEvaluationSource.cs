@@ -1,4 +1,5 @@
 using OrleansMl.Client.Serving;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Cli.Serving;
@@ -11,6 +12,9 @@ internal interface IEvaluationSource
 
     /// <summary>Why the first of them has no answer; null: all have.</summary>
     string? FirstReason => null;
+
+    /// <summary>How the examples got their features; null: the model uses no feature view.</summary>
+    FeatureJoinSummary? Features => null;
 
     /// <summary>Predicts every example, batch by batch.</summary>
     IAsyncEnumerable<ScoredExample> PredictAsync(

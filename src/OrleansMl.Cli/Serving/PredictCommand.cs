@@ -140,6 +140,8 @@ internal static class PredictCommand
                     session.Stopping
                 );
                 session.Result(explained, () => ExplanationText.Show(session, explained));
+                if (explained.Features is { } features && !session.Json)
+                    session.Line($"{features}");
                 return ExitCodes.Done;
             }
             var response = await client.PredictAsync(instances, session.Stopping);
@@ -222,6 +224,8 @@ internal static class PredictCommand
                     ]
             )
         );
+        if (response.Features is { } features)
+            session.Line($"{features}");
         for (var i = 0; i < response.Predictions.Count; i++)
             foreach (var note in response.Predictions[i].Notes)
                 session.Line($"note: example {i}: {note}");

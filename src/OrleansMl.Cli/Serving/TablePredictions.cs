@@ -60,6 +60,8 @@ internal static class TablePredictions
         );
         foreach (var sentence in answers.Reading)
             session.Note(sentence);
+        if (answers.Features is { } features)
+            session.Note($"{features}");
         var tally = new CsvTally();
         if (output is null)
         {
@@ -101,6 +103,7 @@ internal static class TablePredictions
                     output,
                     rows,
                     withoutAnswer = without,
+                    features = answers.Features,
                 },
                 summary
             );

@@ -59,6 +59,10 @@ internal static class ResultText
                         : $"{s.Gain:G3} ± {s.Noise:G3}{(s.IsBetter ? ": better" : s.IsWorse ? ": worse" : "")}"
             )
         );
+        if (comparison.Features is { } features)
+            session.Line($"{comparison.Model}: {features}");
+        if (comparison.AgainstFeatures is { } others)
+            session.Line($"{comparison.Against}: {others}");
         if (comparison.Unanswered > 0)
             session.Line(
                 $"{TextFormat.Count(comparison.Unanswered)} rows have an answer of {comparison.Against} alone"

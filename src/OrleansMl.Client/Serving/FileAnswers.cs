@@ -1,9 +1,14 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+
 namespace OrleansMl.Client.Serving;
 
 /// <summary>A model's answers to the rows of a file, while they come; dispose it to end the call.</summary>
 public sealed class FileAnswers : IDisposable
 {
     private const string ReadingHeader = "X-Table-Reading";
+    private const string FeaturesHeader = "X-Feature-Join";
     private readonly HttpResponseMessage _response;
 
     private FileAnswers(HttpResponseMessage response, Stream content) =>
@@ -18,6 +23,15 @@ public sealed class FileAnswers : IDisposable
             ? Uri.UnescapeDataString(string.Concat(values))
                 .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             : [];
+
+    /// <summary>How the rows got their features; null: the model uses no feature view.</summary>
+    public FeatureJoinSummary? Features =>
+        _response.Headers.TryGetValues(FeaturesHeader, out var values)
+            ? JsonSerializer.Deserialize<FeatureJoinSummary>(
+                Uri.UnescapeDataString(string.Concat(values)),
+                ContractsJson.Options
+            )
+            : null;
 
     /// <inheritdoc/>
     public void Dispose()

@@ -183,6 +183,37 @@ public sealed class ModelClient
         );
     }
 
+    /// <summary>Predicts the rows of a dataset on the cluster, streamed as one JSON object per row.</summary>
+    /// <param name="dataset">The dataset's name.</param>
+    /// <param name="version">Its version; null: the latest.</param>
+    /// <param name="split"><c>train</c>, <c>validation</c> or <c>test</c>; null: all rows.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> when the dataset lacks a column of the model; no such model or dataset, or no response.</exception>
+    public async Task<FileAnswers> PredictDatasetAsync(
+        string dataset,
+        int? version = null,
+        string? split = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(dataset);
+        var call = Path("api/v1/models")
+            .Add("predict", "dataset")
+            .With("dataset", dataset)
+            .With("version", version)
+            .With("split", split)
+            .Call(HttpMethod.Post) with
+        {
+            Accept = "application/x-ndjson",
+            Transfer = true,
+            Streamed = true,
+        };
+        return await FileAnswers.OfAsync(
+            await _transport.SendAsync(call, cancellationToken),
+            cancellationToken
+        );
+    }
+
     /// <summary>Predicts one example from named features.</summary>
     /// <exception cref="OrleansMlException">As for several.</exception>
     public async Task<Prediction> PredictAsync(

@@ -1,3 +1,5 @@
+using OrleansMl.Contracts;
+
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>Rows of a shard, by column.</summary>
@@ -11,4 +13,17 @@ public sealed record DatasetBatch(int Rows, byte[] Splits, IReadOnlyList<ColumnB
 
     /// <summary>The name of the file that <see cref="Lines"/> are of, the same for all these rows.</summary>
     public string? File { get; init; }
+
+    /// <summary>Returns the positions of a split's rows; of all rows for null.</summary>
+    /// <exception cref="InvalidInputException">There is no split of that name.</exception>
+    public int[] RowsOf(string? split)
+    {
+        if (split is null)
+            return [.. Enumerable.Range(0, Rows)];
+        if (!DatasetSplits.TryParse(split, out var wanted))
+            throw new InvalidInputException(
+                $"split: expected train, validation or test, got '{split}'."
+            );
+        return [.. Enumerable.Range(0, Rows).Where(row => Splits[row] == wanted)];
+    }
 }

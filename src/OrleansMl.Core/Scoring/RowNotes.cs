@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
 
 namespace OrleansMl.Core.Scoring;
@@ -12,6 +13,7 @@ public static class RowNotes
             return first ?? second;
         return new JobNotes
         {
+            Features = FeatureJoinSummary.Combine(first.Features, second.Features),
             UnansweredRows = first.UnansweredRows + second.UnansweredRows,
             Unanswered = [.. first.Unanswered.Concat(second.Unanswered).Take(JobNotes.MaxNamed)],
             UnseenValues = first.UnseenValues + second.UnseenValues,
@@ -31,6 +33,8 @@ public static class RowNotes
     {
         if (notes is null)
             yield break;
+        if (notes.Features is { } features)
+            yield return $"{features}";
         if (notes.UnansweredRows > 0)
             yield return $"{Count(notes.UnansweredRows, "row has", "rows have")} no answer{More(notes.UnansweredRows, notes.Unanswered.Count)}: {string.Join("; ", notes.Unanswered)}.";
         if (notes.UnseenValues > 0)

@@ -18,7 +18,7 @@ internal sealed record ScoredRows(
             Array.ConvertAll(Rows, row => Batch.Splits[row]),
             [
                 .. plan.Kept.Select(
-                    (column, i) => Take(Batch.Columns[plan.Inputs.Columns.Count + i], column)
+                    (column, i) => Take(Batch.Columns[plan.Rows.Columns.Count + i], column)
                 ),
                 .. plan.Outputs.ToColumns(Outputs, Rows.Length),
             ]

@@ -9,21 +9,20 @@ namespace OrleansMl.Core.Scoring;
 /// <summary>What scoring a dataset version by a model takes and gives: checked when a job is submitted, and the same when it runs.</summary>
 public sealed class ScoringPlan
 {
-    private ScoringPlan(
-        DatasetInputs inputs,
-        OutputColumns outputs,
-        IReadOnlyList<DatasetColumn> kept
-    )
+    private ScoringPlan(RowInputs rows, OutputColumns outputs, IReadOnlyList<DatasetColumn> kept)
     {
-        Inputs = inputs;
+        Rows = rows;
         Outputs = outputs;
         Kept = kept;
         Schema = [.. kept, .. outputs.Columns];
-        Read = [.. inputs.Columns, .. kept];
+        Read = [.. rows.Columns, .. kept];
     }
 
+    /// <summary>The path from the rows to the model's inputs.</summary>
+    public RowInputs Rows { get; }
+
     /// <summary>The model's inputs by column.</summary>
-    public DatasetInputs Inputs { get; }
+    public DatasetInputs Inputs => Rows.Mapping;
 
     /// <summary>The model's outputs as columns.</summary>
     public OutputColumns Outputs { get; }
@@ -44,10 +43,15 @@ public sealed class ScoringPlan
         IReadOnlyList<DatasetColumn> schema,
         IReadOnlyList<string> keep,
         string prefix
-    )
+    ) => Of(new RowInputs(signature, new RowSource("the dataset", schema)), keep, prefix);
+
+    /// <summary>Checks that the rows can be scored, with the features that they are joined with.</summary>
+    /// <exception cref="InvalidInputException">A column or output does not fit; the message names it.</exception>
+    public static ScoringPlan Of(RowInputs rows, IReadOnlyList<string> keep, string prefix)
     {
-        ArgumentNullException.ThrowIfNull(schema);
+        ArgumentNullException.ThrowIfNull(rows);
         ArgumentNullException.ThrowIfNull(keep);
+        var schema = rows.Source.Schema;
         List<DatasetColumn> kept =
         [
             .. keep.Select(name =>
@@ -57,11 +61,7 @@ public sealed class ScoringPlan
                 )
             ),
         ];
-        var plan = new ScoringPlan(
-            DatasetInputs.Of(signature, schema),
-            OutputColumns.Of(signature, prefix),
-            kept
-        );
+        var plan = new ScoringPlan(rows, OutputColumns.Of(rows.Signature, prefix), kept);
         var twice = plan.Schema.GroupBy(column => column.Name).FirstOrDefault(g => g.Count() > 1);
         return twice is null && plan.Schema.All(c => c.Name != DatasetSplits.ColumnName)
             ? plan

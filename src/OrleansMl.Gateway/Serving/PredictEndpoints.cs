@@ -67,7 +67,41 @@ internal static class PredictEndpoints
             .TakesTableKeys()
             .Accepts<Stream>("text/csv", "application/octet-stream", "*/*")
             .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");
+        DescribeDataset(
+            models
+                .MapPost(
+                    "/{model}/predict/dataset",
+                    (string model, DatasetPredictions datasets, HttpContext context) =>
+                        datasets.AnswerAsync(model, "", context)
+                )
+                .WithName("predictModelDataset")
+                .WithSummary("Predict the rows of a dataset; the key must also be allowed to read")
+        );
+        DescribeDataset(
+            models
+                .MapPost(
+                    "/{model}/versions/{reference}/predict/dataset",
+                    (
+                        string model,
+                        string reference,
+                        DatasetPredictions datasets,
+                        HttpContext context
+                    ) => datasets.AnswerAsync(model, reference, context)
+                )
+                .WithName("predictModelVersionDataset")
+                .WithSummary(
+                    "Predict the rows of a dataset with one model version; the key must also be allowed to read"
+                )
+        );
     }
+
+    private static void DescribeDataset(RouteHandlerBuilder route) =>
+        route
+            .TakesQuery("dataset", "The dataset's name.", isRequired: true)
+            .TakesQuery("version", "The dataset's version; default latest.")
+            .TakesQuery("split", "train, validation or test; default: all rows.")
+            .TakesNoBody()
+            .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");
 
     private static async Task PredictAsync(
         string model,

@@ -44,7 +44,8 @@ internal static class PredictionOrigins
                             InferenceAnswer.HeaderLength,
                             InferenceService.PredictionHeader,
                             InferenceService.CacheHeader,
-                            FilePredictions.ReadingHeader
+                            PredictionStream.ReadingHeader,
+                            PredictionStream.FeaturesHeader
                         )
                         .SetPreflightMaxAge(Remembered)
                 )

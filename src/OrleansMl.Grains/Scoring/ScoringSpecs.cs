@@ -62,7 +62,12 @@ internal static class ScoringSpecs
 
     public static bool AreSame(InferenceJobSpec a, InferenceJobSpec b) =>
         a.Keep.SequenceEqual(b.Keep)
-        && a with { Keep = [], SubmittedBy = "" } == b with { Keep = [], SubmittedBy = "" };
+        && a with
+        {
+            Keep = [],
+            SubmittedBy = "",
+            FeatureSources = null,
+        } == b with { Keep = [], SubmittedBy = "", FeatureSources = null };
 
     public static CatalogEntry Row(InferenceJobSnapshot job) =>
         CatalogPublisher.Row(

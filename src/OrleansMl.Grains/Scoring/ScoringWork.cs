@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Scoring;
+using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
@@ -47,14 +48,14 @@ internal sealed class ScoringWork(
                     .GetGrain<IDatasetGrain>(dataset.Name)
                     .GetVersionAsync(dataset.Version, stop)
                 ?? throw new NotFoundException($"There is no dataset version {dataset}.");
-            result = await datasets.RunAsync(
-                job,
-                manifest,
-                await signatures.OfRowsAsync(job.Spec.Model, manifest.Schema, stop),
-                batchRows,
-                report,
-                stop
-            );
+            // Every attempt joins the same versions at the same time, so that a resumed job does not mix values.
+            var rows = RowSource.Of(manifest) with
+            {
+                FeatureSources = job.Spec.FeatureSources,
+                Now = job.SubmittedAt,
+            };
+            using var inputs = await signatures.OfRowsAsync(job.Spec.Model, rows, stop);
+            result = await datasets.RunAsync(job, manifest, inputs, batchRows, report, stop);
         }
         return new ScoringStep { Result = result.Result, Dataset = result.Dataset };
     }

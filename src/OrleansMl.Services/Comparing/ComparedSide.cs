@@ -1,5 +1,7 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparing;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Services.Comparing;
@@ -7,6 +9,29 @@ namespace OrleansMl.Services.Comparing;
 /// <summary>A version that answers rows, and what of its answers is judged.</summary>
 internal sealed record ComparedSide(
     ModelVersionId Model,
-    DatasetInputs Inputs,
+    RowInputs Inputs,
     IReadOnlyList<ComparedOutput> Outputs
-);
+) : IDisposable
+{
+    /// <summary>How the rows so far got the version's features; null: it uses no feature view.</summary>
+    public FeatureJoinSummary? Features { get; private set; }
+
+    /// <summary>Joins a batch with the version's features, and counts the rows that are compared.</summary>
+    public async Task<InputBatch> JoinAsync(
+        IReadOnlyDictionary<string, ColumnBatch> columns,
+        int count,
+        int[] compared,
+        CancellationToken cancellationToken
+    )
+    {
+        var joined = await Inputs.JoinAsync(
+            [.. Inputs.Columns.Select(column => columns[column.Name])],
+            count,
+            cancellationToken
+        );
+        Features = FeatureJoinSummary.Combine(Features, joined.Summarize(compared));
+        return joined;
+    }
+
+    public void Dispose() => Inputs.Dispose();
+}

@@ -13,7 +13,7 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
 {
     private const string Model = "model/";
 
-    /// <summary>The exact versions: the model, the other one where there is one, and the rows.</summary>
+    /// <summary>The exact versions: the model, the other one where there is one, their feature views with their tables, and last the rows.</summary>
     /// <param name="document">What was asked.</param>
     /// <param name="alias">The alias of the other one, where the document names none.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
@@ -48,6 +48,15 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
                         )
             )
         );
+        // A promotion without a condition scores nothing.
+        if (document is PromoteDocument { If: PromotionDemand.Any })
+            return found;
+
+        var (models, rows) = await LoadAsync(found, cancellationToken);
+        found.InsertRange(
+            found.Count - 1,
+            await comparer.FindFeatureSourcesAsync(models, rows, cancellationToken)
+        );
         return found;
     }
 
@@ -56,6 +65,23 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
         IReadOnlyList<string> found,
         EvaluateDocument document,
         Func<long, Task> report,
+        CancellationToken cancellationToken
+    )
+    {
+        var (models, rows) = await LoadAsync(found, cancellationToken);
+        return await comparer.CompareAsync(
+            models[0],
+            models.ElementAtOrDefault(1),
+            rows,
+            found,
+            document,
+            report,
+            cancellationToken
+        );
+    }
+
+    private async Task<(List<ModelVersionSnapshot> Models, DatasetManifest Rows)> LoadAsync(
+        IReadOnlyList<string> found,
         CancellationToken cancellationToken
     )
     {
@@ -71,17 +97,12 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
                 )
             );
         var id = DatasetVersionId.Parse(found[^1]["data/".Length..], CultureInfo.InvariantCulture);
-        return await comparer.CompareAsync(
-            models[0],
-            models.Count > 1 ? models[1] : null,
+        var rows =
             await grains
                 .GetGrain<IDatasetGrain>(id.Name)
                 .GetVersionAsync(id.Version, cancellationToken)
-                ?? throw new NotFoundException($"The dataset version {id} is gone."),
-            document,
-            report,
-            cancellationToken
-        );
+            ?? throw new NotFoundException($"The dataset version {id} is gone.");
+        return (models, rows);
     }
 
     private async Task<ModelVersionId?> ResolveAsync(

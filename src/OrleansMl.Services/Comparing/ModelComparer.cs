@@ -8,7 +8,6 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
-using OrleansMl.Services.Serving.Rows;
 
 namespace OrleansMl.Services.Comparing;
 
@@ -28,6 +27,7 @@ public sealed class ModelComparer(
     /// <param name="model">The version.</param>
     /// <param name="other">The one before; null: none.</param>
     /// <param name="dataset">The rows.</param>
+    /// <param name="featureSources">The versions of the feature views' tables, from <see cref="FindFeatureSourcesAsync"/>.</param>
     /// <param name="document">Which of them, and their slices.</param>
     /// <param name="report">Told how many rows are done.</param>
     /// <param name="cancellationToken">Ends it.</param>
@@ -36,6 +36,7 @@ public sealed class ModelComparer(
         ModelVersionSnapshot model,
         ModelVersionSnapshot? other,
         DatasetManifest dataset,
+        IReadOnlyList<string> featureSources,
         EvaluateDocument document,
         Func<long, Task> report,
         CancellationToken cancellationToken
@@ -48,8 +49,11 @@ public sealed class ModelComparer(
         var sides = await SidesAsync(
             other is null || other.Id == model.Id ? [model] : [model, other],
             dataset,
+            featureSources,
             cancellationToken
         );
+        using var first = sides[0];
+        using var second = sides.ElementAtOrDefault(1);
         var single = dataset
             .Schema.Where(column => column.Kind is not (ColumnKind.Image or ColumnKind.Vector))
             .ToList();
@@ -92,14 +96,19 @@ public sealed class ModelComparer(
                     [.. single.Select(column => columns[column.Name])],
                     batch.Rows
                 );
-                var wanted = Enumerable
-                    .Range(0, batch.Rows)
-                    .Where(row => split is null || batch.Splits[row] == split);
+                var wanted = batch.RowsOf(split is null ? null : document.Split);
+                List<InputBatch> joined = [];
+                foreach (var side in sides)
+                    joined.Add(
+                        await side.JoinAsync(columns, batch.Rows, wanted, cancellationToken)
+                    );
                 foreach (var rows in wanted.Chunk(BatchRows))
                 {
                     var answers = new List<Dictionary<int, JudgedAnswer>[]>();
-                    foreach (var side in sides)
-                        answers.Add(await AskAsync(side, columns, rows, cancellationToken));
+                    foreach (var (side, inputs) in sides.Zip(joined))
+                        answers.Add(
+                            await AskAsync(side, columns, inputs.Read(rows), cancellationToken)
+                        );
                     unanswered += rows.Count(row => !Add(tallies, answers, parts, row));
                     await report(done += rows.Length);
                 }
@@ -132,10 +141,30 @@ public sealed class ModelComparer(
             {
                 Model = model.Id,
                 Against = other?.Id,
+                Features = first.Features,
+                AgainstFeatures = second?.Features,
                 Dataset = dataset.Id,
                 Unanswered = unanswered,
                 Slices = scores,
             };
+    }
+
+    /// <summary>Checks that versions can be compared on a dataset, and returns the lineage names of the feature views and tables that they would read.</summary>
+    /// <exception cref="InvalidInputException">The dataset lacks a column that a version needs.</exception>
+    public async Task<IReadOnlyList<string>> FindFeatureSourcesAsync(
+        IEnumerable<ModelVersionSnapshot> models,
+        DatasetManifest dataset,
+        CancellationToken cancellationToken
+    )
+    {
+        var sides = await SidesAsync(
+            [.. models.DistinctBy(model => model.Id)],
+            dataset,
+            featureSources: [],
+            cancellationToken
+        );
+        sides.ForEach(side => side.Dispose());
+        return [.. sides.SelectMany(side => side.Inputs.FeatureSources ?? [])];
     }
 
     /// <summary>A version that is never right speaks another language than the data: anything would beat it.</summary>
@@ -180,21 +209,17 @@ public sealed class ModelComparer(
     private async Task<List<ComparedSide>> SidesAsync(
         ModelVersionSnapshot[] models,
         DatasetManifest dataset,
+        IReadOnlyList<string> featureSources,
         CancellationToken cancellationToken
     )
     {
         var outputs = ComparedOutputs.Pair(models, dataset);
         List<ComparedSide> sides = [];
+        var rows = RowSource.Of(dataset) with { FeatureSources = featureSources };
         foreach (var (i, model) in models.Index())
         {
-            var signature = await signatures.OfRowsAsync(
-                model.Id,
-                dataset.Schema,
-                cancellationToken
-            );
-            sides.Add(
-                new ComparedSide(model.Id, DatasetInputs.Of(signature, dataset.Schema), outputs[i])
-            );
+            var inputs = await signatures.OfRowsAsync(model.Id, rows, cancellationToken);
+            sides.Add(new ComparedSide(model.Id, inputs, outputs[i]));
         }
         return sides;
     }
@@ -203,14 +228,11 @@ public sealed class ModelComparer(
     private async Task<Dictionary<int, JudgedAnswer>[]> AskAsync(
         ComparedSide side,
         Dictionary<string, ColumnBatch> columns,
-        int[] rows,
+        InputRows rows,
         CancellationToken cancellationToken
     )
     {
-        var answered = await AnsweredRows.AskAsync(
-            side.Inputs.Read([.. side.Inputs.Columns.Select(column => columns[column.Name])], rows),
-            inputs => calls.CallAsync(side.Model, inputs, cancellationToken)
-        );
+        var answered = await calls.ScoreAsync(side.Model, rows, cancellationToken);
         return [.. side.Outputs.Select(Judge)];
 
         Dictionary<int, JudgedAnswer> Judge(ComparedOutput output)

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Features;

@@ -136,7 +136,7 @@ internal sealed class ServedView(PublishedView published, MetView? view) : IDisp
     }
 
     // As tables have them: 7 for 7.0 and ' 7', 2025-03-31 for a moment with a time of midnight.
-    private static string? Spell(string? text, ColumnKind kind)
+    internal static string? Spell(string? text, ColumnKind kind)
     {
         if (text is null || kind is ColumnKind.Text)
             return text;

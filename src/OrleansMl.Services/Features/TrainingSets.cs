@@ -13,9 +13,6 @@ namespace OrleansMl.Services.Features;
 /// <summary>Provides rows that are joined with features for training: the result of an earlier, equal join, else a new one.</summary>
 public sealed class TrainingSets(IGrainFactory grains, TrainingSetWork work, TimeProvider time)
 {
-    // Part of a work's id, so that a join whose values a later release corrects is not found by its id.
-    private const string Release = "0.3";
-
     /// <summary>Checks that the rows can be joined, and returns the lineage names of the dataset, the views and their tables.</summary>
     /// <exception cref="InvalidInputException">The rows cannot be joined.</exception>
     /// <exception cref="NotFoundException">The dataset or a view does not exist.</exception>
@@ -52,7 +49,8 @@ public sealed class TrainingSets(IGrainFactory grains, TrainingSetWork work, Tim
         var sources = await FindSourcesAsync(document, cancellationToken);
         var text = Write(document);
         // Concurrent callers of the same join wait for the same work.
-        var id = $"rows-{Derivations.HashOf([text, Release, .. sources])[..24]}";
+        var id =
+            $"rows-{Derivations.HashOf([text, $"{TrainingSetWork.Version}", .. sources])[..24]}";
 
         var first = await JoinAsync(id, text, by, isRetry: false, cancellationToken);
         // A join by release 0.2.0 does not record which version brought each row.

@@ -103,6 +103,8 @@ public static class Things
             job.Prefix,
             job.Output ?? "",
             .. job.Keep,
+            // Release 0.2.0 scored every row with the latest feature values; the marker keeps those results from being reused.
+            .. job.FeatureSources?.Prepend("point-in-time") ?? [],
         ]);
     }
 

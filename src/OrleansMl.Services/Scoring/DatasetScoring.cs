@@ -1,14 +1,12 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Serving.Rows;
 
 namespace OrleansMl.Services.Scoring;
 
@@ -26,7 +24,7 @@ public sealed class DatasetScoring(
     /// <summary>Does what is left of the job.</summary>
     /// <param name="job">The job as the attempt began.</param>
     /// <param name="manifest">Its dataset version.</param>
-    /// <param name="signature">Its model's.</param>
+    /// <param name="inputs">The path from its rows to the model's inputs.</param>
     /// <param name="batchRows">Rows of one call of the model.</param>
     /// <param name="report">Where the work goes.</param>
     /// <param name="cancellationToken">Stops it after the call under way.</param>
@@ -34,7 +32,7 @@ public sealed class DatasetScoring(
     public async Task<JobResult> RunAsync(
         InferenceJobSnapshot job,
         DatasetManifest manifest,
-        ModelSignature signature,
+        RowInputs inputs,
         int batchRows,
         IScoringReport report,
         CancellationToken cancellationToken
@@ -44,7 +42,7 @@ public sealed class DatasetScoring(
         ArgumentNullException.ThrowIfNull(manifest);
         ArgumentNullException.ThrowIfNull(report);
         var spec = job.Spec;
-        var plan = ScoringPlan.Of(signature, manifest.Schema, spec.Keep, spec.Prefix);
+        var plan = ScoringPlan.Of(inputs, spec.Keep, spec.Prefix);
         List<JobChunk> chunks = [.. job.Chunks];
         var notes = job.Notes;
         var places = ScoringPlan.Chunks(manifest, spec.ChunkRows).Skip(chunks.Count);
@@ -97,18 +95,32 @@ public sealed class DatasetScoring(
         using (var file = await artifacts.AcquireAsync(shard, cancellationToken))
         {
             var read = await ScoringCalls.OffPoolAsync(
-                () => Read(plan, spec.Split, file.Path, place, batchRows),
+                () =>
+                    shards
+                        .ReadRows(file.Path, plan.Read, place.Skip, place.Take, withLines: true)
+                        .ToList(),
                 cancellationToken
             );
-            foreach (var (batch, before, rows) in read)
+            var before = place.Before + place.Skip;
+            foreach (var batch in read)
             {
-                var answered = await AnsweredRows.AskAsync(
-                    rows,
-                    inputs => calls.CallAsync(spec.Model, inputs, cancellationToken)
+                var (parts, features) = await ConvertAsync(
+                    plan,
+                    spec.Split,
+                    batch,
+                    batchRows,
+                    cancellationToken
                 );
-                notes = RowNotes.Join(notes, AnswerNotes.Of(answered, before, batch));
-                if (answered.Rows.Length > 0)
-                    scored.Add(new ScoredRows(batch, answered.Rows, answered.Outputs));
+                if (features is not null)
+                    notes = RowNotes.Join(notes, new JobNotes { Features = features });
+                foreach (var rows in parts)
+                {
+                    var answered = await calls.ScoreAsync(spec.Model, rows, cancellationToken);
+                    notes = RowNotes.Join(notes, AnswerNotes.Of(answered, before, batch));
+                    if (answered.Rows.Length > 0)
+                        scored.Add(new ScoredRows(batch, answered.Rows, answered.Outputs));
+                }
+                before += batch.Rows;
             }
         }
         var chunk = new JobChunk
@@ -128,32 +140,24 @@ public sealed class DatasetScoring(
         return chunk with { Artifact = stored.Artifact, Rows = stored.Rows, Bytes = stored.Bytes };
     }
 
-    private List<(DatasetBatch Batch, long Before, InputRows Rows)> Read(
+    /// <summary>Converts the batch's rows of a split to tensors, one part for each call of the model.</summary>
+    private static async Task<(List<InputRows> Parts, FeatureJoinSummary? Features)> ConvertAsync(
         ScoringPlan plan,
         string? split,
-        string path,
-        (long Before, long Skip, long Take) place,
-        int batchRows
+        DatasetBatch batch,
+        int batchRows,
+        CancellationToken cancellationToken
     )
     {
-        List<(DatasetBatch, long, InputRows)> parts = [];
-        byte? wanted =
-            split is null ? null
-            : DatasetSplits.TryParse(split, out var parsed) ? parsed
-            : throw new InvalidInputException($"'{split}' is no split.");
-        var before = place.Before + place.Skip;
-        foreach (
-            var batch in shards.ReadRows(path, plan.Read, place.Skip, place.Take, withLines: true)
-        )
-        {
-            var rows = Enumerable
-                .Range(0, batch.Rows)
-                .Where(row => wanted is null || batch.Splits[row] == wanted);
-            foreach (var some in rows.Chunk(batchRows))
-                parts.Add((batch, before, plan.Inputs.Read(batch.Columns, some)));
-            before += batch.Rows;
-        }
-        return parts;
+        var rows = batch.RowsOf(split);
+        if (rows.Length == 0)
+            return ([], null);
+
+        var joined = await plan.Rows.JoinAsync(batch.Columns, batch.Rows, cancellationToken);
+        return await ScoringCalls.OffPoolAsync(
+            () => (rows.Chunk(batchRows).Select(joined.Read).ToList(), joined.Summarize(rows)),
+            cancellationToken
+        );
     }
 
     private async Task<DatasetCommit> CommitOfAsync(

@@ -2,7 +2,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Services.Serving.Prediction;
+using OrleansMl.Services.Serving.Rows;
 
 namespace OrleansMl.Services.Scoring;
 
@@ -26,9 +28,28 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
 
     /// <summary>The version's answer.</summary>
     /// <exception cref="UnavailableException">It could not answer in several tries.</exception>
-    public async Task<IReadOnlyList<InferenceTensor>> CallAsync(
+    public Task<IReadOnlyList<InferenceTensor>> CallAsync(
         ModelVersionId model,
         IReadOnlyList<InferenceTensor> inputs,
+        CancellationToken cancellationToken
+    ) => CallAsync(model, inputs, isJoined: false, cancellationToken);
+
+    /// <summary>Scores rows of a table, whose features <see cref="RowInputs"/> has joined.</summary>
+    /// <exception cref="UnavailableException">The version was unavailable in several attempts.</exception>
+    public Task<AnsweredRows> ScoreAsync(
+        ModelVersionId model,
+        InputRows rows,
+        CancellationToken cancellationToken
+    ) =>
+        AnsweredRows.AskAsync(
+            rows,
+            inputs => CallAsync(model, inputs, isJoined: true, cancellationToken)
+        );
+
+    private async Task<IReadOnlyList<InferenceTensor>> CallAsync(
+        ModelVersionId model,
+        IReadOnlyList<InferenceTensor> inputs,
+        bool isJoined,
         CancellationToken cancellationToken
     )
     {
@@ -38,7 +59,10 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
             try
             {
                 var response = await models.PredictAsync(
-                    new InferenceCall(model.Name, $"{model.Version}", Caller: "job"),
+                    new InferenceCall(model.Name, $"{model.Version}", Caller: "job")
+                    {
+                        IsJoined = isJoined,
+                    },
                     new InferenceRequest
                     {
                         Inputs = inputs,

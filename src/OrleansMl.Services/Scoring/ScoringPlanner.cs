@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Scoring;
@@ -51,12 +52,12 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
                 $"There is no dataset {ask.Dataset}@{(ask.DatasetVersion is { } version ? version : "latest")}: import it first."
             );
         var model = await ResolveAsync(ask.Model, ask.Reference, known, cancellationToken);
-        var plan = ScoringPlan.Of(
-            await signatures.OfRowsAsync(model, manifest.Schema, cancellationToken),
-            manifest.Schema,
-            ask.Keep,
-            ask.Prefix
+        using var inputs = await signatures.OfRowsAsync(
+            model,
+            RowSource.Of(manifest),
+            cancellationToken
         );
+        var plan = ScoringPlan.Of(inputs, ask.Keep, ask.Prefix);
         var rows = ask.Split is null
             ? manifest.Rows
             : manifest.Statistics.FirstOrDefault(s => s.Split == ask.Split)?.Rows ?? 0;
@@ -72,6 +73,7 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
         {
             Model = model,
             Dataset = manifest.Id,
+            FeatureSources = inputs.FeatureSources,
             Split = ask.Split,
             Keep = ask.Keep,
             Prefix = ask.Prefix,

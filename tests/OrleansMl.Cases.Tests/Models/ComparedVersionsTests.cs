@@ -75,8 +75,8 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
         Assert.Contains(
             "compared@3 predicts 'days' and compared@2 the quantile 0.9 of 'days'",
             (await SubmitAsync("evaluate", "{ model: compared@3, against: compared@2 }"))
-                .Ended(1)
-                .Out
+                .Ended(2)
+                .Error
         );
     }
 

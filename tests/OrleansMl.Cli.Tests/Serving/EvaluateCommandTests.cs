@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Microsoft.AspNetCore.Http;
 using OrleansMl.Client.Tests;
 using OrleansMl.Client.Tests.Serving;
 using OrleansMl.Contracts.Artifacts;
@@ -113,42 +114,17 @@ public sealed class EvaluateCommandTests : IDisposable
         await using var gateway = await FakeGateway.StartAsync();
         Serve(gateway, reported: 0.5);
         gateway.On(
-            "GET",
-            "/api/v1/datasets/d/versions/latest/rows",
-            (context, _) =>
-                FakeGateway.Json(
-                    context,
-                    new
-                    {
-                        dataset = "d@3",
-                        offset = 0,
-                        rows = new[]
-                        {
-                            new { split = "train", values = new { image = 1, label = 0 } },
-                            new { split = "test", values = new { image = 1, label = 0 } },
-                            new { split = "test", values = new { image = 1, label = 1 } },
-                        },
-                    }
-                )
-        );
-        // The second page is asked of the version that the first came from.
-        gateway.OnJson(
-            "GET",
-            "/api/v1/datasets/d/versions/3/rows",
-            new { dataset = "d@3", rows = Array.Empty<object>() }
-        );
-        gateway.OnJson(
             "POST",
-            "/api/v1/models/m/versions/1/predict",
-            new
+            "/api/v1/models/m/versions/1/predict/dataset",
+            (context, _) =>
             {
-                model = "m",
-                version = 1,
-                predictions = new[]
-                {
-                    new { label = "1", outputs = new { } },
-                    new { label = "1", outputs = new { } },
-                },
+                Assert.Equal("?dataset=d&split=test", context.Request.QueryString.Value);
+                return context.Response.WriteAsync(
+                    """
+                    {"line":2,"values":{},"truth":{"label":0},"prediction":{"label":"1","outputs":{}}}
+                    {"line":3,"values":{},"truth":{"label":1},"prediction":{"label":"1","outputs":{}}}
+                    """
+                );
             }
         );
 

@@ -11,6 +11,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Data.Datasets;
 using OrleansMl.Services.Scoring;
@@ -232,7 +233,14 @@ public sealed class DatasetScoringTests : IDisposable
                 Microsoft.Extensions.Options.Options.Create(_import.Options)
             ),
             _import.Artifacts
-        ).RunAsync(job, manifest, signature ?? Signature, 50, report, Cancel);
+        ).RunAsync(
+            job,
+            manifest,
+            new RowInputs(signature ?? Signature, RowSource.Of(manifest)),
+            50,
+            report,
+            Cancel
+        );
 
     private static InferenceJobSnapshot Job(DatasetManifest manifest, string? split, int chunk) =>
         new()

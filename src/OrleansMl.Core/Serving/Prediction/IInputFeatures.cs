@@ -1,27 +1,47 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Core.Serving.Prediction;
 
-/// <summary>Features of models that were trained on such: who asks a model gives the keys, and what he leaves out is looked up. Implemented by the features' area.</summary>
+/// <summary>Provides the features of model versions that were trained with feature views, by their <see cref="DataRequirement"/>.</summary>
 public interface IInputFeatures
 {
-    /// <summary>What callers of a version may give beside its inputs: the keys by which its features are found. The signature itself where it has none.</summary>
+    /// <summary>Returns what callers may send: the inputs, the keys of the views, and the optional time column.</summary>
+    /// <param name="version">The version.</param>
+    /// <param name="withTime">Whether the time column is included.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     ValueTask<ModelSignature> OfCallersAsync(
-        ModelSignature signature,
+        ModelVersionId version,
+        bool withTime,
         CancellationToken cancellationToken
     );
 
-    /// <summary>The request with every input: values that the caller sent stay.</summary>
-    /// <param name="signature">The version's.</param>
-    /// <param name="request">The call.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <returns>The request, and the snapshot that features were read from; null: the version has none, or all were sent.</returns>
-    /// <exception cref="Contracts.InvalidInputException">A key is lacking.</exception>
-    /// <exception cref="Contracts.UnavailableException">A view can't be read now.</exception>
-    ValueTask<(InferenceRequest Request, long? Snapshot)> CompleteAsync(
-        ModelSignature signature,
+    /// <summary>Returns the path from a table's rows to the version's inputs. The caller disposes of it.</summary>
+    /// <exception cref="Contracts.InvalidInputException">The table lacks a column, or a column has the wrong type.</exception>
+    Task<RowInputs> OfRowsAsync(
+        ModelVersionId version,
+        RowSource rows,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Adds the features that a request leaves out; values that the caller sent stay.</summary>
+    /// <param name="version">The version.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="isJoined">Whether the rows come from <see cref="OfRowsAsync"/>, so that their missing values must stay missing.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The request with every input, the snapshot that features were read from, and how they were joined; both null if none was looked up.</returns>
+    /// <exception cref="Contracts.InvalidInputException">A key is missing.</exception>
+    /// <exception cref="Contracts.UnavailableException">A view cannot be read now.</exception>
+    ValueTask<(
+        InferenceRequest Request,
+        long? Snapshot,
+        FeatureJoinSummary? Summary
+    )> CompleteAsync(
+        ModelVersionId version,
         InferenceRequest request,
+        bool isJoined,
         CancellationToken cancellationToken
     );
 }

@@ -10,4 +10,8 @@ public readonly record struct InferenceCall(
     string Reference,
     string? Key = null,
     string Caller = ""
-);
+)
+{
+    /// <summary>Whether the rows were joined with their features already, so that a missing feature value must stay missing.</summary>
+    public bool IsJoined { get; init; }
+}

@@ -1,30 +1,53 @@
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Serving.Rows;
 
-/// <summary>A file's rows for a model: its signature says how the columns are read, whatever their values look like here.</summary>
+/// <summary>The rows of a file or dataset whose predictions are streamed back together with the rows' own values.</summary>
 public sealed class TableInputs
 {
-    private readonly DatasetInputs _inputs;
-
-    private TableInputs(
-        DatasetInputs inputs,
-        IReadOnlyList<(TensorSignature Output, DatasetColumn Column)> truths,
-        IReadOnlyList<DatasetColumn> schema
-    )
+    /// <summary>Finds the columns with true values.</summary>
+    /// <param name="inputs">The path from the rows to the model's inputs.</param>
+    public TableInputs(RowInputs inputs)
     {
-        _inputs = inputs;
+        ArgumentNullException.ThrowIfNull(inputs);
+        Inputs = inputs;
+        var source = inputs.Source;
+
+        List<(TensorSignature, DatasetColumn)> truths = [];
+        foreach (var output in inputs.Signature.Outputs)
+        {
+            if (
+                source.Schema.FirstOrDefault(column =>
+                    column.Name == (output.Column ?? output.Name)
+                )
+                is not { Shape.Count: 0 } truth
+            )
+                continue;
+            // Dates can only be class labels, which are text.
+            var column = source.ReadFor(output, truth);
+            truths.Add(
+                (
+                    output,
+                    column.Kind is ColumnKind.Date ? column with { Kind = ColumnKind.Text } : column
+                )
+            );
+        }
         Truths = truths;
+
         Columns =
         [
-            .. inputs.Columns.Concat(truths.Select(truth => truth.Column)).Select(Typed),
-            .. schema.Select(column => new TableColumn(column.Name, null)),
+            .. inputs.Columns.Concat(Truths.Select(truth => truth.Column)).Select(Typed),
+            .. source
+                .Schema.Where(column => source.IsFile || column.Shape.Count == 0)
+                .Select(column => new TableColumn(column.Name, null)),
         ];
         Written = inputs.Columns.Count + truths.Count;
     }
+
+    /// <summary>The path from the rows to the model's inputs.</summary>
+    public RowInputs Inputs { get; }
 
     /// <summary>What to read: the inputs' columns, those of <see cref="Truths"/>, then every column as it is written.</summary>
     public IReadOnlyList<TableColumn> Columns { get; }
@@ -33,7 +56,7 @@ public sealed class TableInputs
     public IReadOnlyList<(TensorSignature Output, DatasetColumn Column)> Truths { get; }
 
     /// <summary>Where in <see cref="Columns"/> the true values begin.</summary>
-    public int True => _inputs.Columns.Count;
+    public int True => Inputs.Columns.Count;
 
     /// <summary>Where in <see cref="Columns"/> the values as they are written begin.</summary>
     public int Written { get; }
@@ -51,44 +74,23 @@ public sealed class TableInputs
         ];
     }
 
-    /// <summary>Finds each input's column.</summary>
-    /// <exception cref="InvalidInputException">A column is missing or can't be an input's; the message names both.</exception>
-    public static TableInputs Of(ModelSignature signature, IReadOnlyList<DatasetColumn> schema)
-    {
-        ArgumentNullException.ThrowIfNull(signature);
-        ArgumentNullException.ThrowIfNull(schema);
-        return new TableInputs(
-            DatasetInputs.Of(signature, schema, Read),
-            [
-                .. signature
-                    .Outputs.Select(output =>
-                        (
-                            Output: output,
-                            Column: schema.FirstOrDefault(column =>
-                                column.Name == (output.Column ?? output.Name)
-                            )
-                        )
-                    )
-                    .Where(truth => truth.Column is { Shape.Count: 0 })
-                    .Select(truth => (truth.Output, Read(truth.Output, truth.Column!))),
-            ],
-            schema
-        );
-    }
-
-    /// <summary>Some rows of a batch as the model's inputs. A cell that can't be read costs its row alone.</summary>
-    public InputRows Read(TableBatch batch, int[] rows)
+    /// <summary>Converts some rows of a batch to tensors. A cell that cannot be parsed costs only its row.</summary>
+    /// <param name="batch">The batch as it was read.</param>
+    /// <param name="joined">The same batch with its features.</param>
+    /// <param name="rows">The rows' positions in the batch.</param>
+    public InputRows Read(TableBatch batch, InputBatch joined, int[] rows)
     {
         ArgumentNullException.ThrowIfNull(batch);
+        ArgumentNullException.ThrowIfNull(joined);
         ArgumentNullException.ThrowIfNull(rows);
         if (batch.Unread.Count == 0)
-            return _inputs.Read(batch.Columns, rows);
-        var inputs = _inputs.Columns.Select(column => column.Name).ToHashSet();
+            return joined.Read(rows);
+        var inputs = Inputs.Columns.Select(column => column.Name).ToHashSet();
         var unread = batch
             .Unread.Where(cell => inputs.Contains(cell.Column))
             .DistinctBy(cell => cell.Row)
             .ToDictionary(cell => cell.Row);
-        var read = _inputs.Read(batch.Columns, [.. rows.Where(row => !unread.ContainsKey(row))]);
+        var read = joined.Read([.. rows.Where(row => !unread.ContainsKey(row))]);
         return read with
         {
             Refused =
@@ -107,27 +109,12 @@ public sealed class TableInputs
         };
     }
 
-    // A column that looks like numbers here is text to an input of texts.
-    private static DatasetColumn Read(TensorSignature tensor, DatasetColumn column) =>
-        column.Shape.Count > 0
-            ? column
-            : column with
-            {
-                TruthWords = [],
-                Kind = tensor switch
-                {
-                    { Kind: ColumnKind.Date } => ColumnKind.Date,
-                    { Datatype: TensorDatatypes.Bytes } => ColumnKind.Text,
-                    { Datatype: "BOOL" } => ColumnKind.Boolean,
-                    // Truth values of which some are missing: no BOOL can say so.
-                    { Kind: ColumnKind.Boolean, Datatype: "FP32" } => ColumnKind.Boolean,
-                    { Datatype: "FP16" or "FP32" or "FP64" or "BF16" } => ColumnKind.Number,
-                    // 1.0 for 1 is how data frames write whole numbers with gaps.
-                    _ => column.Kind is ColumnKind.Integer ? ColumnKind.Integer : ColumnKind.Number,
-                },
-            };
-
-    private static TableColumn Typed(DatasetColumn column) => new(column.Name, column.Kind);
+    /// <summary>Returns the request for a column with its own type.</summary>
+    public static TableColumn Typed(DatasetColumn column)
+    {
+        ArgumentNullException.ThrowIfNull(column);
+        return new(column.Name, column.Kind);
+    }
 
     private static string Expected(ColumnKind kind) =>
         kind switch

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Rows;
@@ -29,6 +30,11 @@ internal static class PredictionWriter
         writer.WriteNumber("version"u8, response.Version);
         if (response.FeatureSnapshot is { } snapshot)
             writer.WriteNumber("featureSnapshot"u8, snapshot);
+        if (response.Features is { } features)
+        {
+            writer.WritePropertyName("features"u8);
+            JsonSerializer.Serialize(writer, features, ContractsJson.Options);
+        }
         writer.WriteStartArray("predictions"u8);
         var predictions = new PredictionRows(response, signature);
         var notes = new List<string>();

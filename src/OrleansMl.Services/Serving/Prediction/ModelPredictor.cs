@@ -100,16 +100,24 @@ public sealed class ModelPredictor(
     {
         if (features is null || signatures!.HasNoFeatures(route.Version))
             return await AnswerAsync(route, request, cancellationToken);
-        var signature = await signatures.GetAsync(route.Version, cancellationToken);
+        // Fetching the signature records whether the version has features.
+        await signatures.GetAsync(route.Version, cancellationToken);
         if (signatures.HasNoFeatures(route.Version))
             return await AnswerAsync(route, request, cancellationToken);
-        var (whole, snapshot) = await features.Value.CompleteAsync(
-            signature,
+        var (whole, snapshot, summary) = await features.Value.CompleteAsync(
+            route.Version,
             request,
+            route.Call.IsJoined,
             cancellationToken
         );
         var response = await AnswerAsync(route, whole, cancellationToken);
-        return snapshot is null ? response : response with { FeatureSnapshot = snapshot };
+        return snapshot is null
+            ? response
+            : response with
+            {
+                FeatureSnapshot = snapshot,
+                Features = summary,
+            };
     }
 
     private async ValueTask<InferenceResponse> AnswerAsync(

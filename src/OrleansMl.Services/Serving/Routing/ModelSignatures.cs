@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
@@ -25,7 +24,7 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
             ? new(known)
             : new(FetchAsync(version, cancellationToken));
 
-    /// <summary>What callers of a version may give: its inputs, and the keys by which its features are found.</summary>
+    /// <summary>Returns what callers of a version may send: its inputs, the keys of its feature views, and its time column.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     public async ValueTask<ModelSignature> OfCallersAsync(
         ModelVersionId version,
@@ -33,56 +32,51 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
     )
     {
         var signature = await GetAsync(version, cancellationToken);
-        return features is null || HasNoFeatures(version)
-            ? signature
-            : await features.Value.OfCallersAsync(signature, cancellationToken);
+        return UsesFeatures(version)
+            ? await features!.Value.OfCallersAsync(version, withTime: true, cancellationToken)
+            : signature;
     }
 
-    /// <summary>What callers of a version must give: keys in place of the features that are found by them.</summary>
+    /// <summary>Returns what callers of a version must send: keys in place of the features that are looked up by them.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     public async ValueTask<ModelSignature> OfCallsAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
     )
     {
-        var callers = await OfCallersAsync(version, cancellationToken);
-        return HasNoFeatures(version)
-            ? callers
-            : callers with
-            {
-                Inputs = [.. callers.Inputs.Where(input => input.Feature is null)],
-            };
+        var signature = await GetAsync(version, cancellationToken);
+        if (!UsesFeatures(version))
+            return signature;
+
+        var callers = await features!.Value.OfCallersAsync(
+            version,
+            withTime: false,
+            cancellationToken
+        );
+        return callers with { Inputs = [.. callers.Inputs.Where(input => input.Feature is null)] };
     }
 
-    /// <summary>The same for rows: without features and keys that they have no column for.</summary>
+    /// <summary>Returns the path from a table's rows to the version's inputs. The caller disposes of it.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
-    public async ValueTask<ModelSignature> OfRowsAsync(
+    /// <exception cref="InvalidInputException">The table lacks a column, or a column has the wrong type.</exception>
+    public async Task<RowInputs> OfRowsAsync(
         ModelVersionId version,
-        IReadOnlyList<DatasetColumn> schema,
+        RowSource rows,
         CancellationToken cancellationToken
     )
     {
         var signature = await GetAsync(version, cancellationToken);
-        var callers = await OfCallersAsync(version, cancellationToken);
-        if (callers == signature)
-            return signature;
-        var columns = schema.Select(column => column.Name).ToHashSet();
-        return callers with
-        {
-            Inputs =
-            [
-                .. callers.Inputs.Where(input =>
-                    (input.Feature is null && signature.Inputs.Contains(input))
-                    || columns.Contains(input.Column ?? input.Name)
-                    || columns.Contains(input.Name)
-                ),
-            ],
-        };
+        return UsesFeatures(version)
+            ? await features!.Value.OfRowsAsync(version, rows, cancellationToken)
+            : new RowInputs(signature, rows);
     }
 
     /// <summary>Whether a version is known to take no features, so that nothing is to be looked up for it.</summary>
     internal bool HasNoFeatures(ModelVersionId version) =>
         _signatures.ContainsKey(version) && (_featured.IsEmpty || !_featured.ContainsKey(version));
+
+    private bool UsesFeatures(ModelVersionId version) =>
+        features is not null && _featured.ContainsKey(version);
 
     private async Task<ModelSignature> FetchAsync(
         ModelVersionId version,

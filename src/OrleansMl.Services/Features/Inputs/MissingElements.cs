@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 
-namespace OrleansMl.Services.Features;
+namespace OrleansMl.Services.Features.Inputs;
 
 /// <summary>Elements that stand for missing values: NaN, the least INT64, an empty text.</summary>
 internal static class MissingElements
@@ -36,7 +36,8 @@ internal static class MissingElements
         return sent with { Data = filled.WrittenMemory };
     }
 
-    private static bool[] Of(InferenceTensor tensor)
+    /// <summary>Returns for each element whether it is missing; empty for a datatype without missing values.</summary>
+    public static bool[] Of(InferenceTensor tensor)
     {
         var data = tensor.Data.Span;
         switch (tensor.Datatype)

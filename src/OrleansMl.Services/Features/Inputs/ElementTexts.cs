@@ -6,7 +6,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
 
-namespace OrleansMl.Services.Features;
+namespace OrleansMl.Services.Features.Inputs;
 
 /// <summary>A tensor's elements as keys are spelt.</summary>
 internal static class ElementTexts

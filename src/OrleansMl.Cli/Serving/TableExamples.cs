@@ -1,0 +1,96 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+using OrleansMl.Cli.Datasets;
+using OrleansMl.Client.Serving;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+
+namespace OrleansMl.Cli.Serving;
+
+/// <summary>The rows of a file or dataset, which the gateway converts to the model's inputs and scores.</summary>
+/// <param name="name">The table's name in the report.</param>
+/// <param name="place">What the gateway's row numbers count: <c>line</c> or <c>row</c>.</param>
+/// <param name="target">The column with the true values; null: the one that the output was trained on.</param>
+/// <param name="predict">Starts the stream of predictions.</param>
+internal sealed class TableExamples(
+    string name,
+    string place,
+    string? target,
+    Func<ModelClient, CancellationToken, Task<FileAnswers>> predict
+) : IEvaluationSource
+{
+    public long Unanswered { get; private set; }
+
+    public string? FirstReason { get; private set; }
+
+    public FeatureJoinSummary? Features { get; private set; }
+
+    /// <summary>Returns the rows of a local file.</summary>
+    public static TableExamples OfFile(string path, TableOptions? options, string? target) =>
+        new(
+            Path.GetFileName(path),
+            "line",
+            target,
+            (model, cancellationToken) =>
+                model.PredictFileAsync(
+                    () => File.OpenRead(path),
+                    Path.GetFileName(path),
+                    options,
+                    asLines: true,
+                    cancellationToken
+                )
+        );
+
+    /// <summary>Returns the rows of one split of a dataset on the cluster.</summary>
+    public static TableExamples OfDataset(DatasetReference dataset, string split, string? target) =>
+        new(
+            $"{dataset.Name}{(dataset.Version is { } version ? $"@{version}" : "")}, split {split}",
+            "row",
+            target,
+            (model, cancellationToken) =>
+                model.PredictDatasetAsync(dataset.Name, dataset.Version, split, cancellationToken)
+        );
+
+    public async IAsyncEnumerable<ScoredExample> PredictAsync(
+        ModelClient model,
+        ModelSignature signature,
+        ScoredOutput output,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        using var answers = await predict(model, cancellationToken);
+        Features = answers.Features;
+        using var reader = new StreamReader(answers.Content, Encoding.UTF8);
+        while (await reader.ReadLineAsync(cancellationToken) is { } line)
+        {
+            var row = JsonSerializer.Deserialize<JsonElement>(line);
+            var truth = Truth(row, output);
+            if (row.TryGetProperty("prediction", out var prediction))
+            {
+                yield return output.Score(
+                    truth,
+                    prediction.Deserialize<Prediction>(ContractsJson.Options)!
+                );
+                continue;
+            }
+            Unanswered++;
+            FirstReason ??=
+                $"{place} {row.GetProperty("line")}: {row.GetProperty("error").GetString()}";
+        }
+    }
+
+    public override string ToString() => name;
+
+    // Under the output's own column the gateway has read the value for it; another one comes as it is written.
+    private JsonElement Truth(JsonElement row, ScoredOutput output) =>
+        (target is null || target == output.Column)
+        && row.GetProperty("truth").TryGetProperty(output.Output.Name, out var truth)
+            ? truth
+        : row.GetProperty("values").TryGetProperty(target ?? output.Column, out var value) ? value
+        : throw new InvalidInputException(
+            $"'{name}' has no column '{target ?? output.Column}' with the true values; name it with --target."
+        );
+}

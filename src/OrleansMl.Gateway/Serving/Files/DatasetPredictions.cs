@@ -1,0 +1,126 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Http;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Gateway.Datasets;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Scoring;
+
+namespace OrleansMl.Gateway.Serving.Files;
+
+/// <summary>Streams the predictions for a dataset's rows in the same form as those for a file.</summary>
+internal sealed class DatasetPredictions(
+    InferenceService service,
+    PredictionStream stream,
+    ILocalArtifacts artifacts,
+    IDatasetShards shards
+)
+{
+    /// <summary>Scores the dataset that the query names.</summary>
+    public async Task AnswerAsync(string model, string reference, HttpContext context)
+    {
+        // The route requires the permission to predict; the response also shows the dataset's rows.
+        var caller = Caller.Of(context);
+        if (!caller.Permissions.HasFlag(Permission.Read))
+            throw RequestException.TooLittle(
+                $"'{caller.Id}' may not read datasets: predicting a dataset takes a key that may both read and predict, such as a trainer's."
+            );
+
+        var name =
+            QueryReading.Text(context.Request, "dataset")
+            ?? throw RequestException.Invalid("dataset: expected a dataset's name in the query.");
+        var split = QueryReading.Text(context.Request, "split");
+        if (split is not null && !DatasetSplits.TryParse(split, out _))
+            throw RequestException.Invalid(
+                $"split: expected train, validation or test, got '{split}'."
+            );
+
+        var (version, _) = await service.DescribeAsync(model, reference, context);
+        var dataset = await DatasetEndpoints.FindAsync(
+            name,
+            QueryReading.Text(context.Request, "version") ?? "latest",
+            context
+        );
+        var table = new ScoredTable(
+            RowSource.Of(dataset),
+            Reading: [],
+            columns => ReadAsync(dataset, split, columns, context.RequestAborted)
+        );
+        await stream.WriteAsync(version, table, context);
+    }
+
+    private async IAsyncEnumerable<(TableBatch Batch, int[] Rows)> ReadAsync(
+        DatasetManifest dataset,
+        string? split,
+        IReadOnlyList<TableColumn> columns,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var wanted = columns.Select(column => column.Name).ToHashSet();
+        List<DatasetColumn> stored =
+        [
+            .. dataset.Schema.Where(column => wanted.Contains(column.Name)),
+        ];
+        var before = 0L;
+        foreach (var shard in dataset.Shards)
+        {
+            using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
+            using var batches = shards
+                .ReadRows(file.Path, stored, 0, long.MaxValue)
+                .GetEnumerator();
+            while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
+            {
+                var batch = batches.Current;
+                var rows = batch.RowsOf(split);
+                if (rows.Length > 0)
+                    yield return (
+                        await ScoringCalls.OffPoolAsync(
+                            () => ToTable(batch, rows, stored, columns, before),
+                            cancellationToken
+                        ),
+                        rows
+                    );
+                before += batch.Rows;
+            }
+        }
+    }
+
+    private static TableBatch ToTable(
+        DatasetBatch batch,
+        int[] rows,
+        List<DatasetColumn> stored,
+        IReadOnlyList<TableColumn> columns,
+        long before
+    )
+    {
+        var byName = stored.Zip(batch.Columns).ToDictionary(column => column.First.Name);
+        return new TableBatch(
+            batch.Rows,
+            [.. Enumerable.Range(1, batch.Rows).Select(row => before + row)],
+            [.. columns.Select(Convert)],
+            Unread: []
+        );
+
+        ColumnBatch Convert(TableColumn wanted)
+        {
+            var (column, values) = byName[wanted.Name];
+            if (wanted.Kind == column.Kind)
+                return values;
+
+            var texts = new string?[batch.Rows];
+            foreach (var row in rows)
+                texts[row] = TextOf(column, values, row) ?? "";
+            return new ColumnBatch { Texts = texts };
+        }
+    }
+
+    private static string? TextOf(DatasetColumn column, ColumnBatch values, int row) =>
+        values.Numbers is { } numbers && !double.IsNaN(numbers[row])
+            ? numbers[row].ToString(CultureInfo.InvariantCulture)
+            : CategoryText.Of(column, values, row);
+}

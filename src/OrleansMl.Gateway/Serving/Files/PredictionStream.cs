@@ -1,0 +1,171 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Gateway.Limits;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Services.Scoring;
+using OrleansMl.Services.Serving.Prediction;
+using OrleansMl.Services.Serving.Routing;
+
+namespace OrleansMl.Gateway.Serving.Files;
+
+/// <summary>Streams the predictions for a table's rows, holding one batch in memory at a time.</summary>
+internal sealed class PredictionStream(
+    ModelPredictor models,
+    ModelSignatures signatures,
+    RequestLimits limits,
+    TimeProvider time
+)
+{
+    /// <summary>What was decided while the file was parsed, as percent-encoded lines.</summary>
+    public const string ReadingHeader = "X-Table-Reading";
+
+    /// <summary>The <see cref="FeatureJoinSummary"/> of all rows, as percent-encoded JSON.</summary>
+    public const string FeaturesHeader = "X-Feature-Join";
+
+    // Rows per call of the model, as in batch jobs.
+    private const int BatchRows = 256;
+    private const int MaxReading = 4_000;
+    private const int MaxFeatureNames = 10;
+    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
+
+    private readonly ScoringCalls _calls = new(models, time);
+
+    /// <summary>Writes the response. Nothing is sent before the first rows are scored, so that a table that does not fit gets a 4xx.</summary>
+    public async Task WriteAsync(ModelVersionId version, ScoredTable table, HttpContext context)
+    {
+        var aborted = context.RequestAborted;
+        using var rowInputs = await signatures.OfRowsAsync(version, table.Source, aborted);
+        var inputs = new TableInputs(rowInputs);
+        IRowFormat format = WantsLines(context.Request)
+            ? new JsonRows(rowInputs.Signature, inputs)
+            : new CsvRows(rowInputs.Signature, inputs);
+        var route = await models.RouteAsync(
+            new InferenceCall(version.Name, $"{version.Version}", Caller: "file"),
+            aborted
+        );
+        var features = rowInputs.Join is { } join
+            ? await SummarizeAsync(join, table, aborted)
+            : null;
+
+        var output = context.Response.BodyWriter;
+        await foreach (var (batch, wanted) in table.Read(inputs.Columns))
+        {
+            var joined = await rowInputs.JoinAsync(batch.Columns, batch.Rows, aborted);
+            foreach (var rows in wanted.Chunk(BatchRows))
+            {
+                var read = inputs.Read(batch, joined, rows);
+                if (read.Rows.Length > 0)
+                    await ChargeAsync(
+                        context,
+                        route,
+                        new InferenceRequest { Inputs = read.Tensors }
+                    );
+                var answered = await _calls.ScoreAsync(version, read, aborted);
+                var response = new InferenceResponse
+                {
+                    Model = version.Name,
+                    Version = version.Version,
+                    Outputs = answered.Outputs,
+                };
+
+                if (!context.Response.HasStarted)
+                    Begin(context, format, table, features);
+                format.Write(
+                    output,
+                    new RowAnswers(
+                        batch,
+                        rows,
+                        answered,
+                        answered.Rows.Length == 0 ? null : response
+                    )
+                );
+                await output.FlushAsync(aborted);
+            }
+        }
+
+        if (!context.Response.HasStarted)
+        {
+            Begin(context, format, table, features);
+            await output.FlushAsync(aborted);
+        }
+    }
+
+    // The counts go into a header, because CSV has no place for them: this pass reads only keys and timestamps.
+    private static async Task<FeatureJoinSummary?> SummarizeAsync(
+        IFeatureJoin join,
+        ScoredTable table,
+        CancellationToken cancellationToken
+    )
+    {
+        FeatureJoinSummary? summary = null;
+        await foreach (var (batch, rows) in table.Read([.. join.Read.Select(TableInputs.Typed)]))
+        {
+            var joined = await join.JoinAsync(batch.Columns, batch.Rows, cancellationToken);
+            summary = FeatureJoinSummary.Combine(summary, joined.Summarize(rows));
+        }
+        return summary;
+    }
+
+    private static void Begin(
+        HttpContext context,
+        IRowFormat format,
+        ScoredTable table,
+        FeatureJoinSummary? features
+    )
+    {
+        context.Response.ContentType = format.ContentType;
+        var reading = Uri.EscapeDataString(string.Join('\n', table.Reading));
+        if (reading.Length is > 0 and <= MaxReading)
+            context.Response.Headers[ReadingHeader] = reading;
+        if (features is not null)
+            context.Response.Headers[FeaturesHeader] = Uri.EscapeDataString(
+                JsonSerializer.Serialize(Shorten(features), ContractsJson.Options)
+            );
+        format.WriteHead(context.Response.BodyWriter);
+    }
+
+    // Proxies limit the size of headers; the row counts stay exact.
+    private static FeatureJoinSummary Shorten(FeatureJoinSummary features) =>
+        features with
+        {
+            MissingByFeature = features
+                .MissingByFeature.OrderByDescending(feature => feature.Value)
+                .Take(MaxFeatureNames)
+                .ToDictionary(),
+            Supplied = [.. features.Supplied.Take(MaxFeatureNames)],
+        };
+
+    // A long table waits for its quota, because half a response is useless.
+    private async Task ChargeAsync(
+        HttpContext context,
+        InferenceRoute route,
+        InferenceRequest request
+    )
+    {
+        while (true)
+        {
+            try
+            {
+                await limits.ChargeAsync(context, route, request, bytes: -1);
+                return;
+            }
+            catch (RequestException error)
+                when (error.RetryAfter is { } wait
+                    && wait <= LongestWait
+                    && context.Response.HasStarted
+                )
+            {
+                await Task.Delay(wait, time, context.RequestAborted);
+            }
+        }
+    }
+
+    private static bool WantsLines(HttpRequest request) =>
+        request.Headers.Accept.ToString().Contains("ndjson", StringComparison.OrdinalIgnoreCase);
+}

@@ -1,0 +1,63 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Services.Scoring;
+
+namespace OrleansMl.Services.Features.Inputs;
+
+/// <summary>Reads a view from an exact version of its table, through the same join as training.</summary>
+/// <param name="views">Opens the view.</param>
+/// <param name="view">The view with its table.</param>
+/// <param name="features">The feature columns, all with the same keys.</param>
+internal sealed class OfflineViewReader(
+    FeatureViews views,
+    MetView view,
+    IReadOnlyList<DatasetColumn> features
+) : IViewReader
+{
+    private readonly DatasetColumn[] _keys =
+    [
+        .. features[0]
+            .Feature!.Keys.Select(key => new DatasetColumn { Name = key, Kind = ColumnKind.Text }),
+    ];
+
+    private JoinedView? _joined;
+
+    public async Task<IReadOnlyList<ColumnBatch>> ReadAsync(
+        LookupRows rows,
+        CancellationToken cancellationToken
+    )
+    {
+        var joined = _joined ??= await views.JoinAsync(view, features, _keys, cancellationToken);
+        var reading = await ScoringCalls.OffPoolAsync(
+            () => joined.ReadAsync(Ask(rows), cancellationToken).AsTask(),
+            cancellationToken
+        );
+        return await reading;
+    }
+
+    public void Dispose() => _joined?.Dispose();
+
+    private AskedRows Ask(LookupRows rows)
+    {
+        var kinds = ViewLookup.KeyKindsOf(view);
+        ColumnBatch[] keys =
+        [
+            .. rows.Keys.Select(
+                (key, i) =>
+                    new ColumnBatch
+                    {
+                        Texts = Array.ConvertAll(key, text => ServedView.Spell(text, kinds[i])),
+                    }
+            ),
+        ];
+        if (rows.OwnTimes is not { } ownTimes)
+            return new AskedRows(_keys, keys, rows.Count, rows.Times);
+
+        var ownTime = new DatasetColumn
+        {
+            Name = features[0].Feature!.OwnEventTime!,
+            Kind = ColumnKind.Date,
+        };
+        return new AskedRows([.. _keys, ownTime], [.. keys, ownTimes], rows.Count, rows.Times);
+    }
+}

@@ -1,0 +1,158 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving.Rows;
+
+namespace OrleansMl.Services.Features.Inputs;
+
+/// <summary>Looks up the features that one request leaves out, in the published snapshot.</summary>
+/// <param name="requirement">The model's data requirement.</param>
+/// <param name="signature">The model's signature.</param>
+/// <param name="tensors">The request's tensors by name, to which the features are added.</param>
+/// <param name="now">The timestamp of rows that carry none.</param>
+internal sealed class RequestJoin(
+    DataRequirement requirement,
+    ModelSignature signature,
+    Dictionary<string, InferenceTensor> tensors,
+    long now
+)
+{
+    /// <summary>Ends the name of a key's tensor when an input of the key's own name cannot hold every key.</summary>
+    public const string KeySuffix = " (key)";
+
+    private readonly List<TensorSignature> _filled = [];
+    private ColumnBatch? _times;
+    private int _timedRows;
+
+    /// <summary>Fills some inputs, all of one view and with the same keys, wherever the caller sent no value.</summary>
+    /// <exception cref="InvalidInputException">A key is missing, or a timestamp cannot be read.</exception>
+    public void LookUp(ServedView view, IReadOnlyList<TensorSignature> inputs)
+    {
+        var origin = inputs[0].Feature!;
+        List<string?[]> keys =
+        [
+            .. origin.Keys.Select(key =>
+                Texts(key)
+                ?? throw new InvalidInputException(
+                    $"'{key}' is missing, the key by which the features of {origin.View} are looked up; send it, or the features themselves."
+                )
+            ),
+        ];
+        var rows = _times?.Integers!.Length ?? keys[0].Length;
+        foreach (var (key, values) in origin.Keys.Zip(keys))
+            RequireRows(key, values.Length, rows);
+        _times ??= ReadTimes(rows);
+
+        var ownTimes =
+            origin.OwnEventTime == requirement.Time ? null : ReadDates(origin.OwnEventTime, rows);
+        var found = OnlineViewReader.Read(
+            view,
+            [.. inputs.Select(input => input.Feature!)],
+            new LookupRows(rows, keys, _times, ownTimes)
+        );
+        foreach (var (input, values) in inputs.Zip(found))
+            Fill(input, view, values, rows);
+    }
+
+    /// <summary>Describes the lookups; null if there were none.</summary>
+    public FeatureJoinSummary? Summarize()
+    {
+        if (_times?.Integers?.Length is not { } rows)
+            return null;
+
+        return MissingFeatures.Count(rows, _filled.Select(Missing)) with
+        {
+            TimeColumn = requirement.Time,
+            PointInTimeRows = _timedRows,
+            LatestRows = rows - _timedRows,
+        };
+
+        (string, Func<int, bool>) Missing(TensorSignature input)
+        {
+            var missing = MissingElements.Of(tensors[input.Name]);
+            return (input.Column ?? input.Name, row => row < missing.Length && missing[row]);
+        }
+    }
+
+    private void Fill(TensorSignature input, ServedView view, ColumnBatch values, int rows)
+    {
+        var feature = view.View.Features[view.View.PlaceOf(input.Feature!.Name)];
+        var column = new InputColumn(
+            new ModelInput(input),
+            new DatasetColumn { Name = feature.Name, Kind = feature.Kind }
+        );
+        List<CellNote> rejected = [];
+        var tensor = column.Read(values, [.. Enumerable.Range(0, rows)], rejected, []);
+        if (rejected is [var note, ..])
+            throw new InvalidInputException($"{view.Published.Id}: {note.Text}.");
+
+        tensors[input.Name] = tensors.TryGetValue(input.Name, out var sent)
+            ? MissingElements.Fill(sent, tensor)
+            : tensor;
+        _filled.Add(input);
+    }
+
+    private ColumnBatch ReadTimes(int rows)
+    {
+        var times = LookupRows.At(now, rows);
+        if (ReadDates(requirement.Time, rows) is not { } sent)
+            return times;
+
+        for (var row = 0; row < rows; row++)
+        {
+            if (sent.Missing![row])
+                continue;
+            times.Integers![row] = sent.Integers![row];
+            _timedRows++;
+        }
+        return times;
+    }
+
+    private ColumnBatch? ReadDates(string? column, int rows)
+    {
+        if (column is null || Find(column) is not { } tensor)
+            return null;
+        if (tensor.Datatype is not ("INT64" or "BYTES"))
+            throw new InvalidInputException(
+                $"'{column}': expected timestamps as BYTES, such as 2025-03-31T14:05:00, or as INT64 microseconds since 1970; got {tensor.Datatype}."
+            );
+
+        var texts = ElementTexts.Of(tensor, areDates: true);
+        RequireRows(column, texts.Length, rows);
+        var dates = ColumnBatch.Of(ColumnKind.Date, rows);
+        for (var row = 0; row < rows; row++)
+        {
+            if (texts[row] is not { } text)
+                dates.Miss(row);
+            else if (!DatasetDates.TryParse(text, out dates.Integers![row]))
+                throw new InvalidInputException(
+                    $"'{column}', row {row}: expected a timestamp such as 2025-03-31T14:05:00, got '{text[..Math.Min(text.Length, 40)]}'."
+                );
+        }
+        return dates;
+    }
+
+    private string?[]? Texts(string column) =>
+        Find(column) is { } tensor
+            ? ElementTexts.Of(tensor, InputOf(column)?.Kind is ColumnKind.Date)
+            : null;
+
+    // The input that was trained on the column comes before the column's name, which may be another input's.
+    private InferenceTensor? Find(string column) =>
+        tensors.GetValueOrDefault(column + KeySuffix)
+        ?? (InputOf(column) is { } input ? tensors.GetValueOrDefault(input.Name) : null)
+        ?? tensors.GetValueOrDefault(column);
+
+    private TensorSignature? InputOf(string column) =>
+        signature.Inputs.FirstOrDefault(input => (input.Column ?? input.Name) == column);
+
+    private static void RequireRows(string column, int count, int rows)
+    {
+        if (count != rows)
+            throw new InvalidInputException(
+                $"'{column}': expected {rows} values, one per row, got {count}."
+            );
+    }
+}
