@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace OrleansMl.Architecture.Tests;
 
-/// <summary>The projects of DESIGN and what each may refer to. Silo, Worker, Client and Cli are roots: nothing refers to them but each other's rows here.</summary>
+/// <summary>The projects and what each may refer to. Silo, Worker, Client and Cli are roots: nothing refers to them but each other's rows here.</summary>
 internal static class House
 {
     /// <summary>Project to the projects that it may name.</summary>

@@ -1,6 +1,6 @@
 namespace OrleansMl.Install.Tests;
 
-/// <summary>Each way of installing that the README names, on a machine with nothing but Debian's base system: to a first prediction, and away again.</summary>
+/// <summary>Each way of installing that the manual describes, on a machine with nothing but Debian's base system: to a first prediction, and away again.</summary>
 public sealed class InstallTests(Packages packages)
 {
     [Fact]
@@ -8,7 +8,7 @@ public sealed class InstallTests(Packages packages)
     {
         using var machine = await StartAsync();
         machine.Write("etc/apt/apt.conf.d/yes", "APT::Get::Assume-Yes \"true\";\n");
-        var (install, remove) = Read("### Debian and Ubuntu");
+        var (install, remove) = Read("## Debian and Ubuntu");
 
         var text = await machine.BootAsync(
             $"""
@@ -37,7 +37,7 @@ public sealed class InstallTests(Packages packages)
     public async Task The_archive_runs_where_it_is_unpacked()
     {
         using var machine = await StartAsync();
-        var (install, remove) = Read("### Any Linux");
+        var (install, remove) = Read("## Any Linux");
 
         var text = await machine.CheckAsync(
             "anna",
@@ -52,7 +52,7 @@ public sealed class InstallTests(Packages packages)
     public async Task The_dotnet_tool_brings_its_silo()
     {
         using var machine = await StartAsync();
-        var (install, remove) = Read("### .NET tool");
+        var (install, remove) = Read("## .NET tool");
         var dotnet = Path.GetDirectoryName(
             Path.GetFullPath(Path.Combine(typeof(object).Assembly.Location, "..", "..", ".."))
         );
@@ -85,7 +85,7 @@ public sealed class InstallTests(Packages packages)
 
     private static (string Install, string Remove) Read(string heading)
     {
-        var blocks = Readme.Blocks(heading);
+        var blocks = InstallPage.Blocks(heading);
         Assert.Equal(2, blocks.Count);
         Assert.InRange(blocks[0].Count, 1, 5);
         return (string.Join('\n', blocks[0]), string.Join('\n', blocks[1]));

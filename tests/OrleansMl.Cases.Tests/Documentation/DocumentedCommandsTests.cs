@@ -36,6 +36,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
     [InlineData("docs/guides/automation/workflows.md")]
     [InlineData("docs/guides/training/fine-tuning.md")]
     [InlineData("docs/guides/deployment/import-onnx.md")]
+    [InlineData("docs/concepts/model-registry.md")]
     [InlineData("docs/guides/serving/predictions.md")]
     [InlineData("docs/guides/deployment/promotion-and-approval.md")]
     [InlineData("docs/guides/automation/scheduled-scoring.md")]

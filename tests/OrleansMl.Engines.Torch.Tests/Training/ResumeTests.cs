@@ -5,7 +5,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Tests.Training;
 
-/// <summary>DESIGN, invariant 6: a resumed run ends in the weights that an undisturbed run ends in.</summary>
+/// <summary>Invariant 6: a resumed run ends in the weights that an undisturbed run ends in.</summary>
 public sealed class ResumeTests : IDisposable
 {
     private const string ChildCheckpoint = "OML_TEST_RESUME_CHECKPOINT";

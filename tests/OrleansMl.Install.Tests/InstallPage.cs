@@ -1,12 +1,12 @@
 namespace OrleansMl.Install.Tests;
 
-/// <summary>The README's commands, as they are printed.</summary>
-internal static class Readme
+/// <summary>The commands of the installation page, as they are printed.</summary>
+internal static class InstallPage
 {
     /// <summary>The blocks of commands below a heading, each a list of commands without their comments.</summary>
     public static IReadOnlyList<IReadOnlyList<string>> Blocks(string heading)
     {
-        var lines = File.ReadLines(Path.Combine(SourceTree.Root, "README.md"))
+        var lines = File.ReadLines(Path.Combine(SourceTree.Root, "docs/getting-started/install.md"))
             .SkipWhile(line => line != heading)
             .Skip(1)
             .TakeWhile(line => !line.StartsWith("##", StringComparison.Ordinal));
