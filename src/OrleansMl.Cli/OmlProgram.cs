@@ -49,46 +49,74 @@ internal sealed class OmlProgram(CliEnvironment environment)
             "oml: import data, train, register and serve models on an OrleansMl cluster."
         )
         {
-            UpCommand.Build(),
-            DownCommand.Build(),
-            StatusCommand.Build(),
-            UpgradeCommand.Build(),
-            DatasetCommand.Build(),
-            FeatureCommand.Build(),
-            AutoCommand.Build(),
-            TrainCommand.Build(),
-            SearchCommand.Build(),
-            RunsCommand.Build(),
-            ModelCommand.Build(),
-            PredictCommand.Build(),
-            FeedbackCommand.Build(),
-            EvaluateCommand.Build(),
-            KeyCommand.Build(),
-            TokenCommand.Build(),
-            AuditCommand.Build(),
-            PipelineCommand.Build(),
-            TopicCommand.Build(),
-            SubscriptionCommand.Build(),
-            BatchCommand.Build(),
-            JobCommand.Build(),
-            ScheduleCommand.Build(),
-            FlowCommand.Build(),
-            WorkCommand.Build(),
-            LineageCommand.Build(),
-            FlCommand.Build(),
             GlobalOptions.Url,
             GlobalOptions.ApiKey,
             GlobalOptions.Json,
             GlobalOptions.NoColor,
         };
+        var groups = BuildGroups();
+        foreach (var command in groups.SelectMany(group => group.Commands))
+            root.Subcommands.Add(command);
+
         root.Examples(
-            "oml up                                        start a cluster of one process",
+            "oml up                                        start a single-process cluster",
             "oml dataset import fashion *-ubyte.gz         import IDX, CSV, Excel, JSON or Parquet files",
             "oml train examples/fashion-cnn.yaml --follow  train and watch",
             "oml predict fashion --images t10k-images-idx3-ubyte.gz --index 0"
         );
         var help = root.Options.OfType<HelpOption>().Single();
-        help.Action = new CommandHelp((HelpAction)help.Action!);
+        help.Action = new CommandHelp((HelpAction)help.Action!, groups);
         return root;
     }
+
+    private static CommandGroup[] BuildGroups() =>
+        [
+            new(
+                "Data and features",
+                [DatasetCommand.Build(), FeatureCommand.Build(), LineageCommand.Build()]
+            ),
+            new(
+                "Training",
+                [
+                    AutoCommand.Build(),
+                    TrainCommand.Build(),
+                    SearchCommand.Build(),
+                    RunsCommand.Build(),
+                    EvaluateCommand.Build(),
+                    FlCommand.Build(),
+                ]
+            ),
+            new(
+                "Models and predictions",
+                [
+                    ModelCommand.Build(),
+                    PredictCommand.Build(),
+                    FeedbackCommand.Build(),
+                    PipelineCommand.Build(),
+                    BatchCommand.Build(),
+                    JobCommand.Build(),
+                ]
+            ),
+            new(
+                "Automation",
+                [
+                    FlowCommand.Build(),
+                    ScheduleCommand.Build(),
+                    TopicCommand.Build(),
+                    SubscriptionCommand.Build(),
+                    WorkCommand.Build(),
+                ]
+            ),
+            new(
+                "Cluster",
+                [
+                    UpCommand.Build(),
+                    DownCommand.Build(),
+                    StatusCommand.Build(),
+                    UpgradeCommand.Build(),
+                ]
+            ),
+            new("Security", [KeyCommand.Build(), TokenCommand.Build(), AuditCommand.Build()]),
+            new("Shell", [CompletionCommand.Build()]),
+        ];
 }

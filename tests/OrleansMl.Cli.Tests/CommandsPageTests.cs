@@ -12,10 +12,10 @@ public sealed class CommandsPageTests
     [Fact]
     public void Every_command_stands_in_the_page()
     {
-        var file = PathOf("docs", "reference", "cli.md");
+        var file = PathOf("docs", "reference/cli.md");
         var page = File.ReadAllText(file);
         var table =
-            "| command | does |\n|---|---|\n"
+            "| command | description |\n|---|---|\n"
             + string.Concat(
                 Leaves(OmlProgram.Build(), "oml")
                     .OrderBy(leaf => leaf.Path, StringComparer.Ordinal)

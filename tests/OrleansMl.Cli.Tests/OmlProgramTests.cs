@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using OrleansMl.Client.Tests;
@@ -155,6 +156,42 @@ public sealed class OmlProgramTests
                 run.Out[run.Out.IndexOf("Examples:", StringComparison.Ordinal)..]
             );
         }
+    }
+
+    [Fact]
+    public async Task The_help_lists_commands_under_their_task()
+    {
+        var run = await CliRun.Of(null, "", false, Token, "--help");
+
+        Assert.Contains("\n Training\n  auto ", run.Out);
+        Assert.Contains("\n Cluster\n  up ", run.Out);
+    }
+
+    [Theory]
+    [InlineData("oml data", "dataset")]
+    [InlineData("oml dataset import parcels parcels.csv --split-b", "--split-by")]
+    public async Task Bash_completes_commands_and_options(string line, string expected)
+    {
+        var script = await CliRun.Of(null, "", false, Token, "completion", "bash");
+        var start = new ProcessStartInfo("bash")
+        {
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+        };
+        start.ArgumentList.Add("-c");
+        start.ArgumentList.Add(
+            $$"""
+            oml() { dotnet '{{Path.Combine(AppContext.BaseDirectory, "oml.dll")}}' "$@"; }
+            {{script.Out}}
+            COMP_LINE='{{line}}'; COMP_POINT=${#COMP_LINE}
+            _oml_complete oml '{{line.Split(' ')[^1]}}'
+            echo "${COMPREPLY[@]}"
+            """
+        );
+
+        using var bash = Process.Start(start)!;
+
+        Assert.Equal(expected, (await bash.StandardOutput.ReadToEndAsync(Token)).Trim());
     }
 
     private static IEnumerable<string[]> Paths(Command command, string[] path)

@@ -17,7 +17,7 @@ public sealed class RoutesPageTests(GatewayCluster cluster)
     public async Task Every_mapped_route_stands_in_the_page()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
-        var file = PathOf("docs", "reference", "http-api.md");
+        var file = PathOf("docs", "reference/http-api.md");
         var page = await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken);
         var table = Table(
             gateway
