@@ -43,35 +43,32 @@ internal static class TextFormat
 
     public static string Count(long value) => value.ToString("N0", CultureInfo.InvariantCulture);
 
-    /// <summary><c>accuracy 0.9123 (0.855), loss 0.2511</c>: the best known metrics first, each with its baseline where there is one.</summary>
-    public static string Metrics(
-        IReadOnlyDictionary<string, double> metrics,
-        int most = 4,
-        IReadOnlyDictionary<string, double>? baseline = null
-    ) =>
+    /// <summary><c>accuracy 0.9123, loss 0.2511</c>: the best known metrics first.</summary>
+    public static string Metrics(IReadOnlyDictionary<string, double> metrics, int most = 4) =>
         string.Join(
             ", ",
-            metrics
-                .OrderBy(m => Rank(m.Key))
-                .ThenBy(m => m.Key, StringComparer.Ordinal)
-                .Take(most)
-                .Select(m =>
-                    baseline is not null && baseline.TryGetValue(m.Key, out var constant)
-                        ? $"{m.Key} {Number(m.Value)} ({Number(constant)})"
-                        : $"{m.Key} {Number(m.Value)}"
-                )
+            OrderMetrics(metrics.Keys).Take(most).Select(name => $"{name} {Number(metrics[name])}")
         );
+
+    /// <summary>Orders metric names, the best known first.</summary>
+    public static IEnumerable<string> OrderMetrics(IEnumerable<string> names) =>
+        names.OrderBy(Rank).ThenBy(name => name, StringComparer.Ordinal);
 
     private static int Rank(string metric) =>
         metric switch
         {
             "accuracy" => 0,
             "roc_auc" => 1,
-            "rmse" => 2,
-            "r2" => 3,
-            "macro_f1" => 4,
-            "mae" => 5,
-            "loss" => 6,
-            _ => 9,
+            "pr_auc" => 2,
+            "log_loss" => 3,
+            "rmse" => 4,
+            "r2" => 5,
+            "precision" => 6,
+            "recall" => 7,
+            "f1" => 8,
+            "macro_f1" => 9,
+            "mae" => 10,
+            "loss" => 11,
+            _ => 12,
         };
 }

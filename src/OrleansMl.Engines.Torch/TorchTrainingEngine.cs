@@ -152,7 +152,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             GoldenPath = There(files.GoldenPath),
             HeldOutPath = There(files.HeldOutPath),
             Length = (trainer as FittedTraining)?.Length ?? 0,
-            Signature = PlanSignature.Of(plan.Model),
+            Signature = PlanSignature.Of(trainer.Model),
             Evaluations = evaluations,
             Progress = trainer.Progress,
             TrainingSeconds = trainer.Seconds,
@@ -161,7 +161,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 .. plan.Notes,
                 .. trainer.Notes,
                 .. BaselineNotes.Of(
-                    plan.Model,
+                    trainer.Model,
                     job.Dataset,
                     evaluations,
                     course.Losses,

@@ -1,3 +1,4 @@
+using OrleansMl.Cli.Training;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
@@ -18,7 +19,9 @@ internal sealed class EvaluationReport
     private readonly double _seconds;
     private readonly IReadOnlyDictionary<string, double> _metrics;
     private readonly Dictionary<string, double> _reported = [];
-    private readonly Dictionary<string, double> _baseline = [];
+    private readonly IReadOnlyDictionary<string, double> _baseline;
+    private readonly IReadOnlyDictionary<string, ConfidenceInterval> _intervals;
+    private readonly string? _intervalMethod;
 
     private EvaluationReport(
         ModelVersionId version,
@@ -31,12 +34,12 @@ internal sealed class EvaluationReport
     {
         (_version, _source, _tally, _seconds) = (version, source, tally, seconds);
         _metrics = tally.Compute();
+        _baseline = tally.ComputeBaseline();
+        (_intervals, _intervalMethod) = tally.ComputeIntervals(_metrics);
         foreach (var name in _metrics.Keys)
         {
             if (reported?.Metrics.TryGetValue(prefix + name, out var value) == true)
                 _reported[name] = value;
-            if (reported?.Baseline.TryGetValue(prefix + name, out var baseline) == true)
-                _baseline[name] = baseline;
         }
     }
 
@@ -59,7 +62,7 @@ internal sealed class EvaluationReport
         // The version is pinned: an alias that moves meanwhile must not mix two models' answers.
         var client = session.Client.Model(version.Id.Name, $"{version.Id.Version}");
         var began = session.Environment.TimeProvider.GetTimestamp();
-        var tally = new EvaluationTally(output);
+        var tally = new EvaluationTally(output, TrainedOutputs.Find(version, output.Output.Name));
         await foreach (
             var example in source.PredictAsync(client, signature, output, session.Stopping)
         )
@@ -100,6 +103,9 @@ internal sealed class EvaluationReport
                 metrics = _metrics,
                 reported = _reported,
                 baseline = _baseline,
+                confidenceIntervals = _intervals,
+                intervalMethod = _intervalMethod,
+                threshold = _tally.Output.Threshold,
                 unanswered = _source.Unanswered,
                 withoutTruth = _tally.WithoutTruth,
             },
@@ -143,17 +149,20 @@ internal sealed class EvaluationReport
         if (_tally.Confusion is { } confusion)
             ShowConfusion(session, confusion);
         session.Table(
-            _metrics,
-            ("metric", metric => metric.Key),
-            ("served", metric => TextFormat.Number(metric.Value)),
-            ("training reported", metric => Number(_reported, metric.Key)),
-            ("baseline", metric => Number(_baseline, metric.Key))
+            TextFormat.OrderMetrics(_metrics.Keys),
+            ("metric", metric => metric),
+            ("served", metric => EvaluationText.Score(_metrics, _intervals, metric)),
+            ("training reported", metric => EvaluationText.Score(_reported, null, metric)),
+            ("baseline", metric => EvaluationText.Score(_baseline, null, metric))
         );
+        EvaluationText.ShowMethod(session, _intervalMethod);
         session.Line(
             _tally.Confusion is { } counts
                 ? $"accuracy {counts.Accuracy:0.0000} ({counts.Correct} of {counts.Examples}), reported by training: {(Metric(_reported, MetricNames.Accuracy) is { } r ? $"{r:0.0000}" : "none")}; {counts.Examples / _seconds:0} predictions/s"
                 : $"{_tally.Examples} examples; {_tally.Examples / _seconds:0} predictions/s"
         );
+        foreach (var note in _tally.Notes())
+            session.Line($"note: {note}");
         if (_source.Unanswered > 0)
             session.Line(
                 $"note: {_source.Unanswered} rows have no answer, the first: {_source.FirstReason}"
@@ -198,7 +207,4 @@ internal sealed class EvaluationReport
 
     private static double? Metric(IReadOnlyDictionary<string, double> metrics, string name) =>
         metrics.TryGetValue(name, out var value) ? value : null;
-
-    private static string Number(Dictionary<string, double> metrics, string name) =>
-        metrics.TryGetValue(name, out var value) ? TextFormat.Number(value) : "";
 }

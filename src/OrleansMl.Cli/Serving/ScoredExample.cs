@@ -12,4 +12,11 @@ internal readonly record struct ScoredExample(
     string? Label,
     float[] Scores,
     float? Value
-);
+)
+{
+    /// <summary>The row's value in the group column; null when there is no such column, or no value.</summary>
+    public string? Group { get; init; }
+
+    /// <summary>The row's value in the time column, as a number that keeps the order; null when there is no such column, or no value.</summary>
+    public double? Time { get; init; }
+}

@@ -65,12 +65,22 @@ internal sealed record ScoredOutput(
         ArgumentNullException.ThrowIfNull(prediction);
         return new ScoredExample(
             truth,
-            Type is FeatureType.Category && Scores is not null
-                ? Text(First(prediction.Outputs[Output.Name]))
-                : prediction.Label,
+            LabelOf(prediction),
             Scores is null ? [] : [.. Numbers(prediction.Outputs[Scores])],
             Type is FeatureType.Number ? First(prediction.Outputs[Output.Name]).GetSingle() : null
         );
+    }
+
+    /// <summary>Reads the label that the model served, which follows its decision threshold.</summary>
+    private string? LabelOf(Prediction prediction)
+    {
+        if (Scores is null)
+            return prediction.Label;
+
+        var label = Text(First(prediction.Outputs[Output.Name]));
+        if (Type is FeatureType.Category)
+            return label;
+        return label is "true" or "1" ? "true" : "false";
     }
 
     private static JsonElement First(JsonElement value) =>

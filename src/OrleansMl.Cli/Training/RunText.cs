@@ -50,20 +50,8 @@ internal static class RunText
         Promotion(session, run.Promotion);
     }
 
-    public static void Evaluations(CliSession session, IReadOnlyList<Evaluation> evaluations)
-    {
-        if (evaluations.Count == 0)
-            return;
-        session.Table(
-            evaluations,
-            ("split", e => e.Split),
-            ("examples", e => TextFormat.Count(e.Examples)),
-            (
-                evaluations.Any(e => e.Baseline.Count > 0) ? "metrics (baseline)" : "metrics",
-                e => TextFormat.Metrics(e.Metrics, 8, e.Baseline)
-            )
-        );
-    }
+    public static void Evaluations(CliSession session, IReadOnlyList<Evaluation> evaluations) =>
+        EvaluationText.Show(session, evaluations);
 
     /// <summary>What a training that went on from a version did, on the rows of before and on the new ones, and to each class.</summary>
     public static void Effect(CliSession session, IReadOnlyList<Evaluation> evaluations)

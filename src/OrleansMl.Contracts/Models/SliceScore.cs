@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 namespace OrleansMl.Contracts.Models;
 
 /// <summary>How a model does on some rows, beside another one on the same.</summary>
@@ -19,6 +21,13 @@ public sealed record SliceScore
     /// <summary>The other's.</summary>
     public IReadOnlyDictionary<string, double> Against { get; init; } =
         new Dictionary<string, double>();
+
+    /// <summary>The metrics of the model's baseline on these rows; empty for a version that has no stored baseline.</summary>
+    public IReadOnlyDictionary<string, double> Baseline
+    {
+        get => field ?? ReadOnlyDictionary<string, double>.Empty;
+        init;
+    }
 
     /// <summary>By how much its mean loss a row is less: the negative logarithm of what came true, of numbers the squared error, of a quantile the pinball loss; null: there is no other.</summary>
     public double? Gain { get; init; }

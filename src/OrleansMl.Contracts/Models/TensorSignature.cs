@@ -65,4 +65,8 @@ public sealed record TensorSignature
     /// <summary>For an output of a multi-label model that was trained here: the tag that it predicts.</summary>
     [Id(12)]
     public string? Tag { get; init; }
+
+    /// <summary>The decision threshold of an output with two classes; null: the more probable class is predicted.</summary>
+    [Id(20)]
+    public DecisionThreshold? Threshold { get; init; }
 }

@@ -1,5 +1,7 @@
+using System.Collections.ObjectModel;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Contracts.Search;
 
@@ -59,6 +61,16 @@ public sealed record SearchState
     /// <summary>How far they lie apart over the parts.</summary>
     public IReadOnlyDictionary<string, double> Spread { get; init; } =
         new Dictionary<string, double>();
+
+    /// <summary>The 95% confidence intervals of <see cref="Scores"/>, by metric name.</summary>
+    public IReadOnlyDictionary<string, ConfidenceInterval> ConfidenceIntervals
+    {
+        get => field ?? ReadOnlyDictionary<string, ConfidenceInterval>.Empty;
+        init;
+    }
+
+    /// <summary>The dependence between rows that the intervals allow for; null without intervals.</summary>
+    public string? IntervalMethod { get; init; }
 
     /// <summary>What constant answers reach.</summary>
     public IReadOnlyDictionary<string, double> Baseline { get; init; } =

@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>A model's scores on one split.</summary>
@@ -34,8 +36,9 @@ public sealed record Evaluation
         new Dictionary<string, double>();
 
     /// <summary>
-    /// By output: whether the model is better than its baseline by more than the luck of so few rows. By accuracy, or by the mean recall
-    /// where classes were weighted; of a number by the squared error. Empty where no baseline was scored.
+    /// By output: whether the model is significantly better than its baseline. Classes are tested by accuracy, by ROC AUC where they are
+    /// imbalanced or have a decision threshold, and by mean recall where they are weighted; numbers by the squared error. Empty where no
+    /// baseline was scored.
     /// </summary>
     [Id(6)]
     public IReadOnlyDictionary<string, bool> BeatsBaseline { get; init; } =
@@ -58,4 +61,24 @@ public sealed record Evaluation
     [Id(10)]
     public IReadOnlyDictionary<string, double> Spread { get; init; } =
         new Dictionary<string, double>();
+
+    /// <summary>The 95% confidence intervals of the main metrics, by metric name. Empty for the training split.</summary>
+    [Id(11)]
+    public IReadOnlyDictionary<string, ConfidenceInterval> ConfidenceIntervals
+    {
+        get => field ?? ReadOnlyDictionary<string, ConfidenceInterval>.Empty;
+        init;
+    }
+
+    /// <summary>The dependence between rows that the intervals allow for, such as <c>assume independent rows</c>. Null without intervals.</summary>
+    [Id(12)]
+    public string? IntervalMethod { get; init; }
+
+    /// <summary>The baseline and the distribution of predictions of each output, by output name. Empty for versions trained by release 0.2.0 or earlier.</summary>
+    [Id(13)]
+    public IReadOnlyDictionary<string, OutputSummary> Outputs
+    {
+        get => field ?? ReadOnlyDictionary<string, OutputSummary>.Empty;
+        init;
+    }
 }

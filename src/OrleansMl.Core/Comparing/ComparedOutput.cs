@@ -2,10 +2,12 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Watching.Quality;
 
 namespace OrleansMl.Core.Comparing;
@@ -22,6 +24,12 @@ internal sealed record ComparedOutput(
     ModelSignature Signature
 )
 {
+    /// <summary>The positive class of two; null: true, 1, or the last label.</summary>
+    public string? PositiveClass { get; init; }
+
+    /// <summary>The constant prediction of the version's baseline; null when it stores none.</summary>
+    private PredictedValue? Baseline { get; init; }
+
     /// <summary>What a version predicts of a data set's columns; nothing where no output is named as one of them.</summary>
     /// <exception cref="InvalidInputException">It predicts what can't be judged.</exception>
     public static IReadOnlyList<ComparedOutput> Of(
@@ -52,15 +60,17 @@ internal sealed record ComparedOutput(
             .ToList();
         return
         [
-            .. named.Select(pair => new ComparedOutput(
-                pair.Output.Name,
-                pair.Truth!,
-                asked.FirstOrDefault(output => output.Name == pair.Output.Name)?.Loss
-                    is { Kind: LossKind.Quantile } loss
-                    ? loss.Share
-                    : null,
-                named.Count > 1 || asked.Count > 1 ? Alone(signature, pair.Output) : signature
-            )),
+            .. named.Select(pair =>
+                new ComparedOutput(
+                    pair.Output.Name,
+                    pair.Truth!,
+                    asked.FirstOrDefault(output => output.Name == pair.Output.Name)?.Loss
+                        is { Kind: LossKind.Quantile } loss
+                        ? loss.Share
+                        : null,
+                    named.Count > 1 || asked.Count > 1 ? Alone(signature, pair.Output) : signature
+                ).WithBaseline(TrainedOutputs.Find(version, pair.Output.Name))
+            ),
         ];
     }
 
@@ -80,13 +90,54 @@ internal sealed record ComparedOutput(
     {
         if (answer.Label is not null)
             return CategoryText.Of(Truth, truths, row) is { } label
-                ? new JudgedAnswer(QualityTally.Of(answer, Spell(label, answer), null)!)
+                ? JudgeClass(answer, Spell(label, answer))
                 : null;
         var truth = NumberOf(truths, row);
         if (QualityTally.Of(answer, null, truth) is not { } tally)
             return null;
         var above = truth - answer.Number;
-        return new JudgedAnswer(tally, above * (above > 0 ? Share : Share - 1));
+        return new JudgedAnswer(tally, above * (above > 0 ? Share : Share - 1))
+        {
+            Baseline = Baseline is null ? null : QualityTally.Of(Baseline, null, truth),
+        };
+    }
+
+    /// <summary>Reads a row's number or time; null when it is missing.</summary>
+    public static double? NumberOf(ColumnBatch values, int row)
+    {
+        if (values.Numbers is { } numbers)
+            return double.IsNaN(numbers[row]) ? null : numbers[row];
+        return values.Missing?[row] == true ? null : values.Integers?[row];
+    }
+
+    private JudgedAnswer JudgeClass(PredictedValue answer, string truth) =>
+        new(QualityTally.Of(answer, truth, null)!)
+        {
+            Baseline = Baseline is null ? null : QualityTally.Of(Baseline, truth, null),
+            Outcome = ClassOutcome.Of(answer, truth, PositiveClass),
+        };
+
+    private ComparedOutput WithBaseline(OutputSummary? trained)
+    {
+        if (OutputBaseline.Of(trained) is not { } baseline)
+            return this;
+        if (trained!.Classes.Count == 0)
+            return this with { Baseline = new PredictedValue { Number = baseline.Mean } };
+
+        var frequencies = trained
+            .Classes.Index()
+            .ToDictionary(c => c.Item, c => baseline.ShareOf(c.Index));
+        return this with
+        {
+            PositiveClass = trained.PositiveClass,
+            Baseline = new PredictedValue
+            {
+                Label = trained.Classes[baseline.MostFrequent],
+                Confidence = baseline.ShareOf(baseline.MostFrequent),
+                Probabilities = frequencies,
+                Squares = frequencies.Values.Sum(frequency => frequency * frequency),
+            },
+        };
     }
 
     private static ModelSignature Alone(ModelSignature signature, TensorSignature output)
@@ -125,9 +176,4 @@ internal sealed record ComparedOutput(
             : label == CategoryText.Of(Truth, value: false) || label == "0" ? no
             : label;
     }
-
-    private static double? NumberOf(ColumnBatch values, int row) =>
-        values.Numbers is { } numbers ? (double.IsNaN(numbers[row]) ? null : numbers[row])
-        : values.Missing?[row] == true ? null
-        : values.Integers?[row];
 }

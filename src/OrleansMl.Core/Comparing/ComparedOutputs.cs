@@ -31,7 +31,18 @@ internal static class ComparedOutputs
             return found;
         List<ComparedOutput> shared = [.. own.Where(output => others.Any(output.IsLike))];
         return shared.Count > 0
-            ? [shared, [.. shared.Select(output => others.First(output.IsLike))]]
+            ?
+            [
+                shared,
+                [
+                    .. shared.Select(output =>
+                        others.First(output.IsLike) with
+                        {
+                            PositiveClass = output.PositiveClass,
+                        }
+                    ),
+                ],
+            ]
             : throw new InvalidInputException(
                 $"{models[0].Id} predicts {Describe(own)} and {models[1].Id} {Describe(others)}: expected the same of both, to compare them."
             );

@@ -8,6 +8,15 @@ namespace OrleansMl.Core.Comparing;
 /// <param name="Pinball">Of a quantile, what missing it costs: squared errors would prefer the mean to it.</param>
 internal readonly record struct JudgedAnswer(QualityTally Tally, double? Pinball = null)
 {
+    /// <summary>The same sums for the baseline's prediction; null when the version stores no baseline.</summary>
+    public QualityTally? Baseline { get; init; }
+
+    /// <summary>The probabilities of a classifier; otherwise null.</summary>
+    public ClassOutcome? Outcome { get; init; }
+
+    /// <summary>The row's group and time; null when the dataset has neither column.</summary>
+    public RowKey? Key { get; init; }
+
     /// <summary>By how much its loss is less than another answer's, by a measure that both have.</summary>
     /// <exception cref="InvalidInputException">One is a class and the other a number.</exception>
     public double GainOver(JudgedAnswer other) =>

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Comparing;
 
@@ -15,7 +16,7 @@ internal sealed class OutputTally(IReadOnlyList<string> slices)
 
     // No text of a row is empty: that is a missing one.
     private const string Missing = "";
-    private readonly SliceTally _all = new(All);
+    private readonly SliceTally _all = new(All, ClassPredictions.MaxScores);
     private readonly Dictionary<string, SliceTally>[] _values =
     [
         .. slices.Select(_ => new Dictionary<string, SliceTally>()),

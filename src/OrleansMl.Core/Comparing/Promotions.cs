@@ -7,6 +7,9 @@ public static class Promotions
 {
     private const int MostTold = 10;
 
+    /// <summary>Classifiers are described by the metrics of their probabilities: the decision is by log loss, and accuracy misleads when a class is rare.</summary>
+    private static readonly string[] Headlines = ["logLoss", "rocAuc", "prAuc"];
+
     /// <summary>Whether it does, and why, with the figures.</summary>
     public static (bool Deserves, string Reason) Judge(
         ModelComparison comparison,
@@ -48,7 +51,12 @@ public static class Promotions
 
     private static string Describe(SliceScore slice)
     {
-        var metric = slice.Metrics.Keys.FirstOrDefault() ?? "";
-        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {metric} {slice.Metrics.GetValueOrDefault(metric):0.###}, before {slice.Against.GetValueOrDefault(metric):0.###}, loss less by {slice.Gain:G3} ± {slice.Noise:G3}";
+        var metrics = Headlines
+            .Where(metric => slice.Metrics.ContainsKey(metric) && slice.Against.ContainsKey(metric))
+            .DefaultIfEmpty(slice.Metrics.Keys.FirstOrDefault() ?? "")
+            .Select(metric =>
+                $"{metric} {slice.Metrics.GetValueOrDefault(metric):0.###}, before {slice.Against.GetValueOrDefault(metric):0.###}"
+            );
+        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {string.Join(", ", metrics)}, loss less by {slice.Gain:G3} ± {slice.Noise:G3}";
     }
 }

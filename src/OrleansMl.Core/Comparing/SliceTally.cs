@@ -1,61 +1,36 @@
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Watching.Quality;
-using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Comparing;
 
-/// <summary>Sums up two models' answers to the same rows. Not thread-safe.</summary>
-internal sealed class SliceTally(string name)
+/// <summary>Sums up two models' predictions for the same rows. Not thread-safe.</summary>
+/// <param name="name">The slice's name.</param>
+/// <param name="maxScores">The most probabilities to keep per model. The default is small because there may be hundreds of slices.</param>
+internal sealed class SliceTally(string name, long maxScores = 1024 * 1024)
 {
-    private const double Chance = 0.05;
-    private QualityTally _model = QualityTally.Empty;
-    private QualityTally _other = QualityTally.Empty;
-    private long _pairs;
-    private double _sum;
-    private double _squares;
+    private readonly VersionTally _model = new(maxScores);
+    private readonly VersionTally _other = new(maxScores);
+    private readonly PairedGains _gains = new();
 
     /// <summary>Adds a row.</summary>
     public void Add(JudgedAnswer model, JudgedAnswer? other)
     {
-        _model += model.Tally;
-        if (other is not { } beside)
+        _model.Add(model);
+        if (other is not { } compared)
             return;
-        _other += beside.Tally;
-        var gain = model.GainOver(beside);
-        _pairs++;
-        _sum += gain;
-        _squares += gain * gain;
+
+        _other.Add(compared);
+        _gains.Add(model.GainOver(compared), model.Key);
     }
 
-    public SliceScore ToScore()
-    {
-        var mean = _sum / Math.Max(1, _pairs);
-        // The spread of the differences, not of the losses: rows that are hard for both weigh nothing.
-        var variance = Math.Max(0, (_squares / Math.Max(1, _pairs)) - (mean * mean));
-        return new SliceScore
+    public SliceScore ToScore() =>
+        new()
         {
             Slice = name,
-            Rows = _model.Count,
-            Metrics = Metrics(_model),
-            Against = Metrics(_other),
-            Gain = _pairs == 0 ? null : mean,
-            Noise = _pairs < 2 ? null : Errors(_pairs - 1) * Math.Sqrt(variance / (_pairs - 1)),
+            Rows = _model.Rows,
+            Metrics = _model.Metrics(),
+            Against = _other.Metrics(),
+            Baseline = _model.BaselineMetrics(),
+            Gain = _gains.Mean,
+            Noise = _gains.Noise(),
         };
-    }
-
-    /// <summary>Standard errors that chance brings: 1.96 of many rows, more of a small slice, whose spread is hardly known.</summary>
-    private static double Errors(long degrees) =>
-        SpecialFunctions.Quantile(
-            t => SpecialFunctions.TwoSidedStudent(t, Math.Min(degrees, 100_000)),
-            Chance
-        );
-
-    private static Dictionary<string, double> Metrics(QualityTally tally) =>
-        QualityMeasures
-            .Of(tally)
-            .ToDictionary(
-                metric =>
-                    System.Text.Json.JsonNamingPolicy.CamelCase.ConvertName($"{metric.Measure}"),
-                metric => metric.Value
-            );
 }

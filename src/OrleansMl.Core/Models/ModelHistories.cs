@@ -33,6 +33,8 @@ public static class ModelHistories
         var forgetting =
             metric[..^Scores.First(score => IsScoreOf(metric, score)).Length]
             + MetricNames.Forgetting;
+        if (versions.Select(JudgeOf).FirstOrDefault() is { } newest)
+            metric = RankingInPlaceOf(metric, newest) ?? metric;
         return new ModelHistory
         {
             Model = model,
@@ -106,6 +108,15 @@ public static class ModelHistories
         Judges
             .Select(split => version.Evaluations.FirstOrDefault(e => e.Split == split))
             .FirstOrDefault(evaluation => evaluation is not null);
+
+    /// <summary>Returns the name of ROC AUC when the metric is the accuracy of imbalanced classes; otherwise null.</summary>
+    private static string? RankingInPlaceOf(string metric, Evaluation evaluation) =>
+        evaluation
+            .Outputs.Where(output => ClassImbalance.IsMarked(output.Value.TrainingCounts))
+            .Select(output => MetricNames.Prefix(output.Key, evaluation.Outputs.Count))
+            .Where(prefix => metric == prefix + MetricNames.Accuracy)
+            .Select(prefix => prefix + MetricNames.RocAuc)
+            .FirstOrDefault(evaluation.Metrics.ContainsKey);
 
     private static bool IsScore(string metric) => Scores.Any(score => IsScoreOf(metric, score));
 

@@ -5,6 +5,7 @@ using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving;
 
@@ -112,6 +113,8 @@ public static class ProfileBuilder
             Datatype = tensor.Datatype,
             IsCategory = isText,
         };
+        if (isOutput && columns.FindPredictions(tensor.Name) is { } predictions)
+            return Predictions(feature, predictions, policy.Bins);
         if (found is not { } known)
         {
             // Probabilities have no column: what they look like is shown over their range.
@@ -135,14 +138,75 @@ public static class ProfileBuilder
                 : feature;
         }
         var (column, statistics) = known;
+        if (isOutput && columns.IsTrainedHere)
+            problems.Add(
+                $"Output '{tensor.Name}' is compared with the true values of '{column.Name}', because the version has no stored predictions for this reference; expect some drift even on the reference rows."
+            );
         var rows = statistics.Count + statistics.Missing;
         feature = feature with
         {
             ExpectedMissing = rows == 0 ? null : (double)statistics.Missing / rows,
         };
         return isText || IsCategory(tensor, column, statistics)
-            ? Category(feature, column, statistics)
+            ? Category(feature, column, SpelledFor(tensor, column, statistics))
             : Number(feature, column, statistics, policy.Bins, problems);
+    }
+
+    /// <summary>
+    /// Compares an output with the model's own predictions for the reference rows. Their true values are distributed differently: a model
+    /// predicts a rare class less often than it occurs, and numbers closer to the mean.
+    /// </summary>
+    private static FeatureProfile Predictions(
+        FeatureProfile feature,
+        OutputSummary summary,
+        int bins
+    )
+    {
+        feature = feature with { ExpectedMissing = 0 };
+        if (summary.PredictedQuantiles is { Count: > 0 } points)
+            return Binned(
+                feature with
+                {
+                    Mean = summary.PredictedMean,
+                },
+                points,
+                bins,
+                deviation: 0
+            );
+
+        List<(string, long)> counts =
+        [
+            .. summary.Classes.Zip(summary.PredictedCounts).OrderByDescending(pair => pair.Second),
+        ];
+        return Category(feature, counts, summary.PredictedCounts.Sum(), isComplete: true);
+    }
+
+    /// <summary>Spells a column's values as the tensor carries them: 0 and 1 as booleans, or booleans in the words of their file.</summary>
+    private static ColumnStatistics SpelledFor(
+        TensorSignature tensor,
+        DatasetColumn column,
+        ColumnStatistics statistics
+    )
+    {
+        return statistics with
+        {
+            Values =
+            [
+                .. statistics.Values.Select(value => value with { Value = Spell(value.Value) }),
+            ],
+        };
+
+        string Spell(string value) =>
+            (tensor.Datatype, column.Kind, value) switch
+            {
+                ("BOOL", ColumnKind.Integer, "0") => "false",
+                ("BOOL", ColumnKind.Integer, "1") => "true",
+                (TensorDatatypes.Bytes, ColumnKind.Boolean, _) => CategoryText.Of(
+                    column,
+                    bool.Parse(value)
+                ),
+                _ => value,
+            };
     }
 
     private static bool IsCategory(
@@ -159,21 +223,33 @@ public static class ProfileBuilder
         FeatureProfile feature,
         DatasetColumn column,
         ColumnStatistics statistics
+    ) =>
+        Category(
+            feature,
+            [.. statistics.Values.Select(v => (v.Value, v.Count))],
+            statistics.Count,
+            !statistics.ValuesTruncated && column.Kind != ColumnKind.Number
+        );
+
+    private static FeatureProfile Category(
+        FeatureProfile feature,
+        List<(string Value, long Count)> values,
+        long rows,
+        bool isComplete
     )
     {
-        var values = statistics.Values;
         var own = values.Take(MaxCategories).ToList();
         var bins = new Dictionary<string, int>(values.Count);
         foreach (var value in values)
             bins[value.Value] = Math.Min(bins.Count, own.Count);
-        var others = Math.Max(0, statistics.Count - own.Sum(v => v.Count));
+        var others = Math.Max(0, rows - own.Sum(v => v.Count));
         return feature with
         {
             IsCategory = true,
             Categories = [.. own.Select(v => v.Value), FeatureProfile.Other, FeatureProfile.Unseen],
             CategoryBins = bins.ToFrozenDictionary(),
-            CategoriesComplete = !statistics.ValuesTruncated && column.Kind != ColumnKind.Number,
-            Expected = statistics.Count == 0 ? [] : [.. own.Select(v => v.Count), others, 0],
+            CategoriesComplete = isComplete,
+            Expected = rows == 0 ? [] : [.. own.Select(v => v.Count), others, 0],
         };
     }
 
@@ -202,9 +278,19 @@ public static class ProfileBuilder
                 Spread = statistics.StandardDeviation is > 0 and var deviation ? deviation : null,
             };
         }
+        return Binned(feature, points, bins, statistics.StandardDeviation ?? 0);
+    }
+
+    private static FeatureProfile Binned(
+        FeatureProfile feature,
+        IReadOnlyList<QuantilePoint> points,
+        int bins,
+        double deviation
+    )
+    {
         var edges = Edges(points, bins);
         var range = QuantilePoints.ValueAt(points, 0.75) - QuantilePoints.ValueAt(points, 0.25);
-        var spread = range > 0 ? range / NormalRange : statistics.StandardDeviation ?? 0;
+        var spread = range > 0 ? range / NormalRange : deviation;
         return feature with
         {
             Edges = edges,

@@ -1,7 +1,9 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Watching;
 
@@ -10,6 +12,8 @@ internal sealed class ReferenceColumns
 {
     private readonly DatasetManifest? _manifest;
     private readonly SplitStatistics? _statistics;
+    private readonly ModelVersionSnapshot _version;
+    private readonly string? _predictedSplit;
     private readonly Dictionary<string, string> _names = [];
 
     public ReferenceColumns(
@@ -20,6 +24,12 @@ internal sealed class ReferenceColumns
     {
         _manifest = manifest;
         _statistics = manifest?.Statistics.FirstOrDefault(s => s.Split == policy.ReferenceSplit);
+        _version = version;
+        if (
+            manifest is not null
+            && (policy.Reference is null || manifest.Id == version.Lineage.Dataset)
+        )
+            _predictedSplit = policy.ReferenceSplit;
         var signature = TrainedColumns.SignatureOf(version);
         foreach (var tensor in signature.Inputs.Concat(signature.Outputs))
         {
@@ -34,6 +44,17 @@ internal sealed class ReferenceColumns
 
     /// <summary>Whether there is anything to compare with.</summary>
     public bool Known => _statistics is not null;
+
+    /// <summary>Whether the version comes from a training run.</summary>
+    public bool IsTrainedHere => _version.Lineage.Run is not null;
+
+    /// <summary>Returns the distribution of an output's predictions for the reference rows, or null when training stored none.</summary>
+    public OutputSummary? FindPredictions(string output) =>
+        _predictedSplit is not null
+        && TrainedOutputs.Find(_version, output, _predictedSplit) is { } summary
+        && summary.PredictedCounts.Count + summary.PredictedQuantiles.Count > 0
+            ? summary
+            : null;
 
     /// <summary>The column and what is known of it, or null.</summary>
     public (DatasetColumn Column, ColumnStatistics Statistics)? Find(string tensor)

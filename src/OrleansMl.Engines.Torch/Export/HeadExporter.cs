@@ -1,5 +1,6 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Export.Ir;
 using static OrleansMl.Engines.Torch.Export.GraphWriter;
 
@@ -23,7 +24,7 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
                     [Integer("axis", -1)],
                     PlanSignature.ProbabilitiesOutput(head)
                 );
-                WriteLabel(head, head.IsOrdered ? probabilities : x);
+                WriteLabel(head, head.IsOrdered || head.Threshold is not null ? probabilities : x);
                 break;
             case FeatureType.Binary:
                 var probability = graph.Node(
@@ -31,7 +32,7 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
                     [Column(x)],
                     output: PlanSignature.ProbabilityOutput(head)
                 );
-                graph.Node("Greater", [probability, graph.Floats([], 0.5f)], output: head.Name);
+                graph.Node("Greater", [probability, Threshold(head)], output: head.Name);
                 break;
             case FeatureType.Number:
                 WriteNumber(head, Answer(head, x));
@@ -70,7 +71,7 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
                 break;
             case FeatureType.Binary:
                 graph.Node("Identity", [mean], output: PlanSignature.ProbabilityOutput(head));
-                graph.Node("Greater", [mean, graph.Floats([], 0.5f)], output: head.Name);
+                graph.Node("Greater", [mean, Threshold(head)], output: head.Name);
                 break;
             default:
                 WriteNumber(head, mean);
@@ -122,6 +123,11 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
     /// <summary>The label of the largest score, or of classes that have an order, the middle of the probabilities, as <see cref="HeadPlan.ClassOf"/> has it.</summary>
     private void WriteLabel(HeadPlan head, string scores)
     {
+        if (head.Threshold is { PositiveIndex: var positive })
+        {
+            WriteThresholdedLabel(head, scores, positive);
+            return;
+        }
         if (head.IsOrdered)
             scores = graph.Node(
                 "Cast",
@@ -136,6 +142,24 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
         var best = graph.Node("ArgMax", [scores], [Integer("axis", 1), Integer("keepdims", 0)]);
         graph.Node("Gather", [Labels(head), best], [Integer("axis", 0)], head.Name);
     }
+
+    private void WriteThresholdedLabel(HeadPlan head, string probabilities, int positive)
+    {
+        var probability = graph.Node(
+            "Gather",
+            [probabilities, graph.Integers(positive)],
+            [Integer("axis", 1)]
+        );
+        var isPositive = graph.Node("Greater", [Column(probability), Threshold(head)]);
+        var index = graph.Node(
+            "Where",
+            [isPositive, graph.Integers(positive), graph.Integers(1 - positive)]
+        );
+        graph.Node("Gather", [Labels(head), index], [Integer("axis", 0)], head.Name);
+    }
+
+    private string Threshold(HeadPlan head) =>
+        graph.Floats([], head.Threshold?.Value ?? BinaryMetrics.DefaultThreshold);
 
     private string Labels(HeadPlan head) =>
         head.IntegerClasses

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Metrics;
@@ -19,7 +20,6 @@ namespace OrleansMl.Engines.Torch.Fitting;
 internal sealed class FittedTraining : ITrainingAttempt
 {
     private readonly AttemptInput _job;
-    private readonly TrainingPlan _plan;
     private readonly IReadOnlyList<MemberPlan> _members;
     private readonly IReadOnlyList<TrainingTables> _tables;
     private readonly ITrainingObserver _observer;
@@ -35,6 +35,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private readonly List<double> _lengths = [];
     private readonly List<IFittedModel> _models = [];
     private readonly List<string> _warnings = [];
+    private TrainingPlan _plan;
     private TreesState _trees = new();
     private TreesLearner? _growing;
     private int _foldsDone;
@@ -96,6 +97,9 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <inheritdoc/>
     public IReadOnlyList<string> Notes => _warnings;
 
+    /// <inheritdoc/>
+    public ModelPlan Model => _plan.Model;
+
     /// <summary>Whether it ended where the job says that it is to pause.</summary>
     public bool IsPaused { get; private set; }
 
@@ -136,8 +140,12 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <inheritdoc/>
     public IReadOnlyList<Evaluation> Evaluate()
     {
+        if (ThresholdTuning.IsNeeded(Model))
+            _plan = _plan with { Model = TuneThresholds() };
+
+        // Most trials of a search are discarded, so they get no confidence intervals.
         if (_models.Count == 0)
-            return [_held!.ToEvaluation(_foldsDone)];
+            return [_held!.ToEvaluation(_foldsDone, withIntervals: false)];
         var evaluations = new List<Evaluation>();
         foreach (var split in _tables[0].Filled.Select(table => table.Split))
         {
@@ -149,7 +157,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             _observer.OnProgress(Progress, [Point(split, evaluation.Metrics)]);
         }
         if (_held is not null)
-            evaluations.Insert(1, _held.ToEvaluation(_foldsDone));
+            evaluations.Insert(1, _held.ToEvaluation(_foldsDone, withIntervals: true));
         return evaluations;
     }
 
@@ -164,7 +172,16 @@ internal sealed class FittedTraining : ITrainingAttempt
             return;
         var rows = (int)_tables[0].RawInputs[0].Shape[0];
         files.Write(
-            [.. _models.Select((model, i) => model.Learnt with { Weight = _members[i].Weight })],
+            [
+                .. _models.Select(
+                    (model, i) =>
+                        model.Learnt with
+                        {
+                            Weight = _members[i].Weight,
+                            Plan = ThresholdTuning.CopyTo(_members[i].Plan.Model, Model),
+                        }
+                ),
+            ],
             _tables[0].RawInputs,
             Answer(_models, tables => tables.RawSplit, 0, rows)
         );
@@ -288,6 +305,18 @@ internal sealed class FittedTraining : ITrainingAttempt
         return true;
     }
 
+    private ModelPlan TuneThresholds()
+    {
+        if (_held is not null)
+            return _held.TuneThresholds(Model, _foldsDone);
+
+        var validation = _tables[0].Validation;
+        var metrics = new ModelMetrics(Model.Heads);
+        var predictions = Answer(_models, tables => tables.Validation, 0, validation.Rows);
+        AnswerScores.Add(Model.Heads, predictions, validation, 0, [metrics]);
+        return ThresholdTuning.Tune(Model, metrics, "validation rows");
+    }
+
     private Evaluation Score(string split)
     {
         var table = TableOf(_tables[0]);
@@ -303,7 +332,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             );
         var metrics = new ModelMetrics(_plan.Model.Heads, _baselines);
         Add(_models, new RowPart(0, 0, table.Rows), [metrics]);
-        return metrics.ToEvaluation(split);
+        return metrics.ToEvaluation(table);
 
         SplitTable TableOf(TrainingTables tables) =>
             tables.Filled.First(filled => filled.Split == split);

@@ -14,11 +14,11 @@ internal sealed class HeldOutAnswers
     /// <summary>The split that their scores are of.</summary>
     public const string Split = "cross_validation";
 
-    private readonly IReadOnlyList<HeadPlan> _heads;
     private readonly SplitTable _table;
     private readonly FoldPlan _folds;
     private readonly IReadOnlyList<OutputBaseline> _baselines;
     private readonly float[][] _values;
+    private IReadOnlyList<HeadPlan> _heads;
 
     public HeldOutAnswers(IReadOnlyList<HeadPlan> heads, SplitTable table, FoldPlan folds)
     {
@@ -54,8 +54,20 @@ internal sealed class HeldOutAnswers
         return metrics.Compute();
     }
 
+    /// <summary>Tunes a model's decision thresholds on the predictions of the first folds, and scores with them from now on.</summary>
+    public ModelPlan TuneThresholds(ModelPlan model, int folds)
+    {
+        var metrics = new ModelMetrics(_heads);
+        for (var fold = 0; fold < folds; fold++)
+            AddTo(fold, metrics);
+
+        var tuned = ThresholdTuning.Tune(model, metrics, "out-of-fold predictions");
+        _heads = tuned.Heads;
+        return tuned;
+    }
+
     /// <summary>The scores of the first parts: their means, and how far they lie apart.</summary>
-    public Evaluation ToEvaluation(int folds)
+    public Evaluation ToEvaluation(int folds, bool withIntervals)
     {
         var all = new ModelMetrics(_heads, _baselines);
         var each = new List<IReadOnlyDictionary<string, double>>();
@@ -79,7 +91,18 @@ internal sealed class HeldOutAnswers
                     / Math.Max(1, values.Length - 1)
             );
         }
-        return all.ToEvaluation(Split) with { Metrics = means, Spread = spread };
+        var evaluation = all.ToEvaluation(Split) with { Metrics = means, Spread = spread };
+        if (!withIntervals)
+            return evaluation;
+
+        int[] rows = [.. Enumerable.Range(0, folds).SelectMany(_folds.HeldOut)];
+        return all.WithIntervals(
+            evaluation,
+            SplitEvaluations.DependenceOf(_table, rows) with
+            {
+                FoldOverlap = (double)folds / Math.Max(1, _folds.Folds - 1),
+            }
+        );
     }
 
     /// <summary>The answers as arrays; NaN where there is none.</summary>

@@ -42,7 +42,7 @@ internal sealed class Network
     }
 
     /// <summary>What it was made from.</summary>
-    public ModelPlan Plan { get; }
+    public ModelPlan Plan { get; set; }
 
     /// <summary>Its state.</summary>
     public NetworkParameters Parameters { get; }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Engines.Torch.Training;
 
@@ -13,6 +14,9 @@ internal interface ITrainingAttempt : IDisposable
 
     /// <summary>What the person who asked should hear of the course of the training.</summary>
     IReadOnlyList<string> Notes { get; }
+
+    /// <summary>The model's plan. After <see cref="Evaluate"/> its decision thresholds are tuned.</summary>
+    ModelPlan Model { get; }
 
     /// <summary>Trains to the end; false when it stopped after a checkpoint.</summary>
     /// <exception cref="OperationCanceledException">The observer asked to stop.</exception>

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.Models;
@@ -119,14 +120,16 @@ internal sealed class ModelFiles(string folder)
                     [rows, head.Classes.Count],
                     floats
                 );
-                var clear = prediction
-                    .Values.Chunk(head.Classes.Count)
-                    .All(row => head.IsOrdered ? IsClearlyMiddle(row) : IsClear(row));
-                if (clear)
+                var probabilities = prediction.Values.Chunk(head.Classes.Count).ToList();
+                if (probabilities.TrueForAll(row => IsClear(head, row)))
                     yield return Tensor(
                         signature[head.Name],
                         [rows],
-                        [.. prediction.Classes.SelectMany(c => LabelBytes(head, head.Classes[c]))]
+                        [
+                            .. probabilities.SelectMany(row =>
+                                LabelBytes(head, head.Classes[head.ClassOf(row)])
+                            ),
+                        ]
                     );
                 break;
             case FeatureType.Binary:
@@ -135,11 +138,12 @@ internal sealed class ModelFiles(string folder)
                     [prediction.Values.Length],
                     floats
                 );
-                if (prediction.Values.All(p => Math.Abs(p - 0.5f) > SmallestMargin))
+                var threshold = head.Threshold?.Value ?? BinaryMetrics.DefaultThreshold;
+                if (prediction.Values.All(p => Math.Abs(p - threshold) > SmallestMargin))
                     yield return Tensor(
                         signature[head.Name],
                         [prediction.Values.Length],
-                        [.. prediction.Values.Select(p => (byte)(p > 0.5f ? 1 : 0))]
+                        [.. prediction.Values.Select(p => (byte)(p > threshold ? 1 : 0))]
                     );
                 break;
             case FeatureType.Representation:
@@ -164,8 +168,14 @@ internal sealed class ModelFiles(string folder)
         }
     }
 
-    private static bool IsClear(float[] probabilities)
+    private static bool IsClear(HeadPlan head, float[] probabilities)
     {
+        if (head.Threshold is { } threshold)
+            return Math.Abs(probabilities[threshold.PositiveIndex] - threshold.Value)
+                > SmallestMargin;
+        if (head.IsOrdered)
+            return IsClearlyMiddle(probabilities);
+
         var best = probabilities.OrderDescending().Take(2).ToArray();
         return best[0] - best[1] > SmallestMargin;
     }

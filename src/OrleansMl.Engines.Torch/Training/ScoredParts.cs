@@ -31,7 +31,7 @@ internal static class ScoredParts
             ? continuation.Start.Dataset?.Version
             : null;
         var after = now(since);
-        var evaluation = after.All.ToEvaluation(table.Split);
+        var evaluation = after.All.ToEvaluation(table);
         if (continuation is not null)
         {
             warnings.AddRange(WarmStartWarnings.AgainstBaseline(plan, continuation, evaluation));

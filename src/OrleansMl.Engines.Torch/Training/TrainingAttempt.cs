@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.Metrics;
@@ -76,6 +77,9 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     /// <summary>What is trained.</summary>
     public Network Network { get; }
 
+    /// <inheritdoc/>
+    public ModelPlan Model => Network.Plan;
+
     /// <summary>What is minimized.</summary>
     protected HeadLoss Loss { get; }
 
@@ -92,11 +96,14 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     /// <summary>Scores the network on every split that has rows.</summary>
     public virtual IReadOnlyList<Evaluation> Evaluate()
     {
+        if (ThresholdTuning.IsNeeded(Model))
+            Network.Plan = ThresholdTuning.Tune(Model, Score(Tables.Validation), "validation rows");
+
         var evaluations = new List<Evaluation>();
         foreach (var table in Tables.Filled)
         {
             var evaluation = Clock.Pause(() =>
-                table == Tables.Judge ? ScoreParts(table) : Score(table).ToEvaluation(table.Split)
+                table == Tables.Judge ? ScoreParts(table) : Score(table).ToEvaluation(table)
             );
             evaluations.Add(evaluation);
             if (table == Tables.Test)
@@ -120,7 +127,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     private Evaluation ScoreParts(SplitTable table)
     {
         return table.Parts.Count == 1 && _continuation is null
-            ? Score(table).ToEvaluation(table.Split)
+            ? Score(table).ToEvaluation(table)
             : ScoredParts.Of(
                 table,
                 Network.Plan,

@@ -202,6 +202,12 @@ public sealed class RunSubmission(
                 "Configurations with both 'features' and 'rows: new'",
                 cancellationToken
             );
+        if (config.Outputs.Any(output => output is not { Threshold: null, PositiveClass: null }))
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Configurations with 'threshold' or 'positive_class'",
+                cancellationToken
+            );
         var (data, plan, start) = await PlanAsync(config, decides, cancellationToken);
         return (
             config.ToSpec(data.Rows.Id) with

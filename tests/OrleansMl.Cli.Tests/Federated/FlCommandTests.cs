@@ -177,7 +177,7 @@ public sealed class FlCommandTests
         Assert.Contains("round 5/20 open: 6 of 10 updates, until 2026-05-01 12:00:00Z\n", run.Out);
         Assert.Contains("privacy: ε 1.25 spent at δ 1E-6\nIt waits for something.\n", run.Out);
         Assert.Matches("traffic: 3[^ ]* MiB down, 1[^ ]* MiB up\n", run.Out);
-        Assert.Matches("test +10,000 +accuracy 0.8125", run.Out);
+        Assert.Matches(@"metric +test\s+rows +10,000\s+accuracy +0.8125", run.Out);
     }
 
     [Fact]

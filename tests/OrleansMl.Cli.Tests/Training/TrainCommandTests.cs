@@ -99,7 +99,7 @@ public sealed class TrainCommandTests
             ],
             lines.Take(6)
         );
-        Assert.Contains("accuracy 0.9123", run.Out);
+        Assert.Matches("\naccuracy +0.9123", run.Out);
         Assert.Contains("champion moved: accuracy 0.9123 >= 0.9", run.Out);
     }
 

@@ -48,6 +48,38 @@ public sealed class PromotionsTests
         Assert.Equal(2.776445 * deviation / Math.Sqrt(5), score.Noise!.Value, 6);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Chance_seldom_makes_a_champion_when_the_gain_varies_by_group_or_by_day(
+        bool isGrouped
+    )
+    {
+        var random = new Random(7);
+        var (naive, aware) = (0, 0);
+        for (var trial = 0; trial < 200; trial++)
+        {
+            var (byRow, byKey) = (new SliceTally("all"), new SliceTally("all"));
+            for (var unit = 0; unit < 16; unit++)
+            {
+                var shared = random.NextDouble() - 0.5;
+                var key = isGrouped ? new RowKey($"{unit}", null) : new RowKey(null, unit);
+                for (var row = 0; row < 25; row++)
+                {
+                    var other = Squared(2 + shared + random.NextDouble() - 0.5);
+                    byRow.Add(Squared(2), other);
+                    byKey.Add(Squared(2) with { Key = key }, other);
+                }
+            }
+            naive += byRow.ToScore().IsBetter ? 1 : 0;
+            aware += byKey.ToScore().IsBetter ? 1 : 0;
+        }
+
+        // 2.5% of 200 trials are 5.
+        Assert.InRange(aware, 0, 12);
+        Assert.InRange(naive, 40, 200);
+    }
+
     [Fact]
     public void A_slice_that_got_worse_keeps_the_champion_and_is_named()
     {

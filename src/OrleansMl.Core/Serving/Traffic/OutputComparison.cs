@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>How two answers to one request compare. A row agrees when every label is the same and every row of scores has its highest at the same place.</summary>
+/// <summary>How two answers to one request compare. A row agrees when every label is the same and every row of scores without a label has its highest at the same place.</summary>
 /// <param name="Mismatched">Whether names, types or shapes differ; the rest is 0 then.</param>
 /// <param name="Rows">Rows with classes.</param>
 /// <param name="AgreeingRows">Of these, rows of one class.</param>
@@ -53,7 +53,9 @@ public readonly record struct OutputComparison(
                     largest = Math.Max(largest, apart);
                 }
                 var columns = rows == 0 ? 0 : left.Length / rows;
-                if (a.Shape.Count == 2 && columns > 1)
+                // With a decision threshold, the label is not the class with the highest probability.
+                var hasLabel = live.Any(label => a.Name == $"{label.Name}_probabilities");
+                if (a.Shape.Count == 2 && columns > 1 && !hasLabel)
                     Judge(
                         rows,
                         row =>

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -73,9 +74,24 @@ public sealed record HeadPlan
     /// <summary>Weight of its loss in the sum.</summary>
     public float Weight { get; init; } = 1;
 
+    /// <summary>The index of the positive class of a category with two classes; otherwise null.</summary>
+    public int? PositiveClass { get; init; }
+
+    /// <summary>The decision threshold of two classes; null: the more probable class is predicted, or the threshold is not tuned yet.</summary>
+    public DecisionThreshold? Threshold { get; init; }
+
+    /// <summary>The goal that the threshold is still to be tuned for; otherwise null.</summary>
+    public ThresholdConfig? ThresholdGoal { get; init; }
+
+    /// <summary>Returns the labels by class index: <see cref="Classes"/>, or <c>false</c> and <c>true</c> for a binary output.</summary>
+    public IReadOnlyList<string> Labels() =>
+        Type is FeatureType.Binary ? ["false", "true"] : Classes;
+
     /// <summary>The class that a row's probabilities come to.</summary>
     public int ClassOf(ReadOnlySpan<float> probabilities)
     {
+        if (Threshold is { PositiveIndex: var positive, Value: var threshold })
+            return probabilities[positive] > threshold ? positive : 1 - positive;
         if (!IsOrdered)
             return CategoryMetrics.IndexOfMax(probabilities);
         var (place, sum) = (0, 0f);

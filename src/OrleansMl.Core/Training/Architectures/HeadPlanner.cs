@@ -47,12 +47,13 @@ internal static class HeadPlanner
             Share = output.Loss.Kind is LossKind.Quantile ? (float)output.Loss.Share : null,
             Weight = (float)output.Weight,
         };
-        return head.Type switch
+        var planned = head.Type switch
         {
             FeatureType.Category => Category(head, output, column, width, then),
             FeatureType.Binary => Binary(head, output, column),
             _ => Number(head, output, column, then),
         };
+        return planned is null ? null : ThresholdPlanner.Plan(planned, output, column, then);
     }
 
     /// <summary>Pictures are compared by a projection: what comparing them needs not is lost there, and not before.</summary>

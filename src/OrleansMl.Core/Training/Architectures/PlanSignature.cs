@@ -39,6 +39,7 @@ public static class PlanSignature
                         .Select(output =>
                             output with
                             {
+                                Threshold = output.Name == head.Name ? head.Threshold : null,
                                 Column =
                                     output.Name != head.Name
                                     || head.Column == head.Name

@@ -179,6 +179,7 @@ public static class TrainingPlanner
             Trees = trees,
         };
         CheckModel(model, config, reading);
+        ThresholdPlanner.Check(config, model, columns, reading);
         return new TrainingPlan(config.Name, model, config.Trainer)
         {
             Checkpoints =

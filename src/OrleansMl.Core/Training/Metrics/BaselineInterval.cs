@@ -43,4 +43,17 @@ internal static class BaselineInterval
         }
         return classes > 1 && gain - 1 > Errors * Math.Sqrt(variance);
     }
+
+    /// <summary>Tests ROC AUC against 0.5 with the variance of a random ranking (the Mann-Whitney test).</summary>
+    public static bool RanksBetter(double rocAuc, ConfusionMatrix confusion)
+    {
+        // The areas of several classes are correlated; the mean of their deviations is an upper bound.
+        var rows = (double)confusion.Total;
+        var deviation = Enumerable
+            .Range(0, confusion.Classes)
+            .Select(confusion.Actual)
+            .Where(positives => positives > 0)
+            .Average(positives => Math.Sqrt((rows + 1) / (12 * (rows - positives) * positives)));
+        return rocAuc - 0.5 > Errors * deviation;
+    }
 }

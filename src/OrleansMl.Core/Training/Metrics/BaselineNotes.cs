@@ -7,12 +7,9 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Metrics;
 
-/// <summary>Says of an output that the model knows no better than its baseline does so, in a sentence with the likely cause. A cause is named only where it was found.</summary>
+/// <summary>Writes the notes about a run's scores: class imbalance, decision thresholds, and outputs that do not beat their baseline, with the likely cause.</summary>
 public static class BaselineNotes
 {
-    /// <summary>Share of one class from which on accuracy can't tell much.</summary>
-    private const double Dominant = 0.9;
-
     /// <summary>Rows that can show that what was learned holds for no others.</summary>
     private const int JudgingRows = 20;
 
@@ -24,7 +21,7 @@ public static class BaselineNotes
 
     private static readonly string[] Judges = ["test", "validation", "cross_validation", "train"];
 
-    /// <summary>A sentence for each output that is no better; none when all are.</summary>
+    /// <summary>Returns the notes; none when there is nothing to report.</summary>
     /// <param name="model">What was trained.</param>
     /// <param name="dataset">On what.</param>
     /// <param name="evaluations">Its scores beside their baselines.</param>
@@ -52,6 +49,9 @@ public static class BaselineNotes
         return
         [
             .. model
+                .Heads.SelectMany(head => ClassNotes(head, judge, model.Heads.Count))
+                .OfType<string>(),
+            .. model
                 .Heads.Where(head => judge.BeatsBaseline.TryGetValue(head.Name, out var b) && !b)
                 .Select(head =>
                 {
@@ -75,8 +75,6 @@ public static class BaselineNotes
                     : "each of its inputs has the same value in every training row";
             if (!scores.LearnedTraining && IsFalling(losses))
                 return $"the training ended after {Count(steps)} steps while its loss was still falling; give it more epochs or a higher learning rate, or leave both to be chosen";
-            if (scores.Largest(statistics) is ({ } label, >= Dominant and var share))
-                return $"{Percent(share)} of the training rows are '{label}'{scores.Ranking()}; class_weights: balanced makes the others count";
             if (scores.LearnedTraining && inputs.FirstOrDefault(IsOwn) is { } own)
                 return $"'{own.Column}' is a category with a value of its own in nearly every row, and of new rows' values it knows nothing";
             if (scores.LearnedTraining && judge.Examples < JudgingRows)
@@ -89,6 +87,38 @@ public static class BaselineNotes
                 ? $"{Count(train.Examples)} training rows are too few to learn it from"
                 : $"{(model.Inputs.Count == 1 ? "the input tells" : "the inputs tell")} nothing about it, even in the training rows";
         }
+    }
+
+    private static IEnumerable<string?> ClassNotes(HeadPlan head, Evaluation judge, int heads)
+    {
+        if (
+            judge.Outputs.TryGetValue(head.Name, out var summary)
+            && ClassImbalance.Describe(
+                head.Name,
+                summary.Classes,
+                summary.TrainingCounts,
+                "training"
+            )
+                is { } imbalance
+        )
+            yield return summary.Classes.Count == 2 && head.Threshold is null
+                ? $"{imbalance} To trade precision for recall, set the output's threshold, for example threshold: f1."
+                : imbalance;
+        if (head.Threshold is { } threshold)
+        {
+            yield return ThresholdTuning.Describe(head.Name, threshold);
+            yield return threshold.Warning;
+        }
+
+        // A good ranking hides probabilities that are far off. Class weights shift them on purpose.
+        var logLoss = MetricNames.Prefix(head.Name, heads) + MetricNames.LogLoss;
+        if (
+            head.ClassWeights.Count == 0
+            && judge.BeatsBaseline.GetValueOrDefault(head.Name)
+            && judge.ConfidenceIntervals.TryGetValue(logLoss, out var interval)
+            && interval.Low > judge.Baseline[logLoss]
+        )
+            yield return $"The predicted probabilities of '{head.Name}' are worse than the baseline's on the {judge.Split} rows ({logLoss} {judge.Metrics[logLoss]:0.####}, baseline {judge.Baseline[logLoss]:0.####}): the model is overconfident, undertrained, or the classes have shifted.";
     }
 
     /// <summary>In each of the last epochs, and in the last one hardly less than before.</summary>
@@ -138,13 +168,28 @@ public static class BaselineNotes
     /// <summary>One output's scores on the rows that judge it and on those it learned from.</summary>
     private sealed class Scores(HeadPlan head, Evaluation judge, Evaluation train, int heads)
     {
-        private readonly string _metric =
-            MetricNames.Prefix(head.Name, heads)
-            + (
-                head.Share is not null ? MetricNames.Pinball
-                : head.Type is FeatureType.Number ? MetricNames.RootMeanSquaredError
-                : head.ClassWeights.Count > 0 ? MetricNames.MacroRecall
-                : MetricNames.Accuracy
+        private readonly string _prefix = MetricNames.Prefix(head.Name, heads);
+
+        /// <summary>The metric that the test against the baseline used.</summary>
+        private string Metric =>
+            _prefix
+            + head switch
+            {
+                { Share: not null } => MetricNames.Pinball,
+                { Type: FeatureType.Number } => MetricNames.RootMeanSquaredError,
+                _ when IsRanked => MetricNames.RocAuc,
+                { ClassWeights.Count: > 0, Type: FeatureType.Category } => MetricNames.MacroRecall,
+                _ => MetricNames.Accuracy,
+            };
+
+        private bool IsRanked =>
+            judge.Metrics.ContainsKey(_prefix + MetricNames.RocAuc)
+            && (
+                head.Threshold is not null
+                || head.Tag is not null
+                || ClassImbalance.MisleadsAccuracy(
+                    judge.Outputs.GetValueOrDefault(head.Name)?.TrainingCounts ?? []
+                )
             );
 
         /// <summary>Whether it is better than its baseline where it learned.</summary>
@@ -152,33 +197,17 @@ public static class BaselineNotes
 
         /// <summary>Whether it is better at all, if by so little that it may be luck.</summary>
         public bool IsAhead =>
-            judge.Metrics.TryGetValue(_metric, out var score)
-            && judge.Baseline.TryGetValue(_metric, out var baseline)
+            judge.Metrics.TryGetValue(Metric, out var score)
+            && judge.Baseline.TryGetValue(Metric, out var baseline)
             && (head.Type is FeatureType.Number ? score < baseline : score > baseline);
 
         public string Sentence(string answer) =>
-            $"The model predicts '{head.Name}' no better than always answering {answer} does on the {Count(judge.Examples)} {judge.Split} rows ({_metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)})";
+            $"The model predicts '{head.Name}' no better than always predicting {answer} does on the {Count(judge.Examples)} {judge.Split} rows ({Metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)})";
 
         public string Luck(string answer) =>
-            $"The model predicts '{head.Name}' better than always answering {answer} does ({_metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)}), but {Count(judge.Examples)} {judge.Split} rows are too few to rule out luck.";
-
-        /// <summary>The most frequent class and its share of the training rows.</summary>
-        public (string? Label, double Share) Largest(IReadOnlyList<ColumnStatistics> statistics) =>
-            head is { Type: not FeatureType.Number, Tag: null }
-            && statistics.FirstOrDefault(s => s.Column == head.Column)
-                is { Count: > 0, Values: [var most, ..] } column
-                ? (most.Value, (double)most.Count / column.Count)
-                : (null, 0);
-
-        public string Ranking() =>
-            judge.Metrics.TryGetValue(
-                MetricNames.Prefix(head.Name, heads) + MetricNames.RocAuc,
-                out var area
-            )
-                ? $", so that accuracy says little (roc_auc {area.ToString("0.###")}, where 0.5 is luck)"
-                : ", so that accuracy says little";
+            $"The model predicts '{head.Name}' better than always predicting {answer} does ({Metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)}), but {Count(judge.Examples)} {judge.Split} rows are too few for the difference to be statistically significant.";
 
         private string Figure(IReadOnlyDictionary<string, double> metrics) =>
-            metrics.TryGetValue(_metric, out var value) ? value.ToString("0.####") : "unknown";
+            metrics.TryGetValue(Metric, out var value) ? value.ToString("0.####") : "unknown";
     }
 }

@@ -94,7 +94,8 @@ public sealed class ConfusionMatrix
         return sum;
     }
 
-    private long Predicted(int c)
+    /// <summary>Rows that were predicted as a class.</summary>
+    public long Predicted(int c)
     {
         long sum = 0;
         for (var t = 0; t < Classes; t++)

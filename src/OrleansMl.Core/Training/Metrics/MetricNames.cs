@@ -35,17 +35,20 @@ public static class MetricNames
     /// <summary>Tags: share of the rows' tags that are given, 0 to 1.</summary>
     public const string MicroRecall = "micro_recall";
 
-    /// <summary>Binary: F1 of true, 0 to 1.</summary>
+    /// <summary>Two classes: F1 of the positive class, 0 to 1.</summary>
     public const string F1 = "f1";
 
-    /// <summary>Binary: share of those predicted true that are, 0 to 1.</summary>
+    /// <summary>Two classes: the fraction of rows predicted positive that are positive, 0 to 1.</summary>
     public const string Precision = "precision";
 
-    /// <summary>Binary: share of the true ones that are found, 0 to 1.</summary>
+    /// <summary>Two classes: the fraction of positive rows that are predicted positive, 0 to 1.</summary>
     public const string Recall = "recall";
 
     /// <summary>Area under the ROC curve; with several classes, the mean of one against the rest. 0 to 1; left out where only one class occurs.</summary>
     public const string RocAuc = "roc_auc";
+
+    /// <summary>Area under the precision-recall curve (average precision) of the positive class; with more than two classes, the mean of one against the rest. 0 to 1.</summary>
+    public const string PrAuc = "pr_auc";
 
     /// <summary>Mean negative logarithm (nats) of the probability given to the true class. Lower is better.</summary>
     public const string LogLoss = "log_loss";
@@ -74,6 +77,9 @@ public static class MetricNames
     /// </summary>
     public const string Forgetting = "forgetting";
 
+    /// <summary>The metrics that a category only has with exactly two classes.</summary>
+    public static IReadOnlyList<string> OfTwoClasses { get; } = [F1, Precision, Recall];
+
     private static readonly string[] Category =
     [
         Accuracy,
@@ -81,7 +87,9 @@ public static class MetricNames
         MacroPrecision,
         MacroRecall,
         RocAuc,
+        PrAuc,
         LogLoss,
+        .. OfTwoClasses,
     ];
 
     private static readonly string[] Ordinal = [.. Category, ClassesOff];
@@ -96,6 +104,7 @@ public static class MetricNames
         Precision,
         Recall,
         RocAuc,
+        PrAuc,
         LogLoss,
     ];
 

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics.Intervals;
 
 namespace OrleansMl.Core.Training.Metrics;
 
@@ -32,7 +33,10 @@ public sealed class ModelMetrics
                     h.Type switch
                     {
                         FeatureType.Category => (object)
-                            new CategoryMetrics(h.Classes.Count, h.IsOrdered),
+                            new CategoryMetrics(h.Classes.Count, h.IsOrdered)
+                            {
+                                Positive = h.PositiveClass ?? 1,
+                            },
                         FeatureType.Binary => new BinaryMetrics(),
                         FeatureType.Number => new NumberMetrics(
                             _baselines.ElementAtOrDefault(i),
@@ -46,14 +50,14 @@ public sealed class ModelMetrics
                     }
             ),
         ];
+        UseThresholds(heads);
     }
 
     /// <summary>Rows that were added.</summary>
     public long Examples =>
         _metrics[0] switch
         {
-            CategoryMetrics category => category.Confusion.Total,
-            BinaryMetrics binary => binary.Confusion.Total,
+            ClassMetrics classes => classes.Confusion.Total,
             MatchMetrics match => match.Total,
             var number => ((NumberMetrics)number).Total,
         };
@@ -69,6 +73,19 @@ public sealed class ModelMetrics
 
     /// <summary>The accumulator of a representation.</summary>
     public MatchMetrics Match(int head) => (MatchMetrics)_metrics[head];
+
+    /// <summary>Applies the decision thresholds of the same heads after tuning, also to the rows that were already added.</summary>
+    public void UseThresholds(IReadOnlyList<HeadPlan> heads)
+    {
+        foreach (var (i, head) in heads.Index())
+        {
+            if (head.Threshold is { } threshold)
+                Classes(i).SetThreshold(threshold.Value);
+        }
+    }
+
+    /// <summary>The accumulator of a category or binary head.</summary>
+    internal ClassMetrics Classes(int head) => (ClassMetrics)_metrics[head];
 
     /// <summary>Adds the mean loss of some rows.</summary>
     public void AddLoss(double meanLoss, long rows)
@@ -86,14 +103,7 @@ public sealed class ModelMetrics
             all[MetricNames.Loss] = _loss / _lossRows;
         return Named(
             all,
-            i =>
-                _metrics[i] switch
-                {
-                    CategoryMetrics category => category.Compute(),
-                    BinaryMetrics binary => binary.Compute(),
-                    MatchMetrics match => match.Compute(),
-                    var number => ((NumberMetrics)number).Compute(),
-                },
+            i => _metrics[i] is OutputMetrics output ? output.Compute() : Match(i).Compute(),
             i => (_metrics[i] as BinaryMetrics)?.Confusion
         );
     }
@@ -102,12 +112,9 @@ public sealed class ModelMetrics
         Named(
             [],
             i =>
-                _metrics[i] switch
-                {
-                    CategoryMetrics category => category.Compute(_baselines[i]),
-                    BinaryMetrics binary => binary.Compute(_baselines[i]),
-                    var number => ((NumberMetrics)number).ComputeBaseline(),
-                },
+                _metrics[i] is ClassMetrics classes
+                    ? classes.Compute(_baselines[i])
+                    : Number(i).ComputeBaseline(),
             i => (_metrics[i] as BinaryMetrics)?.Confusion.Always(_baselines[i].MostFrequent)
         );
 
@@ -138,19 +145,75 @@ public sealed class ModelMetrics
         return all;
     }
 
-    private bool IsBetterThanBaseline(int head)
+    /// <summary>The scores as a record, without confidence intervals. The confusion matrix is the first category or binary head's.</summary>
+    public Evaluation ToEvaluation(string split)
     {
-        var confusion = _metrics[head] switch
+        var metrics = Compute();
+        var first = Array.FindIndex(_metrics, output => output is ClassMetrics);
+        var withBaseline = Enumerable.Range(0, _baselines.Count == 0 ? 0 : _heads.Count).ToList();
+        return new Evaluation
         {
-            CategoryMetrics category => category.Confusion,
-            BinaryMetrics binary => binary.Confusion,
-            _ => null,
+            Split = split,
+            Examples = Examples,
+            Metrics = metrics,
+            Labels = first < 0 ? [] : _heads[first].Labels(),
+            ConfusionMatrix = first < 0 ? [] : Classes(first).Confusion.ToRows(),
+            Baseline = _baselines.Count == 0 ? [] : ComputeBaseline(),
+            BeatsBaseline = withBaseline.ToDictionary(
+                i => _heads[i].Name,
+                i => IsBetterThanBaseline(i, metrics)
+            ),
+            Outputs = withBaseline
+                .Where(i => _heads[i].Tag is null)
+                .ToDictionary(i => _heads[i].Name, Summarize),
         };
-        if (confusion is null)
+    }
+
+    /// <summary>Adds 95% confidence intervals to an evaluation of these rows. Single tags get none.</summary>
+    /// <param name="evaluation">The reported metrics.</param>
+    /// <param name="dependence">How the rows depend on each other, in the order in which they were added.</param>
+    public Evaluation WithIntervals(Evaluation evaluation, RowDependence dependence)
+    {
+        ArgumentNullException.ThrowIfNull(evaluation);
+        var estimator = new MetricIntervals(dependence);
+        var intervals = Enumerable
+            .Range(0, _heads.Count)
+            .Where(i => _heads[i].Tag is null && _metrics[i] is OutputMetrics)
+            .SelectMany(i =>
+                ((OutputMetrics)_metrics[i]).ComputeIntervals(
+                    estimator,
+                    evaluation.Metrics,
+                    MetricNames.Prefix(_heads[i].Name, _heads.Count)
+                )
+            )
+            .DistinctBy(interval => interval.Key)
+            .ToDictionary();
+        return evaluation with
+        {
+            ConfidenceIntervals = intervals,
+            IntervalMethod = intervals.Count > 0 ? estimator.Method : null,
+        };
+    }
+
+    private bool IsBetterThanBaseline(int head, IReadOnlyDictionary<string, double> metrics)
+    {
+        if (_metrics[head] is not ClassMetrics { Confusion: var confusion } classes)
             return Number(head).IsBetterThanBaseline;
-        // Whoever weighs classes gives accuracy away for it.
+
+        var prefix = MetricNames.Prefix(_heads[head].Name, _heads.Count);
+        if (
+            (
+                classes.Threshold is not null
+                || _heads[head].Tag is not null
+                || ClassImbalance.MisleadsAccuracy(_baselines[head].ClassRows)
+            ) && metrics.TryGetValue(prefix + MetricNames.RocAuc, out var rocAuc)
+        )
+            return BaselineInterval.RanksBetter(rocAuc, confusion);
+
+        // Class weights trade accuracy for recall on purpose.
         if (_heads[head].ClassWeights.Count > 0)
             return BaselineInterval.IsBetter(confusion);
+
         var most = _baselines[head].MostFrequent;
         var right = Enumerable.Range(0, confusion.Classes).Sum(c => confusion[c, c]);
         return BaselineInterval.IsBetter(
@@ -159,42 +222,36 @@ public sealed class ModelMetrics
         );
     }
 
-    /// <summary>The scores as a record. The confusion matrix is the first category or binary head's.</summary>
-    public Evaluation ToEvaluation(string split)
+    private OutputSummary Summarize(int head)
     {
-        for (var i = 0; i < _heads.Count; i++)
+        if (_metrics[head] is not ClassMetrics classes)
         {
-            var (confusion, labels) = _metrics[i] switch
+            // Training sees large targets relative to an offset; the summary is in the served unit.
+            var (offset, predictions) = (_heads[head].TargetOffset ?? 0, Number(head).Predictions);
+            return new OutputSummary
             {
-                CategoryMetrics category => (category.Confusion, _heads[i].Classes),
-                BinaryMetrics binary => (binary.Confusion, ["false", "true"]),
-                _ => (null, []),
+                BaselineValue = _baselines[head].Mean + offset,
+                Quantile = _heads[head].Share,
+                PredictedMean = predictions.Mean + offset,
+                PredictedQuantiles =
+                [
+                    .. predictions
+                        .Quantiles()
+                        .Select(point => point with { Value = point.Value + offset }),
+                ],
             };
-            if (confusion is not null)
-                return ToEvaluation(split, confusion.Total, labels, confusion.ToRows());
         }
-        return ToEvaluation(split, Examples, [], []);
-    }
 
-    private Evaluation ToEvaluation(
-        string split,
-        long examples,
-        IReadOnlyList<string> labels,
-        IReadOnlyList<IReadOnlyList<long>> confusion
-    ) =>
-        new()
+        var labels = _heads[head].Labels();
+        return new OutputSummary
         {
-            Split = split,
-            Examples = examples,
-            Metrics = Compute(),
-            Labels = labels,
-            ConfusionMatrix = confusion,
-            Baseline = _baselines.Count == 0 ? new Dictionary<string, double>() : ComputeBaseline(),
-            BeatsBaseline =
-                _baselines.Count == 0
-                    ? new Dictionary<string, bool>()
-                    : Enumerable
-                        .Range(0, _heads.Count)
-                        .ToDictionary(i => _heads[i].Name, IsBetterThanBaseline),
+            Classes = labels,
+            TrainingCounts = _baselines[head].ClassRows,
+            PositiveClass = labels.Count == 2 ? labels[classes.Positive] : null,
+            PredictedCounts =
+            [
+                .. Enumerable.Range(0, labels.Count).Select(classes.Confusion.Predicted),
+            ],
         };
+    }
 }

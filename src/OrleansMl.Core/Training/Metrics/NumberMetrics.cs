@@ -1,9 +1,12 @@
+using OrleansMl.Core.Training.Metrics.Intervals;
+
 namespace OrleansMl.Core.Training.Metrics;
 
-/// <summary>Scores a number output, a batch at a time, in constant memory. Not thread-safe.</summary>
+/// <summary>Scores a number output, a batch at a time. Not thread-safe.</summary>
 /// <param name="baseline">What is scored beside it; null: nothing.</param>
 /// <param name="share">Of a quantile, the share of the values that is to lie below it.</param>
 public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share = null)
+    : OutputMetrics
 {
     private double _missed;
     private double _constantMissed;
@@ -21,6 +24,10 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
     /// <summary>Rows added.</summary>
     public long Total { get; private set; }
 
+    internal NumberPredictions Predictions { get; } = new(share);
+
+    private protected override IPredictedRows Rows => Predictions;
+
     /// <summary>Adds rows.</summary>
     /// <param name="predictions">In the target's own unit, a row.</param>
     /// <param name="targets">What is true, a row.</param>
@@ -32,36 +39,41 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
                 nameof(predictions)
             );
         for (var row = 0; row < targets.Length; row++)
+            Add(predictions[row], targets[row]);
+    }
+
+    /// <summary>Adds one row.</summary>
+    public void Add(double predicted, double target)
+    {
+        var error = predicted - target;
+        Predictions.Add(predicted, target);
+        _absolute += Math.Abs(error);
+        _squared += error * error;
+        if (share is { } part)
         {
-            var error = (double)predictions[row] - targets[row];
-            _absolute += Math.Abs(error);
-            _squared += error * error;
-            if (share is { } part)
-            {
-                _missed += Miss(error, part);
-                _covered += error >= 0 ? 1 : 0;
-            }
-            // Welford's update: the spread around the mean without the cancellation of Σy² − n·mean².
-            Total++;
-            var before = targets[row] - _mean;
-            _mean += before / Total;
-            _spread += before * (targets[row] - _mean);
-            if (baseline is null)
-                continue;
-            var constant = baseline.Mean - targets[row];
-            _constantAbsolute += Math.Abs(constant);
-            _constantSquared += constant * constant;
-            var gain = (constant * constant) - (error * error);
-            if (share is { } below)
-            {
-                gain = Miss(constant, below) - Miss(error, below);
-                _constantMissed += Miss(constant, below);
-                _constantCovered += constant >= 0 ? 1 : 0;
-            }
-            var beforeGain = gain - _gain;
-            _gain += beforeGain / Total;
-            _gainSpread += beforeGain * (gain - _gain);
+            _missed += Miss(error, part);
+            _covered += error >= 0 ? 1 : 0;
         }
+        // Welford's update: the spread around the mean without the cancellation of Σy² − n·mean².
+        Total++;
+        var before = target - _mean;
+        _mean += before / Total;
+        _spread += before * (target - _mean);
+        if (baseline is null)
+            return;
+        var constant = baseline.Mean - target;
+        _constantAbsolute += Math.Abs(constant);
+        _constantSquared += constant * constant;
+        var gain = (constant * constant) - (error * error);
+        if (share is { } below)
+        {
+            gain = Miss(constant, below) - Miss(error, below);
+            _constantMissed += Miss(constant, below);
+            _constantCovered += constant >= 0 ? 1 : 0;
+        }
+        var beforeGain = gain - _gain;
+        _gain += beforeGain / Total;
+        _gainSpread += beforeGain * (gain - _gain);
     }
 
     /// <summary>What an answer that is too large by an error costs as a quantile.</summary>
@@ -72,8 +84,8 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
     internal bool IsBetterThanBaseline =>
         Total > 1 && _gain > BaselineInterval.Errors * Math.Sqrt(_gainSpread / (Total - 1) / Total);
 
-    /// <summary>Every metric of a number output by its name; one that the rows don't define is left out.</summary>
-    public IReadOnlyDictionary<string, double> Compute() =>
+    /// <inheritdoc/>
+    public override IReadOnlyDictionary<string, double> Compute() =>
         Named(_absolute, _squared, _missed, _covered);
 
     /// <summary>The same metrics of the baseline on the same rows; empty without one.</summary>
@@ -81,6 +93,15 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
         baseline is null
             ? new Dictionary<string, double>()
             : Named(_constantAbsolute, _constantSquared, _constantMissed, _constantCovered);
+
+    /// <summary>Computes the metrics of always predicting the mean of these rows, for a model without a stored baseline.</summary>
+    public IReadOnlyDictionary<string, double> ComputeConstant()
+    {
+        var constant = new NumberMetrics(share: share);
+        foreach (var target in Predictions.Targets)
+            constant.Add(_mean, target);
+        return constant.Compute();
+    }
 
     private Dictionary<string, double> Named(
         double absolute,

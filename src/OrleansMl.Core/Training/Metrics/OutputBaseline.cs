@@ -1,3 +1,5 @@
+using OrleansMl.Contracts.Training;
+
 namespace OrleansMl.Core.Training.Metrics;
 
 /// <summary>
@@ -33,6 +35,15 @@ public sealed record OutputBaseline
 
     /// <summary>That of a number output.</summary>
     public static OutputBaseline OfMean(double mean) => new() { Mean = mean };
+
+    /// <summary>The baseline that was stored with a version; null when the summary has none.</summary>
+    public static OutputBaseline? Of(OutputSummary? summary) =>
+        summary switch
+        {
+            { BaselineValue: { } value } => OfMean(value),
+            { TrainingCounts.Count: > 0 } => OfClasses(summary.TrainingCounts),
+            _ => null,
+        };
 
     /// <summary>Share of the training rows in a class.</summary>
     public double ShareOf(int index)

@@ -25,6 +25,9 @@ internal sealed class AnswerColumn
     /// <summary>The column's name.</summary>
     public string Name { get; }
 
+    /// <summary>The decision threshold of the class whose probability this column shows; null: the likeliest class is predicted.</summary>
+    private DecisionThreshold? Threshold { get; init; }
+
     /// <summary>The columns of a model's answers.</summary>
     public static IReadOnlyList<AnswerColumn> Of(ModelSignature signature) =>
         [
@@ -41,7 +44,12 @@ internal sealed class AnswerColumn
                     output.Name,
                     isScore ? signature.ClassLabels : [],
                     isProbability
-                );
+                )
+                {
+                    Threshold = signature
+                        .Outputs.FirstOrDefault(o => o.Name + ProbabilitiesSuffix == output.Name)
+                        ?.Threshold,
+                };
             }),
         ];
 
@@ -67,6 +75,14 @@ internal sealed class AnswerColumn
             return Value(ref cursor, output.Tensor.Datatype);
         if (!_isProbability && _labels.Count != width)
             return Json(ref cursor);
+        if (Threshold is { PositiveIndex: var positive, Value: var threshold })
+        {
+            double[] both = [cursor.NextNumber(), cursor.NextNumber()];
+            return Number(
+                both[both[positive] > threshold ? positive : 1 - positive],
+                output.Tensor.Datatype
+            );
+        }
         var (best, highest) = (0, double.NegativeInfinity);
         for (var i = 0; !cursor.AtEnd; i++)
         {

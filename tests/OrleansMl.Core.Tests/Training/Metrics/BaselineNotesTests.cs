@@ -23,14 +23,6 @@ public sealed class BaselineNotesTests
         );
 
     [Fact]
-    public void One_class_with_nearly_all_rows_is_named_with_its_share() =>
-        Assert.Contains(
-            "95 % of the training rows are 'stays'",
-            Assert.Single(Notes(Data(950, 50), Settled, 0.95)),
-            StringComparison.Ordinal
-        );
-
-    [Fact]
     public void Numbers_that_were_read_as_text_are_named_with_the_option_that_mends_it() =>
         Assert.Contains(
             "--column price=number",
@@ -41,7 +33,7 @@ public sealed class BaselineNotesTests
     [Fact]
     public void A_score_that_so_few_rows_cannot_tell_from_luck_is_said_to_be_one() =>
         Assert.Contains(
-            "too few to rule out luck",
+            "too few for the difference to be statistically significant",
             Assert.Single(Notes(Data(500, 500), Settled, 0.9, beatsTrain: true)),
             StringComparison.Ordinal
         );

@@ -77,7 +77,7 @@ public sealed class ModelMetricsTests
     [Fact]
     public void Past_the_kept_scores_the_area_is_left_out_and_the_rest_stays()
     {
-        var metrics = new CategoryMetrics(2, maxScores: 4);
+        var metrics = new CategoryMetrics(2, maxScores: 2);
 
         metrics.Add([0.9f, 0.1f, 0.2f, 0.8f], [0, 1]);
         Assert.Equal(1, metrics.Compute()["roc_auc"]);

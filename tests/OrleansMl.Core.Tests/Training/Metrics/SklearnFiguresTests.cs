@@ -2,7 +2,7 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Tests.Training.Metrics;
 
-/// <summary>Small cases with ties, whose expected figures scikit-learn 1.2.1 gave.</summary>
+/// <summary>Small cases with ties, whose expected figures scikit-learn 1.2.1 gave (1.9.1 for average precision).</summary>
 public sealed class SklearnFiguresTests
 {
     private const double Tolerance = 1e-12;
@@ -55,6 +55,7 @@ public sealed class SklearnFiguresTests
         Assert.Equal(0.7545454545454545, scores["macro_precision"], Tolerance);
         Assert.Equal(0.6809523809523811, scores["macro_recall"], Tolerance);
         Assert.Equal(0.8283208020050125, scores["roc_auc"], Tolerance);
+        Assert.Equal(0.6696825396825398, scores["pr_auc"], Tolerance);
         Assert.Equal(0.8260970950393517, scores["log_loss"], Tolerance);
         Assert.Equal<IReadOnlyList<long>>(
             [
@@ -80,6 +81,7 @@ public sealed class SklearnFiguresTests
         Assert.Equal(0.5, scores["precision"], Tolerance);
         Assert.Equal(0.5714285714285714, scores["recall"], Tolerance);
         Assert.Equal(0.7142857142857142, scores["roc_auc"], Tolerance);
+        Assert.Equal(0.6389146567717996, scores["pr_auc"], Tolerance);
         Assert.Equal(0.6291705572100463, scores["log_loss"], Tolerance);
     }
 

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
@@ -60,4 +61,22 @@ public sealed record OutputFeatureConfig
     [Key("How the target is scaled.", For = "number", As = typeof(TargetPreprocessing))]
     [Key("Which tags are predicted.", For = "tags", As = typeof(TagPreprocessing))]
     public PreprocessingConfig Preprocessing { get; init; } = new();
+
+    /// <summary>The decision threshold of two classes; null: the more probable class is predicted.</summary>
+    [Key(
+        "The decision threshold of two classes: fixed, or tuned on validation rows or out-of-fold predictions.",
+        For = "category binary",
+        Unset = "0.5, or that of start_from"
+    )]
+    [Form(typeof(ThresholdRule))]
+    public ThresholdConfig? Threshold { get; init; }
+
+    /// <summary>The positive class of a category with two classes; null: it is chosen from the labels and their counts.</summary>
+    [Key(
+        "Of two classes, the one that threshold, precision, recall, f1 and pr_auc refer to.",
+        For = "category",
+        Unset = "true, yes or 1; otherwise the rarer class"
+    )]
+    [Text("a label", 1_000)]
+    public string? PositiveClass { get; init; }
 }

@@ -1,0 +1,109 @@
+namespace OrleansMl.Core.Training.Metrics;
+
+/// <summary>Rows of two classes ranked by score. Rows with equal scores form one level; level 0 has the highest score.</summary>
+internal sealed class RankedScores
+{
+    private readonly bool[] _isPositive;
+    private readonly int[] _order;
+    private readonly List<Level> _levels = [];
+
+    private RankedScores(float[] scores, bool[] isPositive)
+    {
+        _isPositive = isPositive;
+        _order = [.. Enumerable.Range(0, scores.Length)];
+        Array.Sort(scores, _order);
+        Array.Reverse(scores);
+        Array.Reverse(_order);
+
+        for (var rank = 0; rank < scores.Length; rank++)
+        {
+            Positives += isPositive[_order[rank]] ? 1 : 0;
+            if (rank + 1 == scores.Length || scores[rank + 1] != scores[rank])
+                _levels.Add(new Level(scores[rank], Positives, rank + 1 - Positives));
+        }
+    }
+
+    /// <summary>The number of positive rows.</summary>
+    public int Positives { get; }
+
+    /// <summary>The number of negative rows.</summary>
+    public int Negatives => _order.Length - Positives;
+
+    /// <summary>The distinct scores, highest first.</summary>
+    public IReadOnlyList<Level> Levels => _levels;
+
+    /// <summary>Ranks rows. Returns null when only one class occurs or a score is NaN.</summary>
+    /// <param name="scores">One score per row. The array is sorted in place.</param>
+    /// <param name="isPositive">Whether each row is positive.</param>
+    public static RankedScores? Of(float[] scores, bool[] isPositive) =>
+        isPositive.Contains(true) && isPositive.Contains(false) && !scores.Any(float.IsNaN)
+            ? new RankedScores(scores, isPositive)
+            : null;
+
+    /// <summary>Computes the probability that a positive row scores above a negative one; ties count half (Mann and Whitney 1947).</summary>
+    public double RocAuc()
+    {
+        // Twice the number of ordered pairs is an integer, so the sum is exact.
+        var (pairs, above) = (0L, default(Level));
+        foreach (var level in _levels)
+        {
+            pairs +=
+                (long)(level.FalsePositives - above.FalsePositives)
+                * ((long)level.TruePositives + above.TruePositives);
+            above = level;
+        }
+        return pairs / (2.0 * Positives * Negatives);
+    }
+
+    /// <summary>Computes PR AUC as scikit-learn's <c>average_precision_score</c> does: each level's precision, weighted by the recall it adds.</summary>
+    public double AveragePrecision()
+    {
+        var (sum, found) = (0.0, 0);
+        foreach (var level in _levels)
+        {
+            sum += (level.TruePositives - found) * level.Precision;
+            found = level.TruePositives;
+        }
+        return sum / Positives;
+    }
+
+    /// <summary>Adds each row's influence on both areas: the derivative of the area with respect to the row's weight.</summary>
+    public void AddInfluence(Span<double> rocAuc, Span<double> prAuc)
+    {
+        var (roc, pr) = (RocAuc(), AveragePrecision());
+
+        // A row changes the precision of its own level and of every level below it.
+        var (gain, dilution) = (0.0, 0.0);
+        for (var i = _levels.Count - 1; i >= 0; i--)
+        {
+            var (level, above) = (_levels[i], i == 0 ? default : _levels[i - 1]);
+            var weight = (double)(level.TruePositives - above.TruePositives) / level.Rows;
+            gain += weight;
+            dilution += weight * level.Precision;
+
+            var positivesAbove = ((double)level.TruePositives + above.TruePositives) / 2;
+            var negativesAbove = ((double)level.FalsePositives + above.FalsePositives) / 2;
+            foreach (var row in _order.AsSpan(above.Rows..level.Rows))
+            {
+                if (_isPositive[row])
+                {
+                    rocAuc[row] += (1 - (negativesAbove / Negatives) - roc) / Positives;
+                    prAuc[row] += (level.Precision - pr + gain - dilution) / Positives;
+                }
+                else
+                {
+                    rocAuc[row] += ((positivesAbove / Positives) - roc) / Negatives;
+                    prAuc[row] -= dilution / Positives;
+                }
+            }
+        }
+    }
+
+    /// <summary>A distinct score, with the positive and negative rows that score at least as high.</summary>
+    internal readonly record struct Level(float Score, int TruePositives, int FalsePositives)
+    {
+        public int Rows => TruePositives + FalsePositives;
+
+        public double Precision => (double)TruePositives / Rows;
+    }
+}

@@ -1,0 +1,202 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using static OrleansMl.Core.Training.Metrics.RankedScores;
+
+namespace OrleansMl.Core.Training.Metrics;
+
+/// <summary>Tunes decision thresholds on predictions for rows that the model was not trained on.</summary>
+public static class ThresholdTuning
+{
+    /// <summary>With fewer rows of a class, the tuned value is mostly noise.</summary>
+    private const int FewRows = 10;
+
+    private const int MaxDecimals = 15;
+
+    /// <summary>Returns whether a model has a threshold that is still to be tuned.</summary>
+    public static bool IsNeeded(ModelPlan model)
+    {
+        ArgumentNullException.ThrowIfNull(model);
+        return model.Heads.Any(head => head.ThresholdGoal is not null);
+    }
+
+    /// <summary>Returns the model with its thresholds tuned, and applies them to <paramref name="heldOut"/>.</summary>
+    /// <param name="model">The model.</param>
+    /// <param name="heldOut">Its predictions for validation rows or out-of-fold rows, never test rows.</param>
+    /// <param name="source">Names these rows in messages, such as <c>validation rows</c>.</param>
+    public static ModelPlan Tune(ModelPlan model, ModelMetrics heldOut, string source)
+    {
+        ArgumentNullException.ThrowIfNull(model);
+        ArgumentNullException.ThrowIfNull(heldOut);
+        var rows = $"{heldOut.Examples:N0} {source}";
+        List<HeadPlan> heads =
+        [
+            .. model.Heads.Select(
+                (head, i) =>
+                    head.ThresholdGoal is { } goal
+                        ? head with
+                        {
+                            Threshold = Tune(
+                                head,
+                                goal,
+                                heldOut.Classes(i).Predictions.RankPositive(),
+                                rows
+                            ),
+                            ThresholdGoal = null,
+                        }
+                        : head
+            ),
+        ];
+        heldOut.UseThresholds(heads);
+        return model with { Heads = heads };
+    }
+
+    /// <summary>Copies the thresholds of a tuned model to a model with the same outputs, such as a member of its ensemble.</summary>
+    public static ModelPlan CopyTo(ModelPlan member, ModelPlan tuned)
+    {
+        ArgumentNullException.ThrowIfNull(member);
+        ArgumentNullException.ThrowIfNull(tuned);
+        return member with
+        {
+            Heads =
+            [
+                .. member.Heads.Zip(
+                    tuned.Heads,
+                    (head, source) =>
+                        head with
+                        {
+                            Threshold = source.Threshold,
+                            ThresholdGoal = null,
+                        }
+                ),
+            ],
+        };
+    }
+
+    /// <summary>States an output's threshold and where it comes from, in a sentence.</summary>
+    public static string Describe(string output, DecisionThreshold threshold)
+    {
+        ArgumentNullException.ThrowIfNull(threshold);
+        return $"Decision threshold of '{output}': '{threshold.PositiveClass}' is predicted when its probability is above {threshold.Value} ({threshold.Reason}).";
+    }
+
+    private static DecisionThreshold Tune(
+        HeadPlan head,
+        ThresholdConfig goal,
+        RankedScores? ranked,
+        string rows
+    )
+    {
+        var positive = head.PositiveClass ?? 1;
+        var untuned = new DecisionThreshold
+        {
+            Value = BinaryMetrics.DefaultThreshold,
+            PositiveClass = head.Labels()[positive],
+            PositiveIndex = positive,
+            Reason = "the default",
+        };
+        if (ranked is null)
+            return untuned with
+            {
+                Warning =
+                    $"The threshold of '{head.Name}' could not be tuned and stays at 0.5: tuning needs both classes among the {rows}, and at most {ClassPredictions.MaxScores:N0} rows. Use more validation rows, or cross_validation.",
+            };
+
+        // A probability of exactly 0 is above no threshold. The first candidate predicts no row as positive.
+        List<Level> levels = [new(1, 0, 0), .. ranked.Levels.Where(level => level.Score > 0)];
+        var (best, aim, missed) = Choose(goal, levels, ranked.Positives);
+        var next = ranked.Levels.ElementAtOrDefault(best).Score;
+        var level = levels[best];
+        var reached =
+            $"precision {(level.Rows == 0 ? 0 : level.Precision):0.###}, recall {(double)level.TruePositives / ranked.Positives:0.###}";
+        var tuned = untuned with
+        {
+            Value = Between(next, level.Score),
+            Reason = $"tuned for {aim} on {rows}: {reached}",
+        };
+
+        if (missed is not null)
+            return tuned with
+            {
+                Warning =
+                    $"No threshold of '{head.Name}' reaches {missed} on the {rows}; the closest one is used ({reached}). Lower the target or improve the model.",
+            };
+        if (level.Rows == 0 || next == 0 && level.FalsePositives == ranked.Negatives)
+            return tuned with
+            {
+                Warning =
+                    $"The tuned threshold of '{head.Name}' predicts the same class for all {rows}, so the model decides nothing. Check the target or the costs.",
+            };
+
+        var support = Math.Min(ranked.Positives, ranked.Negatives);
+        if (goal.Precision is not null)
+            support = Math.Min(support, level.Rows);
+        return support >= FewRows
+            ? tuned
+            : tuned with
+            {
+                Warning =
+                    $"The tuned threshold of '{head.Name}' rests on only {support} of the {rows} and may miss its goal on new rows. Use more validation rows or cross_validation, or a less extreme target.",
+            };
+    }
+
+    /// <summary>Returns the index of the best level, the aim in words, and the target if no level reaches it. Ties go to the higher threshold.</summary>
+    private static (int Index, string Aim, string? Missed) Choose(
+        ThresholdConfig goal,
+        List<Level> levels,
+        int positives
+    )
+    {
+        if (goal.Recall is { } recall)
+            return Constrained($"recall ≥ {recall}", recall, Recall, Precision);
+        if (goal.Precision is { } precision)
+            return Constrained($"precision ≥ {precision}", precision, Precision, Recall);
+        if (goal.Maximize is not null)
+            return (
+                Best(level => 2.0 * level.TruePositives / ((double)level.Rows + positives)),
+                "the best F1",
+                null
+            );
+
+        var (falseAlarm, miss) = (goal.FalsePositiveCost ?? 1, goal.FalseNegativeCost ?? 1);
+        return (
+            Best(level => (miss * level.TruePositives) - (falseAlarm * level.FalsePositives)),
+            $"the lowest cost at {falseAlarm} per false positive and {miss} per false negative",
+            null
+        );
+
+        double Recall(Level level) => (double)level.TruePositives / positives;
+
+        static double Precision(Level level) => level.Rows == 0 ? 0 : level.Precision;
+
+        int Best<T>(Func<Level, T> merit) =>
+            Enumerable.Range(0, levels.Count).MaxBy(i => merit(levels[i]));
+
+        (int, string, string?) Constrained(
+            string aim,
+            double target,
+            Func<Level, double> bounded,
+            Func<Level, double> free
+        )
+        {
+            var best = Best(level => (Math.Min(bounded(level), target), free(level)));
+            return (best, aim, bounded(levels[best]) >= target ? null : aim);
+        }
+    }
+
+    /// <summary>
+    /// Returns the shortest decimal in the middle half of the gap between two scores. Serving rounds probabilities differently from training,
+    /// so a threshold that lay on a score could flip its rows.
+    /// </summary>
+    private static float Between(float low, float high)
+    {
+        var (middle, quarter) = (((double)low + high) / 2, ((double)high - low) / 4);
+        for (var decimals = 1; decimals <= MaxDecimals; decimals++)
+        {
+            var rounded = (float)Math.Round(middle, decimals);
+            if (Math.Abs(rounded - middle) <= quarter && rounded < high)
+                return rounded;
+        }
+        return low;
+    }
+}

@@ -1,0 +1,43 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Core.Training.Metrics;
+
+/// <summary>Finds what training stored about the outputs of a version.</summary>
+public static class TrainedOutputs
+{
+    /// <summary>Returns an output's baseline, its positive class and its predictions for a split; null when the version has none.</summary>
+    public static OutputSummary? Find(
+        ModelVersionSnapshot version,
+        string output,
+        string split = "train"
+    )
+    {
+        ArgumentNullException.ThrowIfNull(version);
+        if (version.Evaluations.FirstOrDefault(e => e.Split == split) is not { } evaluation)
+            return null;
+        if (evaluation.Outputs.TryGetValue(output, out var summary))
+            return summary;
+
+        // Release 0.2.0 stored only a confusion matrix, of the first output that has classes.
+        var first = version.Signature.Outputs.FirstOrDefault(tensor =>
+            !tensor.Datatype.StartsWith("FP", StringComparison.Ordinal)
+        );
+        return first?.Name == output && evaluation.Labels.Count > 0
+            ? new OutputSummary
+            {
+                Classes = evaluation.Labels,
+                TrainingCounts =
+                    split != "train"
+                        ? []
+                        : [.. evaluation.ConfusionMatrix.Select(row => row.Sum())],
+                PredictedCounts =
+                [
+                    .. evaluation.Labels.Select(
+                        (_, c) => evaluation.ConfusionMatrix.Sum(row => row[c])
+                    ),
+                ],
+            }
+            : null;
+    }
+}
