@@ -3,6 +3,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Leakage;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Core.Training.Sharing;
@@ -156,6 +157,11 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             Evaluations = evaluations,
             Progress = trainer.Progress,
             TrainingSeconds = trainer.Seconds,
+            // Online training learns from events, not from the dataset's rows.
+            Warnings =
+                job.IsTrial || plan.Online is not null
+                    ? null
+                    : [.. LeakageChecks.Run(_reader, job, plan, evaluations, observer.Stop)],
             Notes =
             [
                 .. plan.Notes,

@@ -14,6 +14,7 @@ return await BenchCommand.RunAsync(
         ["tables"] = TablesBench.RunAsync,
         ["auto"] = AutoBench.RunAsync,
         ["validation"] = ValidationBench.RunAsync,
+        ["leakage"] = LeakageBench.RunAsync,
         ["trees"] = TreesBench.RunAsync,
         ["learning"] = LearningOnBench.RunAsync,
         ["features"] = FeaturesBench.RunAsync,

@@ -4,16 +4,23 @@ using NATS.Client.JetStream;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Bridges.Events;
 
 /// <summary>
-/// Topic → JetStream: publishes each event with its id as <c>Nats-Msg-Id</c>; the group's position is committed once the stream has
+/// Topic → JetStream: publishes each event with a <c>Nats-Msg-Id</c> from <see cref="NatsEventIds"/>; the group's position is committed once the stream has
 /// acknowledged. What was published before that is a duplicate to JetStream for two minutes or what the stream's duplicate window is;
 /// <see cref="NatsSentEvents"/> knows it later, too. An event that the broker never takes, for its size, is the group's dead letter.
 /// </summary>
 internal sealed class NatsForwarder : IEventHandler
 {
+    /// <summary>Header of an event's id in its topic.</summary>
+    public const string EventIdHeader = "Oml-Id";
+
+    /// <summary>Header of the topic that an event was forwarded from.</summary>
+    public const string TopicHeader = "Oml-Topic";
+
     /// <summary>Header of an event's key.</summary>
     public const string KeyHeader = "Oml-Key";
 
@@ -37,14 +44,21 @@ internal sealed class NatsForwarder : IEventHandler
     private readonly TimeProvider _time;
     private readonly NatsLink _link;
     private readonly NatsOptions _options;
+    private readonly IClusterUpgrade _upgrade;
     private readonly NatsSentEvents _sent;
     private readonly Dictionary<GroupId, NatsRoute> _routes;
 
     // Where each partition goes on after what this process has published.
     private readonly ConcurrentDictionary<(GroupId Group, int Partition), long> _next = new();
 
-    public NatsForwarder(NatsLink link, NatsOptions options, TimeProvider time)
+    public NatsForwarder(
+        NatsLink link,
+        NatsOptions options,
+        IClusterUpgrade upgrade,
+        TimeProvider time
+    )
     {
+        _upgrade = upgrade;
         _time = time;
         _link = link;
         _options = options;
@@ -67,17 +81,29 @@ internal sealed class NatsForwarder : IEventHandler
     )
     {
         var id = new GroupId(group.Topic, group.Group);
-        var subject = _routes[id].Subject!;
+        var route = _routes[id];
         var partition = (id, events[0].Partition);
         // Anything else than the next events may have been published before: by a silo that died, or by this one while the database was away.
         var isNext = _next.TryRemove(partition, out var next) && next == events[0].Position;
         var sent = isNext
             ? new HashSet<string>()
-            : await FindSentAsync(subject, events[0].PublishedAt, cancellationToken);
+            : await FindSentAsync(route.Subject!, events[0].PublishedAt, cancellationToken);
+
+        // A silo of release 0.2.0 would take a qualified id for a new event, and bridges in both directions would loop.
+        var qualifies = await _upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
         foreach (var e in events)
         {
-            if (!sent.Contains(Uri.EscapeDataString(e.Message.Id)))
-                await PublishAsync(subject, e.Message, cancellationToken);
+            var (qualified, unqualified) = (
+                NatsEventIds.MessageId(route, e),
+                NatsEventIds.UnqualifiedMessageId(e)
+            );
+            if (!sent.Contains(qualified) && !sent.Contains(unqualified))
+                await PublishAsync(
+                    route,
+                    e.Message,
+                    qualifies ? qualified : null,
+                    cancellationToken
+                );
         }
         _next[partition] = events[^1].Position + 1;
         return [];
@@ -107,16 +133,21 @@ internal sealed class NatsForwarder : IEventHandler
     }
 
     private async Task PublishAsync(
-        string subject,
+        NatsRoute route,
         EventMessage message,
+        string? qualifiedId,
         CancellationToken cancellationToken
     )
     {
+        var (subject, eventId) = (route.Subject!, Uri.EscapeDataString(message.Id));
         var headers = new NatsHeaders
         {
-            [IdHeader] = Uri.EscapeDataString(message.Id),
+            [IdHeader] = qualifiedId ?? eventId,
+            [EventIdHeader] = eventId,
             [EncodedHeader] = "1",
         };
+        if (qualifiedId is not null)
+            headers[TopicHeader] = route.Topic;
         if (message.Key is not null)
             headers[KeyHeader] = Uri.EscapeDataString(message.Key);
         if (message.Type.Length > 0)

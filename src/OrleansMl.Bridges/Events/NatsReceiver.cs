@@ -221,14 +221,15 @@ internal sealed partial class NatsReceiver(
     private static long Sequence(INatsJSMsg<byte[]> message) =>
         (long)message.Metadata!.Value.Sequence.Stream;
 
-    private static LoggedEvent Event(INatsJSMsg<byte[]> message, long made) =>
+    private LoggedEvent Event(INatsJSMsg<byte[]> message, long made) =>
         new(0, Sequence(message), message.Metadata!.Value.Timestamp, Message(message, made));
 
-    private static EventMessage Message(INatsJSMsg<byte[]> message, long made)
+    private EventMessage Message(INatsJSMsg<byte[]> message, long made)
     {
         var data = message.Data ?? [];
         var id =
-            Header(message, NatsForwarder.IdHeader)
+            ForwardedId(message)
+            ?? Header(message, NatsForwarder.IdHeader)
             ?? $"{message.Metadata!.Value.Stream}:{made}:{Sequence(message)}";
         return new EventMessage
         {
@@ -239,6 +240,13 @@ internal sealed partial class NatsReceiver(
             IsJson = IsJson(data),
         };
     }
+
+    /// <summary>Returns the event id of a message that a bridge has published; null for any other message.</summary>
+    private string? ForwardedId(INatsJSMsg<byte[]> message) =>
+        Header(message, NatsForwarder.EventIdHeader) is { } id
+        && Header(message, NatsForwarder.TopicHeader) is { } topic
+            ? NatsEventIds.EventId(id, topic, route.Topic)
+            : null;
 
     private static string? Header(INatsJSMsg<byte[]> message, string name) =>
         message.Headers is { } headers

@@ -85,7 +85,12 @@ internal sealed class NatsSentEvents(INatsJSContext jetStream, int limit = 50_00
         )
         {
             any = true;
-            if (message.Headers?.TryGetLastValue(NatsForwarder.IdHeader, out var id) == true)
+            // Another publisher's message is none of our events, whatever its id.
+            if (
+                message.Headers is { } headers
+                && headers.ContainsKey(NatsForwarder.EncodedHeader)
+                && headers.TryGetLastValue(NatsForwarder.IdHeader, out var id)
+            )
                 ids.Add(id);
         }
         return any;

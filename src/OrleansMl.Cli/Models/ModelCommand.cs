@@ -1,4 +1,7 @@
 using System.CommandLine;
+using OrleansMl.Cli.Training;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models;
 
 namespace OrleansMl.Cli.Models;
 
@@ -93,6 +96,8 @@ internal static class ModelCommand
             {
                 var snapshot = await session.Client.Models.GetAsync(name, session.Stopping);
                 session.Result(snapshot, () => ModelText.Show(session, snapshot));
+                if (!session.Json)
+                    await ShowWarningsAsync(session, snapshot);
                 return ExitCodes.Done;
             }
             var version = await session.Client.Models.GetVersionAsync(
@@ -103,6 +108,28 @@ internal static class ModelCommand
             session.Result(version, () => ModelText.Show(session, version));
             return ExitCodes.Done;
         });
+    }
+
+    /// <summary>Prints the warnings of the version that serves and of the newest version.</summary>
+    private static async Task ShowWarningsAsync(CliSession session, ModelSnapshot model)
+    {
+        var served = model.Aliases.GetValueOrDefault(
+            PromotionPolicy.ChampionAlias,
+            model.LatestVersion
+        );
+        foreach (var number in new[] { served, model.LatestVersion }.Distinct())
+        {
+            var version = await session.Client.Models.GetVersionAsync(
+                model.Name,
+                $"{number}",
+                session.Stopping
+            );
+            if (version.Warnings is not { Count: > 0 })
+                continue;
+
+            session.Line($"{version.Id} has warnings:");
+            RunText.Warnings(session, version.Warnings);
+        }
     }
 
     private static string Aliases(IReadOnlyDictionary<string, int> aliases) =>

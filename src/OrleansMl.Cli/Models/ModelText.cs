@@ -64,6 +64,7 @@ internal static class ModelText
         RunText.Evaluations(session, version.Evaluations);
         RunText.Effect(session, version.Evaluations);
         RunText.Notes(session, version.Notes);
+        RunText.Warnings(session, version.Warnings);
         RunText.Promotion(session, version.Promotion);
         session.Line($"{(version.Pipeline is null ? "onnx" : "document")} {version.Onnx}");
         if (version.Weights is { } weights)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Cli.Models;
 
@@ -38,6 +39,8 @@ internal static class TrafficText
             session.Line(
                 $"canary {canary.Candidate} beside {canary.Stable}: {canary.Phase}, step {canary.Step}, share {TextFormat.Number(canary.Share)} since {TextFormat.Time(canary.Since)}{(canary.Reason.Length > 0 ? $": {canary.Reason}" : "")}"
             );
+        if (traffic is { Canary.Phase: CanaryPhase.Running, Policy.Canary: { } policy })
+            session.Line(CanaryWait.Describe(policy, traffic.Canary));
         foreach (
             var decision in traffic.Decisions.OrderByDescending(d => d.At).Take(ShownDecisions)
         )

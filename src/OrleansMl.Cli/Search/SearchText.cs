@@ -1,3 +1,4 @@
+using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Search;
 
@@ -69,6 +70,7 @@ internal static class SearchText
             session.Line($"trial {failed.Number} ({failed.Space}): {failed.Error}");
         foreach (var note in state.Notes)
             session.Line($"note: {note}");
+        RunText.Warnings(session, state.Warnings);
 
         void Add(
             string trial,

@@ -75,6 +75,7 @@ internal static class RunFollower
             );
             RunText.Evaluations(session, run.Evaluations);
             RunText.Notes(session, [.. run.Notes.Except(told)]);
+            RunText.Warnings(session, run.Warnings);
             RunText.Promotion(session, run.Promotion);
             return;
         }

@@ -47,6 +47,7 @@ internal static class RunText
         Evaluations(session, run.Evaluations);
         Effect(session, run.Evaluations);
         Notes(session, run.Notes);
+        Warnings(session, run.Warnings);
         Promotion(session, run.Promotion);
     }
 
@@ -85,6 +86,18 @@ internal static class RunText
     {
         foreach (var note in notes)
             session.Line($"note: {note}");
+    }
+
+    /// <summary>Prints warnings as a block of their own, so that they stand out from the notes.</summary>
+    public static void Warnings(CliSession session, IReadOnlyList<TrainingWarning>? warnings)
+    {
+        if (warnings is not { Count: > 0 })
+            return;
+
+        session.Line("");
+        foreach (var warning in warnings)
+            session.Line($"WARNING ({warning.Code}): {warning.Message}");
+        session.Line("");
     }
 
     /// <summary>Whether the alias moved to the new version, and why.</summary>

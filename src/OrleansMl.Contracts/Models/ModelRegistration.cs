@@ -60,4 +60,8 @@ public sealed record ModelRegistration
     /// <summary>Of an imported version: why its calls never run together, as it was found when the version was registered; empty: they may. Null: it was not tried then, and every silo that loads the version tries it.</summary>
     [Id(13)]
     public string? Unbatched { get; init; }
+
+    /// <summary>The findings of the leakage and sanity checks; null if they did not run.</summary>
+    [Id(14)]
+    public IReadOnlyList<Training.TrainingWarning>? Warnings { get; init; }
 }

@@ -56,4 +56,8 @@ public sealed record ModelVersionSnapshot
     /// <summary>Of an imported version: why its calls never run together, as it was found when the version was registered; empty: they may. Null: it was not tried then, and every silo that loads the version tries it.</summary>
     [Id(12)]
     public string? Unbatched { get; init; }
+
+    /// <summary>The findings of the leakage and sanity checks of its training; null if it was not checked, as imported and federated versions are not.</summary>
+    [Id(13)]
+    public IReadOnlyList<Training.TrainingWarning>? Warnings { get; init; }
 }

@@ -78,4 +78,7 @@ public sealed record SearchState
 
     /// <summary>What people should know.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>The findings of the leakage and sanity checks of the final model; null until it is trained.</summary>
+    public IReadOnlyList<Training.TrainingWarning>? Warnings { get; init; }
 }

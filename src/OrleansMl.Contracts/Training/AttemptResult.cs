@@ -40,4 +40,8 @@ public sealed record AttemptResult
     /// <summary>What people should know of the training, a sentence each.</summary>
     [Id(8)]
     public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>The findings of the leakage and sanity checks; null if they did not run.</summary>
+    [Id(9)]
+    public IReadOnlyList<TrainingWarning>? Warnings { get; init; }
 }

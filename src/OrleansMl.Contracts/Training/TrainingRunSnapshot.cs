@@ -80,4 +80,8 @@ public sealed record TrainingRunSnapshot
     /// <summary>What people should know of the run, a sentence each: rows that were left out, defaults that the data chose, an alias that stayed.</summary>
     [Id(18)]
     public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>The findings of the leakage and sanity checks; null until the run has a model, and if they did not run.</summary>
+    [Id(19)]
+    public IReadOnlyList<TrainingWarning>? Warnings { get; init; }
 }

@@ -7,6 +7,11 @@ namespace OrleansMl.Core.Comparing;
 /// <summary>How a version takes over step by step.</summary>
 public sealed record CanaryKeys
 {
+    /// <summary>With the default hold of 10 minutes, this is one day.</summary>
+    private const int IdleHolds = 144;
+
+    private static readonly TimeSpan DefaultMaxWait = TimeSpan.FromDays(1);
+
     /// <summary>Its shares.</summary>
     [Key("Its share of the calls, step by step.")]
     [Range(0, 1, Above = true)]
@@ -25,11 +30,22 @@ public sealed record CanaryKeys
 
     /// <summary>How long a step waits for them.</summary>
     [Key(
-        "How long a step waits for these calls; then it is judged by those that came, even by none.",
-        Unset = "1d"
+        "How long each step waits for these requests; then it is evaluated on those that arrived, even on none.",
+        Unset = "1d; if the model receives no request at all, the whole canary ends after 144 times hold, at most 1d"
     )]
     [Form(typeof(SpanRule))]
-    public TimeSpan MaxWait { get; init; } = TimeSpan.FromDays(1);
+    public TimeSpan? MaxWait { get; init; }
+
+    /// <summary>Returns after how long without any request to the model the remaining steps are skipped; null if <see cref="MaxWait"/> says how long to wait.</summary>
+    public TimeSpan? GetIdleTimeout() =>
+        MaxWait is null
+            ? TimeSpan.FromSeconds(
+                Math.Max(
+                    Hold.TotalSeconds,
+                    Math.Min(IdleHolds * Hold.TotalSeconds, DefaultMaxWait.TotalSeconds)
+                )
+            )
+            : null;
 
     /// <summary>As a model's traffic has it.</summary>
     /// <param name="version">The version.</param>
@@ -42,6 +58,6 @@ public sealed record CanaryKeys
             Steps = Steps,
             HoldSeconds = Hold.TotalSeconds,
             MinRequests = MinRequests,
-            MaxWaitSeconds = MaxWait.TotalSeconds,
+            MaxWaitSeconds = (MaxWait ?? DefaultMaxWait).TotalSeconds,
         };
 }

@@ -18,6 +18,14 @@ public sealed record PromoteDocument : EvaluateDocument
     [Words("better", "not_worse", "any")]
     public PromotionDemand If { get; init; }
 
+    /// <summary>Promotion rules; null if there are none.</summary>
+    [Key(
+        "Rules over the metrics and warnings of the version's training, such as warnings.target_leakage == 0. All must hold, in addition to 'if'.",
+        Unset = "none"
+    )]
+    [Form(typeof(PromotionRulesRule))]
+    public IReadOnlyList<string>? When { get; init; }
+
     /// <summary>The latency budget.</summary>
     [Key("Milliseconds that 99 of 100 calls of one row must stay below.", Unset = "no bound")]
     [Range(0.001, 60_000)]

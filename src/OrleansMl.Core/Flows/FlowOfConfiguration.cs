@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
 
 namespace OrleansMl.Core.Flows;
 
@@ -67,13 +68,7 @@ public static class FlowOfConfiguration
                     ("with", trained)
                 )
             ),
-            (
-                "champion",
-                Map(
-                    ("do", Word("promote")),
-                    ("with", Map(("model", Word("${train.version}")), ("if", Word("not_worse"))))
-                )
-            )
+            ("champion", Map(("do", Word("promote")), ("with", PromotionOf(read))))
         );
         var triggers = new SequenceNode(1, 1, [Map(("dataset", Word(dataset)))]);
         return DocumentWriter.Write(
@@ -85,6 +80,34 @@ public static class FlowOfConfiguration
                     ("steps", steps)
                 )
         );
+    }
+
+    /// <summary>Keeps the configuration's rules on warnings: a comparison would favor a version with leakage.</summary>
+    private static MappingNode PromotionOf(MappingNode configuration)
+    {
+        DocumentNode[] rules =
+        [
+            .. (
+                Find(Find(configuration, "promotion"), "when") is SequenceNode list
+                    ? list.Items
+                    : []
+            ).Where(item =>
+                item is ScalarNode rule
+                && PromotionRule.TryParse(rule.Text, out var parsed, out _)
+                && parsed.TestsWarnings
+            ),
+        ];
+        (string, DocumentNode)[] keys =
+        [
+            ("model", Word("${train.version}")),
+            ("if", Word("not_worse")),
+        ];
+        return rules.Length == 0
+            ? Map(keys)
+            : Map([.. keys, ("when", new SequenceNode(1, 1, rules))]);
+
+        static DocumentNode? Find(DocumentNode? node, string key) =>
+            (node as MappingNode)?.Entries.FirstOrDefault(entry => entry.Key.Text == key).Value;
     }
 
     private static ScalarNode Word(string text) => new(1, 1, text, Quoted: false);

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Numerics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using OrleansMl.Core.Documents;
@@ -166,10 +168,25 @@ public sealed partial class StepInput
             SequenceNode list => JsonSerializer.SerializeToElement(list.Items.Select(ToJson)),
             ScalarNode { IsNull: true } => JsonSerializer.SerializeToElement<object?>(null),
             ScalarNode { Boolean: { } flag } => JsonSerializer.SerializeToElement(flag),
-            ScalarNode { Number: { } number } when double.IsFinite(number) =>
-                JsonSerializer.SerializeToElement(number),
+            ScalarNode { Number: { } number } scalar when double.IsFinite(number) => ToJsonNumber(
+                scalar.Text,
+                number
+            ),
             var scalar => JsonSerializer.SerializeToElement(((ScalarNode)scalar).Text),
         };
+
+    // A double would round integers above 2^53, such as 64-bit ids.
+    private static JsonElement ToJsonNumber(string text, double number) =>
+        BigInteger.TryParse(
+            text,
+            NumberStyles.AllowLeadingSign,
+            CultureInfo.InvariantCulture,
+            out var integer
+        )
+            ? JsonSerializer.Deserialize<JsonElement>(
+                integer.ToString(CultureInfo.InvariantCulture)
+            )
+            : JsonSerializer.SerializeToElement(number);
 
     private static IEnumerable<string> NamesIn(string text) =>
         Place().Matches(text).Select(match => match.Groups["name"].Value);

@@ -1,14 +1,19 @@
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Documents.Expressions;
 
 namespace OrleansMl.Core.Models;
 
-/// <summary>A metric that a promotion rule names: <c>[champion.][split.]metric</c>.</summary>
+/// <summary>A metric that a promotion rule names: <c>[champion.][split.]metric</c>, or a count of warnings: <c>[champion.]warnings[.code]</c>.</summary>
 /// <param name="OfChampion">A metric of the champion.</param>
 /// <param name="Split">The split it was measured on; null: test, else validation, else cross_validation.</param>
-/// <param name="Metric">The metric's name.</param>
+/// <param name="Metric">The metric's name, or the warning code; empty for all warnings.</param>
 internal sealed record PromotionMetric(bool OfChampion, string? Split, string Metric)
 {
     private static readonly string[] Splits = ["train", "validation", "test", "cross_validation"];
+
+    /// <summary>Whether the name counts warnings.</summary>
+    public bool CountsWarnings { get; private init; }
 
     /// <summary>Reads a name.</summary>
     /// <exception cref="ExpressionException">It names no metric.</exception>
@@ -18,6 +23,8 @@ internal sealed record PromotionMetric(bool OfChampion, string? Split, string Me
         var ofChampion = parts[0] == PromotionPolicy.ChampionAlias;
         if (ofChampion)
             parts = parts[1..];
+        if (parts is ["warnings", .. var code])
+            return OfWarnings(name, ofChampion, code);
         if (parts.Length > 1 && !Splits.Contains(parts[0]))
             throw new ExpressionException(
                 name.At,
@@ -29,5 +36,18 @@ internal sealed record PromotionMetric(bool OfChampion, string? Split, string Me
                 name.At,
                 $"'{name.Text}' is not a metric: expected [champion.][split.]metric, for example champion.test.accuracy."
             );
+    }
+
+    private static PromotionMetric OfWarnings(Expression name, bool ofChampion, string[] parts)
+    {
+        // A misspelled code would count zero warnings and let every version pass.
+        var code = string.Join('.', parts);
+        if (parts.Length > 0 && !TrainingWarningCodes.All.Contains(code))
+            throw new ExpressionException(
+                name.At,
+                $"'{code}' is not a warning code{NearestName.Hint(code, TrainingWarningCodes.All)}"
+            );
+
+        return new PromotionMetric(ofChampion, null, code) { CountsWarnings = true };
     }
 }

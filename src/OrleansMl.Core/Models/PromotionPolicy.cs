@@ -37,18 +37,20 @@ public static class PromotionPolicy
     /// <param name="rules">The rules.</param>
     /// <param name="candidate">The new version's scores.</param>
     /// <param name="champion">The version behind <see cref="ChampionAlias"/>.</param>
+    /// <param name="warnings">The new version's warnings; null if it was not checked.</param>
     public static PromotionDecision? Decide(
         string alias,
         int? previous,
         IReadOnlyList<PromotionRule> rules,
         IReadOnlyList<Evaluation> candidate,
-        PromotionChampion? champion
+        PromotionChampion? champion,
+        IReadOnlyList<TrainingWarning>? warnings = null
     )
     {
         ArgumentNullException.ThrowIfNull(rules);
         if (rules.Count == 0)
             return null;
-        var verdicts = rules.Select(rule => rule.Evaluate(candidate, champion)).ToList();
+        var verdicts = rules.Select(rule => rule.Evaluate(candidate, champion, warnings)).ToList();
         return new PromotionDecision
         {
             Alias = alias,

@@ -8,7 +8,8 @@ namespace OrleansMl.Core.Models;
 /// A condition on a new version's scores, for example <c>accuracy &gt;= 0.9 and accuracy &gt;= champion.accuracy</c>.
 /// Comparisons (&gt;=, &lt;=, &gt;, &lt;, ==, !=) of sums and products of numbers and metrics, joined by and, or, not and parentheses. A metric
 /// is a name, with an optional split before it (<c>validation.loss</c>; without one: test, else validation), and with
-/// <c>champion.</c> before that for the version which has the alias champion now.
+/// <c>champion.</c> before that for the version which has the alias champion now. <c>warnings.CODE</c> is the number of
+/// warnings with that code, and <c>warnings</c> the number of all warnings.
 /// </summary>
 public sealed class PromotionRule
 {
@@ -25,11 +26,16 @@ public sealed class PromotionRule
     {
         Text = text;
         _root = ExpressionParser.Parse(text, Language);
-        Metrics = [.. _root.Names.Select(PromotionMetric.Of)];
+        var names = _root.Names.Select(PromotionMetric.Of).ToList();
+        Metrics = [.. names.Where(name => !name.CountsWarnings)];
+        TestsWarnings = names.Exists(name => name.CountsWarnings);
     }
 
     /// <summary>As written.</summary>
     public string Text { get; }
+
+    /// <summary>Whether the rule counts warnings.</summary>
+    public bool TestsWarnings { get; }
 
     /// <summary>The metrics that it names.</summary>
     internal IReadOnlyList<PromotionMetric> Metrics { get; }
@@ -65,15 +71,17 @@ public sealed class PromotionRule
 
     /// <summary>
     /// Judges a candidate. Without a champion, comparisons with it hold, under <c>not</c> too, so that they never keep
-    /// the first model back. An unknown metric, or one that is not a number, keeps the candidate back.
+    /// the first model back. An unknown metric, or one that is not a number, keeps the candidate back. So does a count of
+    /// warnings when <paramref name="warnings"/> is null, which means that the candidate was not checked.
     /// </summary>
     public PromotionVerdict Evaluate(
         IReadOnlyList<Evaluation> candidate,
-        PromotionChampion? champion
+        PromotionChampion? champion,
+        IReadOnlyList<TrainingWarning>? warnings = null
     )
     {
         ArgumentNullException.ThrowIfNull(candidate);
-        var trial = new Trial(candidate, champion);
+        var trial = new Trial(candidate, champion, warnings);
         var holds = trial.Evaluate(_root, negated: false) && !trial.Unknown;
         return new PromotionVerdict(
             holds,
@@ -81,7 +89,11 @@ public sealed class PromotionRule
         );
     }
 
-    private sealed class Trial(IReadOnlyList<Evaluation> candidate, PromotionChampion? champion)
+    private sealed class Trial(
+        IReadOnlyList<Evaluation> candidate,
+        PromotionChampion? champion,
+        IReadOnlyList<TrainingWarning>? warnings
+    )
     {
         public List<string> Findings { get; } = [];
 
@@ -164,6 +176,9 @@ public sealed class PromotionRule
             var who = metric.OfChampion
                 ? $"the champion, version {champion!.Version},"
                 : "the new version";
+            if (metric.CountsWarnings)
+                return CountWarnings(name, metric, who);
+
             foreach (
                 var split in metric.Split is null
                     ? ["test", "validation", "cross_validation"]
@@ -192,6 +207,34 @@ public sealed class PromotionRule
                 $"{who} has no metric {name.Text}; it has {(known.Count == 0 ? "none" : string.Join(", ", known))}"
             );
             return (null, "");
+        }
+
+        private (double? Value, string Text) CountWarnings(
+            Expression name,
+            PromotionMetric metric,
+            string who
+        )
+        {
+            if ((metric.OfChampion ? champion!.Warnings : warnings) is not { } all)
+            {
+                Findings.Add(
+                    $"{name.Text} is unknown because {who} was not checked for leakage (imported, federated, or trained by an earlier release)"
+                );
+                return (null, "");
+            }
+
+            var counted = all.Where(warning =>
+                    metric.Metric.Length == 0 || warning.Code == metric.Metric
+                )
+                .ToList();
+            var columns = string.Join(
+                ", ",
+                counted.Select(warning => warning.Column).OfType<string>().Distinct().Take(3)
+            );
+            return (
+                counted.Count,
+                $"{name.Text} {counted.Count}{(columns.Length > 0 ? $" ({columns})" : "")}"
+            );
         }
 
         private static string Figure(double value) => value.ToString("G6");

@@ -30,6 +30,9 @@ public sealed record AttemptInput
     /// <summary>Whether only the scores of the cross-validation are wanted, and no model.</summary>
     public bool JudgesOnly { get; init; }
 
+    /// <summary>Whether this is a search trial. Trials skip the leakage checks, which the search's final model gets.</summary>
+    public bool IsTrial { get; init; }
+
     /// <summary>Seconds of training that led to that checkpoint.</summary>
     public double TrainingSecondsBefore { get; init; }
 

@@ -41,4 +41,7 @@ public sealed record TrainingOutcome
 
     /// <summary>What people should know of the training, a sentence each: the plan's notes, then what the engine met, as rows that it left out.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>The findings of the leakage and sanity checks; null if they did not run.</summary>
+    public IReadOnlyList<TrainingWarning>? Warnings { get; init; }
 }

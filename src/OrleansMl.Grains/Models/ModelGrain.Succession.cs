@@ -11,10 +11,8 @@ internal sealed partial class ModelGrain
     {
         if (Find(_state.Current.Aliases, PromotionPolicy.ChampionAlias) is not { } number)
             return null;
-        return new PromotionChampion(
-            number,
-            (await ReadAsync(number, cancellationToken)).Evaluations
-        );
+        var champion = await ReadAsync(number, cancellationToken);
+        return new PromotionChampion(number, champion.Evaluations, champion.Warnings);
     }
 
     private async Task<ModelSuccession> SucceedAsync(

@@ -66,7 +66,8 @@ internal sealed partial class ModelGrain(
             Find(state.Aliases, registration.PromotionAlias),
             rules,
             registration.Evaluations,
-            rules.Count == 0 ? null : await FindChampionAsync(cancellationToken)
+            rules.Count == 0 ? null : await FindChampionAsync(cancellationToken),
+            registration.Warnings
         );
         var succession = await SucceedAsync(registration, decision, cancellationToken);
         decision = succession.Promotion;
@@ -98,6 +99,7 @@ internal sealed partial class ModelGrain(
             Pipeline = registration.Pipeline,
             Golden = registration.Golden,
             Notes = [.. registration.Notes, .. succession.Notes],
+            Warnings = registration.Warnings,
             Unbatched = registration.Unbatched,
         };
         await references.AddAsync(

@@ -54,6 +54,7 @@ internal sealed partial class TrainingRunGrain
                 Weights = result.Weights,
                 Evaluations = result.Evaluations,
                 Notes = result.Notes,
+                Warnings = result.Warnings,
             }
         );
         GrainTelemetry.AttemptsEnded.Add(
@@ -89,6 +90,7 @@ internal sealed partial class TrainingRunGrain
                 Version = version.Id,
                 Promotion = version.Promotion,
                 Evaluations = result.Evaluations,
+                Warnings = result.Warnings,
             }
         );
         return State.Current.Course.Directive;
@@ -155,6 +157,7 @@ internal sealed partial class TrainingRunGrain
             },
             Evaluations = result.Evaluations,
             Notes = result.Notes,
+            Warnings = result.Warnings,
             PromotionRules = spec.PromotionRules,
             PromotionAlias = spec.PromotionAlias,
             RegisteredBy = Owner,

@@ -353,6 +353,7 @@ internal sealed partial class TrainingRunGrain(
             Weights = state.Weights,
             CancelRequested = state.CancelRequested,
             Notes = state.Notes,
+            Warnings = state.Warnings,
         };
     }
 

@@ -90,6 +90,9 @@ internal sealed record TrainingRunState
     [Id(22)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    [Id(23)]
+    public IReadOnlyList<TrainingWarning>? Warnings { get; init; }
+
     /// <summary>What a run has in common with all work.</summary>
     [JsonIgnore]
     public WorkCourse Course

@@ -1,8 +1,11 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparing;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Comparing;
@@ -27,13 +30,19 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
             await SetAsync(model, null, work.Id, stop);
             await FindAsync(found.Model, stop);
             await SetAsync(model, keys.ToPolicy(version, found.Alias), work.Id, stop);
-            while (await FindAsync(found.Model, stop) is { } canary)
+            while (await FindAsync(found.Model, stop) is { Canary: { } canary } traffic)
             {
                 if (canary.Phase is CanaryPhase.Promoted)
                     return found with { Reason = $"{found.Reason}. As a canary, {canary.Reason}" };
                 if (canary.Phase is CanaryPhase.RolledBack)
                     return await EndedAsync(found, canary.Reason, stop);
-                await work.ReportAsync(canary.Step, keys.Steps.Count, "steps of the canary");
+
+                var waiting = await WaitOrEndIdleAsync(traffic, keys, work.Id, stop);
+                await work.ReportAsync(
+                    canary.Step,
+                    keys.Steps.Count,
+                    $"canary steps{(waiting is null ? "" : $"; {waiting}")}"
+                );
                 await Task.Delay(Pause, time, stop);
             }
             return await EndedAsync(
@@ -47,6 +56,50 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
             if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(work.Id), time))
                 await RollBackAsync(found.Model, work.Id);
             throw;
+        }
+    }
+
+    /// <summary>Promotes a canary whose model has been idle for too long, because further steps would test nothing.</summary>
+    /// <returns>What the canary is waiting for and until when; null if it is not waiting.</returns>
+    private async Task<string?> WaitOrEndIdleAsync(
+        TrafficSnapshot traffic,
+        CanaryKeys keys,
+        string work,
+        CancellationToken stop
+    )
+    {
+        if (
+            traffic
+            is not { Canary: { Phase: CanaryPhase.Running } canary, Policy.Canary: { } policy }
+        )
+            return null;
+        if (
+            keys.GetIdleTimeout() is not { } timeout
+            || traffic.Since is not { } began
+            || traffic.Arms.Any(arm => arm.Requests > 0)
+        )
+            return CanaryWait.Describe(policy, canary);
+        if (time.GetUtcNow() < began + timeout)
+            return $"the model has received no requests; if none arrive by {CanaryWait.Format(began + timeout)}, the version is promoted untested (see canary.max_wait)";
+
+        var command = new CanaryCommand
+        {
+            CommandId = $"{work}-idle",
+            Action = CanaryAction.Promote,
+            Reason =
+                $"it was not tested: the model received no requests for {SpanText.Format(timeout)}, so the remaining steps were skipped (set canary.max_wait to wait longer)",
+            By = $"work/{work}",
+        };
+        var grain = grains.GetGrain<IModelTrafficGrain>(traffic.Model);
+        try
+        {
+            await Patience.CallAsync(() => grain.CommandAsync(command, stop), time, stop);
+            return null;
+        }
+        catch (ConflictException error)
+        {
+            // The canary has just ended in another way, which the next poll reports.
+            return error.Message;
         }
     }
 
@@ -67,11 +120,11 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
                 Reason = $"its share of the calls was taken back: {reason}",
             };
 
-    private async Task<CanaryStatus?> FindAsync(ModelVersionId id, CancellationToken stop)
+    private async Task<TrafficSnapshot?> FindAsync(ModelVersionId id, CancellationToken stop)
     {
         var traffic = grains.GetGrain<IModelTrafficGrain>(id.Name);
         var seen = await Patience.CallAsync(() => traffic.GetAsync(stop), time, stop);
-        return seen.Canary?.Candidate == id.Version ? seen.Canary : null;
+        return seen.Canary?.Candidate == id.Version ? seen : null;
     }
 
     private async Task SetAsync(
@@ -99,7 +152,9 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
 
     private async Task RollBackAsync(ModelVersionId id, string work)
     {
-        if (await FindAsync(id, CancellationToken.None) is not { Phase: CanaryPhase.Running })
+        if (
+            await FindAsync(id, CancellationToken.None) is not { Canary.Phase: CanaryPhase.Running }
+        )
             return;
         var traffic = grains.GetGrain<IModelTrafficGrain>(id.Name);
         var command = new CanaryCommand

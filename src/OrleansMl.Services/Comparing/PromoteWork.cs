@@ -1,9 +1,12 @@
 using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Rollout;
 using OrleansMl.Services.Work;
 
@@ -16,6 +19,7 @@ public sealed class PromoteWork(
     ServedCalls served,
     VersionWarmUp warmUp,
     CanaryRollout rollout,
+    IClusterUpgrade upgrade,
     TimeProvider time
 ) : IWork<PromoteDocument, PromotedVersion>, IDerivedWork<PromoteDocument, PromotedVersion>
 {
@@ -25,13 +29,19 @@ public sealed class PromoteWork(
     private const int MaxReason = 500;
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<string>> FindInputsAsync(
+    public async Task<IReadOnlyList<string>> FindInputsAsync(
         PromoteDocument document,
         CancellationToken cancellationToken
     )
     {
         ArgumentNullException.ThrowIfNull(document);
-        return versions.FindAsync(document, document.Alias, cancellationToken);
+        if (document.When is not null)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Promotions with 'when'",
+                cancellationToken
+            );
+        return await versions.FindAsync(document, document.Alias, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -117,6 +127,18 @@ public sealed class PromoteWork(
                 IsPromoted = true,
                 Reason = "it has the alias already",
             };
+
+        // Rules come first: a version with target leakage would win the comparison.
+        var rules = await ApplyRulesAsync(id, ask, stop);
+        if (rules is { Promoted: false })
+            return new PromotedVersion
+            {
+                Model = id,
+                Alias = ask.Alias,
+                IsPromoted = false,
+                Reason = rules.Reason,
+            };
+
         var (deserves, reason) = (true, "no comparison was asked for");
         ModelComparison? comparison = null;
         if (ask.If is not PromotionDemand.Any)
@@ -155,7 +177,7 @@ public sealed class PromoteWork(
             Model = id,
             Alias = ask.Alias,
             IsPromoted = deserves,
-            Reason = reason,
+            Reason = rules is null || !deserves ? reason : $"{reason}. {rules.Reason}",
             Comparison = comparison,
             IsLasting = isLasting,
         };
@@ -169,6 +191,37 @@ public sealed class PromoteWork(
             found
         );
         return found;
+    }
+
+    /// <summary>Evaluates <c>when</c> as a training configuration's <c>promotion.when</c> is evaluated; null if there are no rules.</summary>
+    private async Task<PromotionDecision?> ApplyRulesAsync(
+        ModelVersionId id,
+        PromoteDocument ask,
+        CancellationToken stop
+    )
+    {
+        if (ask.When is not { } rules)
+            return null;
+
+        var model = grains.GetGrain<IModelGrain>(id.Name);
+        var version = (await model.GetVersionAsync(id.Version, stop))!;
+        var champion = await model.ResolveAsync(PromotionPolicy.ChampionAlias, stop) is { } number
+            ? await model.GetVersionAsync(number, stop)
+            : null;
+        return PromotionPolicy.Decide(
+            ask.Alias,
+            previous: null,
+            PromotionPolicy.Parse(rules),
+            version.Evaluations,
+            champion is null
+                ? null
+                : new PromotionChampion(
+                    champion.Id.Version,
+                    champion.Evaluations,
+                    champion.Warnings
+                ),
+            version.Warnings
+        );
     }
 
     /// <summary>Where people decide: proposes the version, and says how that stands. Null: it may take over.</summary>

@@ -12,7 +12,7 @@ public sealed class FlowOptions : ICheckedOptions
     /// <value>The default is none.</value>
     public IList<string> NotifyUrls { get; set; } = [];
 
-    /// <summary>A secret that notices are signed with, so that their receiver can tell them; empty: they are not signed.</summary>
+    /// <summary>The secret that webhooks are signed with: <c>whsec_</c> and a base64 key as in Standard Webhooks, or any string. Empty: they are not signed.</summary>
     /// <value>The default is empty.</value>
     public string NotifySecret { get; set; } = "";
 

@@ -1,5 +1,4 @@
 using System.Net.Http.Headers;
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Options;
@@ -7,11 +6,13 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>Tells somebody outside by a web request, again while he is away. It has the step's id, so that what comes twice can be told.</summary>
+/// <summary>Sends a webhook, and retries while the receiver is unavailable. Every attempt carries the same id, so that the receiver can deduplicate.</summary>
 public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
 {
     private const int MaxTries = 6;
-    private const int MaxAnswer = 200;
+    private const int ExcerptBytes = 200;
+    private static readonly TimeSpan ExcerptTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromHours(1);
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
     private readonly FlowOptions _options;
     private readonly TimeProvider _time;
@@ -26,7 +27,6 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
         _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false })
         {
             Timeout = TimeSpan.FromSeconds(30),
-            MaxResponseContentBufferSize = 1 << 16,
         };
     }
 
@@ -62,24 +62,31 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
             document.Tell?.ToJson(_ => default)
                 ?? JsonSerializer.SerializeToElement(new { id = call.Id })
         );
+
         var pause = FirstPause;
         for (var tries = 1; ; tries++)
         {
-            var (status, answer) = await SendAsync(url, call.Id, body, stop);
+            var (status, detail, retryAfter) = await SendAsync(url, call.Id, body, stop);
             if (status is >= 200 and < 300)
                 return new StepResult(JsonSerializer.SerializeToElement(new { status, tries }));
-            // Those who are busy or away may take it later; others said no.
-            var isLater = status is 0 or 408 or 429 or >= 500;
-            if (!isLater || tries == MaxTries)
+
+            var failure =
+                $"The webhook {url} {(status == 0 ? "did not respond" : $"returned status {status}")} in attempt {tries}";
+            var isTemporary = status is 0 or 408 or 429 or >= 500;
+            if (!isTemporary || tries == MaxTries)
+                throw new InvalidInputException($"{failure}: {detail}");
+            if (retryAfter > MaxRetryAfter)
                 throw new InvalidInputException(
-                    $"{url} got {(status == 0 ? "no answer" : $"the answer {status}")}: {answer}"
+                    $"{failure} with a Retry-After of {retryAfter.TotalSeconds:N0} s, but a step waits at most {MaxRetryAfter.TotalSeconds:N0} s. Send it later with 'oml work resume RUN'."
                 );
-            await Task.Delay(pause, _time, stop);
+
+            await Task.Delay(retryAfter > pause ? retryAfter : pause, _time, stop);
             pause *= 2;
         }
     }
 
-    private async Task<(int Status, string Answer)> SendAsync(
+    /// <summary>Makes one delivery attempt. The status is 0 if there was no response.</summary>
+    private async Task<(int Status, string Detail, TimeSpan RetryAfter)> SendAsync(
         string url,
         string id,
         byte[] body,
@@ -89,24 +96,61 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
         using var content = new ByteArrayContent(body);
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         using var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = content };
-        request.Headers.Add("Idempotency-Key", id);
-        if (_options.NotifySecret.Length > 0)
-            request.Headers.Add(
-                "X-Signature",
-                $"sha256={Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(_options.NotifySecret), body))}"
-            );
+        WebhookHeaders.Add(request.Headers, id, body, _options.NotifySecret, _time.GetUtcNow());
         try
         {
-            using var response = await _http.SendAsync(request, stop);
-            var text = await response.Content.ReadAsStringAsync(stop);
-            return ((int)response.StatusCode, text.Length <= MaxAnswer ? text : text[..MaxAnswer]);
+            // The status alone decides: a long, slow or undecodable body must not cause a second delivery.
+            using var response = await _http.SendAsync(
+                request,
+                HttpCompletionOption.ResponseHeadersRead,
+                stop
+            );
+            var detail = response.IsSuccessStatusCode ? "" : await ReadExcerptAsync(response, stop);
+            return ((int)response.StatusCode, detail, RetryAfterOf(response));
         }
-        catch (Exception error)
-            when (error is HttpRequestException or IOException
-                || (error is OperationCanceledException && !stop.IsCancellationRequested)
-            )
+        catch (Exception error) when (IsTransportError(error, stop))
         {
-            return (0, error.Message);
+            return (0, error.Message, TimeSpan.Zero);
         }
     }
+
+    private TimeSpan RetryAfterOf(HttpResponseMessage response) =>
+        response.Headers.RetryAfter switch
+        {
+            { Delta: { } delay } => delay,
+            // The receiver's own clock, if it sends a Date, so that a difference between the clocks does not matter.
+            { Date: { } date } => date - (response.Headers.Date ?? _time.GetUtcNow()),
+            _ => TimeSpan.Zero,
+        };
+
+    private async Task<string> ReadExcerptAsync(
+        HttpResponseMessage response,
+        CancellationToken stop
+    )
+    {
+        using var timeout = new CancellationTokenSource(ExcerptTimeout, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
+        try
+        {
+            var excerpt = new byte[ExcerptBytes];
+            var stream = await response.Content.ReadAsStreamAsync(either.Token);
+            var length = await stream.ReadAtLeastAsync(
+                excerpt,
+                excerpt.Length,
+                throwOnEndOfStream: false,
+                either.Token
+            );
+            return string.Concat(
+                Encoding.UTF8.GetString(excerpt, 0, length).Select(c => char.IsControl(c) ? ' ' : c)
+            );
+        }
+        catch (Exception error) when (IsTransportError(error, stop))
+        {
+            return "the response body could not be read";
+        }
+    }
+
+    private static bool IsTransportError(Exception error, CancellationToken stop) =>
+        error is HttpRequestException or IOException
+        || (error is OperationCanceledException && !stop.IsCancellationRequested);
 }

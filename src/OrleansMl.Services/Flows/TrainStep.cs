@@ -60,6 +60,7 @@ public sealed class TrainStep(IGrainFactory grains, RunSubmission submission, Ti
                     dataset = run.Spec.Dataset,
                     promoted = run.Promotion?.Promoted ?? false,
                     metrics = judged.Metrics,
+                    warnings = CountWarnings(run.Warnings),
                 },
                 ContractsJson.Options
             ),
@@ -78,4 +79,14 @@ public sealed class TrainStep(IGrainFactory grains, RunSubmission submission, Ti
         if (await run.GetAsync(CancellationToken.None) is { Phase: < TrainingRunPhase.Succeeded })
             await run.CancelAsync(CancellationToken.None);
     }
+
+    private static Dictionary<string, int>? CountWarnings(
+        IReadOnlyList<TrainingWarning>? warnings
+    ) =>
+        warnings is null
+            ? null
+            : TrainingWarningCodes.All.ToDictionary(
+                code => code,
+                code => warnings.Count(warning => warning.Code == code)
+            );
 }

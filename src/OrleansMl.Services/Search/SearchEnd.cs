@@ -108,6 +108,7 @@ public sealed class SearchEnd(
             Spread = judged.Spread,
             Baseline = judged.Baseline,
             Notes = [.. state.Notes, .. run.Notes],
+            Warnings = run.Warnings,
         };
     }
 

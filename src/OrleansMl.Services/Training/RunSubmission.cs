@@ -189,6 +189,12 @@ public sealed class RunSubmission(
         CancellationToken cancellationToken
     )
     {
+        if (PromotionPolicy.Parse(config.Promotion?.When ?? []).Any(rule => rule.TestsWarnings))
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Promotion rules that test warnings",
+                cancellationToken
+            );
         var decides = await upgrade.KnowsAsync(IClusterUpgrade.Since010, cancellationToken);
         if (!decides && config.IsSince010)
             await upgrade.RequireAsync(

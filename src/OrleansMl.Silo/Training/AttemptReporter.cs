@@ -193,6 +193,7 @@ internal sealed partial class AttemptReporter
             TrainingSeconds = outcome.TrainingSeconds,
             Golden = golden?.Id,
             Notes = outcome.Notes,
+            Warnings = outcome.Warnings,
         };
     }
 

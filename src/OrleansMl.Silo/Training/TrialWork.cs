@@ -81,6 +81,7 @@ internal sealed class TrialWork(
                 ResumeFrom = checkpoint is null ? null : await files.FetchAsync(checkpoint.Value),
                 Pauses = [ask.Until],
                 JudgesOnly = !ask.Measures,
+                IsTrial = true,
             };
             AttemptVerdict? verdict = null;
             return await WorkerCall.RunAsync(

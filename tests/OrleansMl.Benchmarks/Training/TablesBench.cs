@@ -117,11 +117,28 @@ internal static class TablesBench
         CancellationToken cancellationToken
     )
     {
+        var lines = JoinedLines(Path.Combine(folder, name));
+        var outcome = await TrainAsync(name, lines, target, "all", more, cancellationToken);
+        var metrics = outcome.Evaluations.Single(e => e.Split == "test").Metrics;
+        var metric = metrics.ContainsKey("accuracy") ? "accuracy" : "r2";
+        return (metric, metrics[metric]);
+    }
+
+    /// <summary>Imports CSV lines whose column <c>part</c> names each row's split, and trains in this process.</summary>
+    internal static async Task<TrainingOutcome> TrainAsync(
+        string name,
+        IEnumerable<string> lines,
+        string target,
+        string inputs,
+        string more,
+        CancellationToken cancellationToken
+    )
+    {
         var scratch = Directory.CreateTempSubdirectory("oml-tables-");
         try
         {
             var file = Path.Combine(scratch.FullName, $"{name}.csv");
-            Join(Path.Combine(folder, name), file);
+            await File.WriteAllLinesAsync(file, lines, cancellationToken);
             using var artifacts = new FolderArtifacts();
             await using var services = new ServiceCollection()
                 .AddLogging()
@@ -153,13 +170,13 @@ internal static class TablesBench
                 Bytes = 0,
             };
             using var observer = new BenchObserver();
-            var outcome = new TorchTrainingEngine(
+            return new TorchTrainingEngine(
                 services.GetRequiredService<IDatasetReader>(),
                 TimeProvider.System
             ).Train(
                 new AttemptInput
                 {
-                    Config = Smallest(manifest, target, more),
+                    Config = Smallest(manifest, target, inputs, more),
                     Dataset = manifest,
                     ShardPaths = [.. manifest.Shards.Select(s => artifacts.PathOf(s.Artifact))],
                     ScratchDirectory = Path.Combine(scratch.FullName, "run"),
@@ -167,13 +184,10 @@ internal static class TablesBench
                 },
                 observer
             );
-            var metrics = outcome.Evaluations.Single(e => e.Split == "test").Metrics;
-            var metric = metrics.ContainsKey("accuracy") ? "accuracy" : "r2";
-            return (metric, metrics[metric]);
         }
         catch (InvalidInputException error)
         {
-            throw new InvalidOperationException($"{folder}/{name}: {error.Message}", error);
+            throw new InvalidOperationException($"{name}: {error.Message}", error);
         }
         finally
         {
@@ -181,26 +195,33 @@ internal static class TablesBench
         }
     }
 
-    internal static void Join(string parts, string file)
+    internal static void Join(string parts, string file) =>
+        File.WriteAllLines(file, JoinedLines(parts));
+
+    internal static IEnumerable<string> JoinedLines(string parts)
     {
-        using var writer = new StreamWriter(file);
         foreach (var part in new[] { "train", "test" })
         {
             var lines = File.ReadLines($"{parts}.{part}.csv");
             if (part == "train")
-                writer.WriteLine($"{lines.First()},part");
+                yield return $"{lines.First()},part";
             foreach (var line in lines.Skip(1))
-                writer.WriteLine($"{line},{part}");
+                yield return $"{line},{part}";
         }
     }
 
-    private static string Smallest(DatasetManifest dataset, string target, string more)
+    private static string Smallest(
+        DatasetManifest dataset,
+        string target,
+        string inputs,
+        string more
+    )
     {
         var column = dataset.Schema.Single(column => column.Name == target);
         return $$"""
             model: table
             dataset: {{dataset.Id.Name}}
-            input_features: all
+            input_features: {{inputs}}
             output_features: [{ name: y, column: {{JsonSerializer.Serialize(
                 target
             )}}, type: {{TypeOf(column.Kind)}} }]

@@ -7,6 +7,7 @@ using OrleansMl.Bridges.Events;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
 using OrleansMl.Storage;
 using OrleansMl.Storage.Operations;
 
@@ -14,6 +15,7 @@ namespace OrleansMl.Bridges.Tests.Events;
 
 public sealed class NatsBridgeTests : IAsyncLifetime
 {
+    private static readonly DateTimeOffset PublishedAt = TimeProvider.System.GetUtcNow();
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-bridge-").FullName;
     private readonly NatsServer _server = new();
     private ServiceProvider _storage = null!;
@@ -102,13 +104,14 @@ public sealed class NatsBridgeTests : IAsyncLifetime
         LoggedEvent[] events = [Event("1"), Event("2")];
         await Forwarder().HandleAsync(group, events[..1], Token);
         // The window is over when JetStream takes the same id again.
+        var route = NatsRoute.ParseOutgoing("out", _options.Outgoing["out"])!;
         var repeated = 0ul;
         await UntilAsync(async () =>
         {
             var sent = await _link.JetStream.PublishAsync(
                 "things.else",
                 "1"u8.ToArray(),
-                opts: new NatsJSPubOpts { MsgId = "1" },
+                opts: new NatsJSPubOpts { MsgId = NatsEventIds.MessageId(route, events[0]) },
                 cancellationToken: Token
             );
             repeated = sent.Duplicate ? 0 : sent.Seq;
@@ -121,7 +124,10 @@ public sealed class NatsBridgeTests : IAsyncLifetime
         Assert.Equal(repeated + 1, (ulong)stream.Info.State.LastSeq);
         // Of a long stream only the end is looked at.
         var last = new NatsSentEvents(_link.JetStream, limit: 1);
-        Assert.Equal(["2"], await last.FindAsync("things.out", events[0].PublishedAt, Token));
+        Assert.Equal(
+            [NatsEventIds.MessageId(route, events[1])],
+            await last.FindAsync("things.out", events[0].PublishedAt, Token)
+        );
     }
 
     [Fact]
@@ -323,6 +329,49 @@ public sealed class NatsBridgeTests : IAsyncLifetime
         Assert.Equal(["ä 1", "m-0"], (await ReadAsync()).Select(e => e.Message.Id));
     }
 
+    [Fact]
+    public async Task Equal_ids_of_different_topics_all_arrive_in_the_stream_and_in_a_receiving_topic()
+    {
+        (string Topic, string Bridge, string Subject)[] bridges =
+        [
+            ("a", "one", "things.a"),
+            ("b", "two", "things.a"),
+            ("b", "three", "things.b"),
+        ];
+        _options.Incoming["in"] = "THINGS events";
+        foreach (var (topic, bridge, subject) in bridges)
+        {
+            _options.Outgoing[bridge] = $"{topic} {subject}";
+            await Log.PutTopicAsync(topic, new TopicSpec { Partitions = 1 }, Token);
+            await Forwarder()
+                .HandleAsync(await OutgoingAsync(topic, bridge), [Event("1"), Event("2")], Token);
+        }
+        await SendAsync(0, 1);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
+
+        var running = Receiver("one").RunAsync(stop.Token);
+        await UntilAsync(async () => (await ReadAsync()).Any(e => e.Message.Id == "m-0"));
+        await stop.CancelAsync();
+        await running;
+
+        var stream = await _link.JetStream.GetStreamAsync("THINGS", cancellationToken: Token);
+        Assert.Equal(7, stream.Info.State.Messages);
+        Assert.Equal(
+            ["oml:a:1", "oml:a:2", "oml:b:1", "oml:b:2", "m-0"],
+            (await ReadAsync()).Select(e => e.Message.Id)
+        );
+    }
+
+    [Fact]
+    public void An_event_that_is_forwarded_through_several_topics_returns_with_its_original_id()
+    {
+        var second = NatsEventIds.EventId("x:1", "a", "b");
+        var third = NatsEventIds.EventId(second, "b", "c");
+
+        Assert.Equal("x:1", NatsEventIds.EventId(third, "c", "a"));
+        Assert.Equal(second, NatsEventIds.EventId(third, "c", "b"));
+    }
+
     [Theory]
     [InlineData("A b", "x", "Incoming:A b")]
     [InlineData("a", "STREAM", "'STREAM TOPIC'")]
@@ -336,13 +385,17 @@ public sealed class NatsBridgeTests : IAsyncLifetime
             StringComparison.Ordinal
         );
 
-    private NatsForwarder Forwarder() => new(_link, _options, TimeProvider.System);
+    private NatsForwarder Forwarder() =>
+        new(_link, _options, _storage.GetRequiredService<IClusterUpgrade>(), TimeProvider.System);
 
-    private Task<ConsumerGroupSnapshot> OutgoingAsync() =>
+    private Task<ConsumerGroupSnapshot> OutgoingAsync(
+        string topic = "events",
+        string bridge = "out"
+    ) =>
         _storage
             .GetRequiredService<IConsumerGroups>()
             .PutAsync(
-                new GroupId("events", "out"),
+                new GroupId(topic, bridge),
                 new GroupDocument(GroupKind.Bridge, new ConsumerGroupSpec()),
                 Token
             );
@@ -384,7 +437,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
         new(
             0,
             position,
-            TimeProvider.System.GetUtcNow(),
+            PublishedAt,
             new EventMessage
             {
                 Id = id,

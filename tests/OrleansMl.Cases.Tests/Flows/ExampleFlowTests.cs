@@ -80,8 +80,10 @@ public sealed class ExampleFlowTests : IAsyncDisposable
                 .Done()
                 .Json.GetProperty("id")
                 .GetString()!;
-            while (await PhaseAsync() != "running")
-                Assert.DoesNotMatch("succeeded|failed", await DoAsync("work", "show", id));
+            var shown = "";
+            while (!shown.Contains("no requests; if none arrive by", StringComparison.Ordinal))
+                Assert.DoesNotMatch("succeeded|failed", shown = await DoAsync("work", "show", id));
+            Assert.Equal("running", await PhaseAsync());
             await DoAsync("work", "cancel", id);
             await Oml("work", "watch", id);
             Assert.Equal("rolledBack", await PhaseAsync());

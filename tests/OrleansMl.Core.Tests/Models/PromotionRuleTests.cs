@@ -140,6 +140,26 @@ public sealed class PromotionRuleTests
         Assert.Contains("at most 2000 characters", longer.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("warnings.target_leakage == 0", false)]
+    [InlineData("warnings.overfitting == 0 and accuracy > 0", true)]
+    [InlineData("warnings == 1", true)]
+    [InlineData("warnings <= champion.warnings", false)]
+    public void Rules_count_warnings_and_never_pass_an_unchecked_version(string text, bool holds)
+    {
+        var rule = PromotionRule.Parse(text);
+        var champion = Champion with { Warnings = [] };
+        TrainingWarning[] warnings =
+        [
+            new() { Code = TrainingWarningCodes.TargetLeakage, Message = "leak" },
+        ];
+
+        Assert.Equal(holds, rule.Evaluate(Candidate, champion, warnings).Holds);
+        var notChecked = rule.Evaluate(Candidate, champion, warnings: null);
+        Assert.False(notChecked.Holds);
+        Assert.Contains("was not checked", notChecked.Reason, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void All_rules_must_hold_and_none_moves_nothing()
     {

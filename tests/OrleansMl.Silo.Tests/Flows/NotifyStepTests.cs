@@ -62,7 +62,7 @@ public sealed class NotifyStepTests
         Assert.Equal(("run-1.tell", """{"text":"late \u0026 wrong"}"""), (got[0].Key, got[0].Body));
         var expected = HMACSHA256.HashData("pepper"u8, Encoding.UTF8.GetBytes(got[0].Body));
         Assert.Equal($"sha256={Convert.ToHexStringLower(expected)}", got[0].Signature);
-        Assert.Contains("the answer 400", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("returned status 400", refused.Message, StringComparison.Ordinal);
         Assert.Contains("NotifyUrls", elsewhere.Message, StringComparison.Ordinal);
 
         Task<StepResult> TellAsync(string path) =>

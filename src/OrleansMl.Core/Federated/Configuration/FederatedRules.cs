@@ -129,8 +129,13 @@ public static class FederatedRules
     {
         for (var i = 0; i < rules.Count; i++)
         {
-            if (!PromotionRule.TryParse(rules[i], out _, out var error))
+            if (!PromotionRule.TryParse(rules[i], out var rule, out var error))
                 yield return new($"{section}.when[{i}]", $"'{rules[i]}', {error}");
+            else if (rule.TestsWarnings)
+                yield return new(
+                    $"{section}.when[{i}]",
+                    $"'{rules[i]}': federated versions have no warnings, because the cluster never sees their rows. Test metrics only."
+                );
             else if (section == "stop" && rules[i].Contains("champion.", StringComparison.Ordinal))
                 yield return new(
                     $"{section}.when[{i}]",

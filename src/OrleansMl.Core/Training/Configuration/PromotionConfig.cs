@@ -13,7 +13,9 @@ public sealed record PromotionConfig
     public string Alias { get; init; } = "champion";
 
     /// <summary>Rules, all of which must hold.</summary>
-    [Key("Rules over the new version's metrics, all of which must hold.")]
+    [Key(
+        "Rules over the new version's metrics and warnings, such as warnings.target_leakage == 0. All must hold."
+    )]
     [Count(1, 20)]
     [Text(
         "a rule of 1 to 1000 characters such as 'accuracy >= 0.9 and accuracy >= champion.accuracy'",

@@ -54,6 +54,8 @@ internal sealed partial class ModelTrafficGrain(
             {
                 if (IsUnderWay(_state.Current.Canary))
                 {
+                    // Without requests nothing else keeps this grain active, and the step's deadline would pass unnoticed.
+                    DelayDeactivation(2 * JudgePeriod);
                     await SyncAsync(token);
                     await JudgeAsync(token);
                 }

@@ -1,0 +1,19 @@
+namespace OrleansMl.Contracts.Training;
+
+/// <summary>A finding that casts doubt on a run's scores, such as target leakage. Promotion rules count warnings by code: <c>warnings.target_leakage == 0</c>.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.TrainingWarning")]
+public sealed record TrainingWarning
+{
+    /// <summary>The kind of finding; see <see cref="TrainingWarningCodes"/>.</summary>
+    [Id(0)]
+    public required string Code { get; init; }
+
+    /// <summary>The dataset column that the finding is about; null if it concerns no single column.</summary>
+    [Id(1)]
+    public string? Column { get; init; }
+
+    /// <summary>The finding, the measurement behind it and the fix.</summary>
+    [Id(2)]
+    public required string Message { get; init; }
+}

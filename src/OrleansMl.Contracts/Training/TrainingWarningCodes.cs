@@ -1,0 +1,18 @@
+namespace OrleansMl.Contracts.Training;
+
+/// <summary>The values of <see cref="TrainingWarning.Code"/>.</summary>
+public static class TrainingWarningCodes
+{
+    /// <summary>One input nearly determines the target, or a feature view's value contains the row's own label.</summary>
+    public const string TargetLeakage = "target_leakage";
+
+    /// <summary>Held-out rows also occur in training, more often than chance explains.</summary>
+    public const string TrainTestOverlap = "train_test_overlap";
+
+    /// <summary>The model scores far better on its training rows than on held-out rows.</summary>
+    public const string Overfitting = "overfitting";
+
+    /// <summary>Every code. Promotion rules may name only these.</summary>
+    public static IReadOnlyList<string> All { get; } =
+    [TargetLeakage, TrainTestOverlap, Overfitting];
+}

@@ -1,0 +1,115 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+
+namespace OrleansMl.Core.Training.Leakage;
+
+/// <summary>The dataset of a training, and the role that each column and split plays in it.</summary>
+internal sealed class CheckedData
+{
+    private const byte Validation = 1;
+    private const byte Test = 2;
+    private const int MaxSampleRows = 20_000;
+    private const int MinSampleRows = 1_000;
+    private const int MaxSampleCells = 2_000_000;
+
+    /// <summary>A free text takes about as much time and memory as this many numbers.</summary>
+    private const int CellsPerText = 50;
+
+    private readonly IDatasetReader _reader;
+    private readonly AttemptInput _job;
+    private readonly Dictionary<string, DatasetColumn> _schema;
+    private readonly HashSet<string> _freeTexts;
+    private readonly byte _heldOut;
+
+    public CheckedData(
+        IDatasetReader reader,
+        AttemptInput job,
+        TrainingPlan plan,
+        CancellationToken cancellationToken
+    )
+    {
+        (_reader, _job, Cancellation) = (reader, job, cancellationToken);
+        _schema = job.Dataset.Schema.ToDictionary(column => column.Name);
+
+        var inputs = plan
+            .Model.Inputs.Concat(plan.Members.SelectMany(member => member.Plan.Model.Inputs))
+            .ToList();
+        Inputs = [.. inputs.Select(input => input.Column).Distinct().Select(Column)];
+        _freeTexts =
+        [
+            .. inputs
+                .Where(input => input.Transform is TextTransform or TagsTransform)
+                .Select(input => input.Column),
+        ];
+        Targets =
+        [
+            .. plan
+                .Model.Heads.Where(head => head.Type is not FeatureType.Representation)
+                .DistinctBy(head => head.Column),
+        ];
+
+        Group = Find(plan.CrossValidation?.Group ?? job.Dataset.Splits.Group);
+        SplitTime = Find(plan.CrossValidation?.Time ?? job.Dataset.Splits.Time);
+        RowTime = TrainingConfigParser.TryParse(job.Config, out var config, out _)
+            ? Find(config.Time) ?? SplitTime
+            : SplitTime;
+
+        // Cross-validation trains on the validation rows too.
+        var hasTestRows = job.Dataset.Statistics.Any(split =>
+            split is { Split: "test", Rows: > 0 }
+        );
+        _heldOut = hasTestRows || plan.CrossValidation is not null ? Test : Validation;
+    }
+
+    public CancellationToken Cancellation { get; }
+
+    public IReadOnlyList<DatasetColumn> Inputs { get; }
+
+    /// <summary>One output for each predicted column.</summary>
+    public IReadOnlyList<HeadPlan> Targets { get; }
+
+    /// <summary>The column whose values stay on one side of every split.</summary>
+    public DatasetColumn? Group { get; }
+
+    /// <summary>The column by which later rows validate earlier ones.</summary>
+    public DatasetColumn? SplitTime { get; }
+
+    /// <summary>The column by which feature views were joined.</summary>
+    public DatasetColumn? RowTime { get; }
+
+    public string HeldOutSplit => _heldOut == Test ? "test" : "validation";
+
+    /// <summary>Whether a row is one of those that the model's reported score comes from.</summary>
+    public bool IsHeldOut(byte split) => split == _heldOut;
+
+    public bool IsFreeText(DatasetColumn column) => _freeTexts.Contains(column.Name);
+
+    public DatasetColumn Column(string name) => _schema[name];
+
+    public DatasetColumn? Find(string? name) =>
+        name is null ? null : _schema.GetValueOrDefault(name);
+
+    /// <summary>Returns how many rows a sample may have: fewer for wide tables and for many targets.</summary>
+    public int SampleRows(IEnumerable<DatasetColumn> columns)
+    {
+        var cells = columns.Sum(column => IsFreeText(column) ? CellsPerText : 1) * Targets.Count;
+        return Math.Clamp(MaxSampleCells / Math.Max(1, cells), MinSampleRows, MaxSampleRows);
+    }
+
+    /// <summary>Streams all rows of some columns.</summary>
+    public IEnumerable<DatasetBatch> Read(IEnumerable<DatasetColumn> columns)
+    {
+        string[] names = [.. columns.Select(column => column.Name)];
+        foreach (var path in _job.ShardPaths)
+        {
+            foreach (var batch in _reader.ReadShard(path, _job.Dataset.Schema, names))
+            {
+                Cancellation.ThrowIfCancellationRequested();
+                yield return batch;
+            }
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Training.Configuration;
+
+namespace OrleansMl.Core.Training.Leakage;
+
+/// <summary>
+/// Runs the leakage and sanity checks of a finished training. The checks stream the dataset and keep only bounded samples, and their
+/// result depends on nothing but the rows, the configuration and the scores.
+/// </summary>
+public static class LeakageChecks
+{
+    /// <summary>Returns the warnings; an empty list if the checks found nothing.</summary>
+    /// <param name="reader">Reads the dataset's shards.</param>
+    /// <param name="job">The training's input.</param>
+    /// <param name="plan">The training's plan.</param>
+    /// <param name="evaluations">The model's scores.</param>
+    /// <param name="cancellationToken">Stops the checks.</param>
+    public static IReadOnlyList<TrainingWarning> Run(
+        IDatasetReader reader,
+        AttemptInput job,
+        TrainingPlan plan,
+        IReadOnlyList<Evaluation> evaluations,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(job);
+        ArgumentNullException.ThrowIfNull(plan);
+        var data = new CheckedData(reader, job, plan, cancellationToken);
+        var (sample, overlap) = TrainingRowScan.Run(data);
+
+        var leaks = TargetLeakageCheck.Run(data, sample);
+        var ownLabels = OwnLabelCheck
+            .Run(data)
+            .Where(warning => leaks.All(leak => leak.Column != warning.Column));
+        return
+        [
+            .. leaks,
+            .. ownLabels,
+            .. OverlapCheck.Run(data, sample, overlap),
+            .. OverfittingCheck.Run(plan.Model, evaluations),
+        ];
+    }
+}

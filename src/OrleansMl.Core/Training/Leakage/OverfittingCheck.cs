@@ -1,0 +1,111 @@
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
+
+namespace OrleansMl.Core.Training.Leakage;
+
+/// <summary>
+/// Finds outputs that lose most of their training score on held-out rows. Some gap is normal: boosted trees often fit their training
+/// rows perfectly and still generalize well. Scores are compared as skill, which is 0 for guessing and 1 for a perfect model.
+/// </summary>
+internal static class OverfittingCheck
+{
+    private const double MinGap = 0.3;
+    private const double MaxRetained = 0.5;
+    private const int MinRows = 20;
+
+    /// <summary>The one-sided 95% quantile of the normal distribution.</summary>
+    private const double StandardErrors = 1.645;
+
+    private static readonly string[] ScoredSplits = ["test", "cross_validation"];
+
+    public static IEnumerable<TrainingWarning> Run(
+        ModelPlan model,
+        IReadOnlyList<Evaluation> evaluations
+    )
+    {
+        if (evaluations.FirstOrDefault(evaluation => evaluation.Split == "train") is not { } train)
+            return [];
+
+        var heldOut = evaluations
+            .Where(evaluation => ScoredSplits.Contains(evaluation.Split))
+            .ToList();
+        if (heldOut.Count == 0)
+            heldOut = [.. evaluations.Where(evaluation => evaluation.Split == "validation")];
+
+        // A quantile is not meant to have a high R², and one rare tag says little about its model.
+        return model
+            .Heads.Where(head =>
+                head is { Type: not FeatureType.Representation, Share: null, Tag: null }
+            )
+            .SelectMany(head =>
+                heldOut
+                    .Select(scores => Compare(model, head, train, scores))
+                    .OfType<TrainingWarning>()
+                    .Take(1)
+            );
+    }
+
+    private static TrainingWarning? Compare(
+        ModelPlan model,
+        HeadPlan head,
+        Evaluation train,
+        Evaluation heldOut
+    )
+    {
+        var isNumber = head.Type is FeatureType.Number;
+        var metric =
+            MetricNames.Prefix(head.Name, model.Heads.Count)
+            + (isNumber ? MetricNames.R2 : MetricNames.RocAuc);
+        if (
+            heldOut.Examples < MinRows
+            || !train.Metrics.TryGetValue(metric, out var trainScore)
+            || !heldOut.Metrics.TryGetValue(metric, out var score)
+        )
+            return null;
+
+        var trainSkill = isNumber ? trainScore : (2 * trainScore) - 1;
+        var skill = Math.Max(0, isNumber ? score : (2 * score) - 1);
+        var upperBound = skill + (StandardErrors * StandardError(model, head, heldOut));
+        if (!(trainSkill - upperBound >= MinGap && upperBound < MaxRetained * trainSkill))
+            return null;
+
+        var fix = model.Trees is null
+            ? "Use a smaller model, stronger regularization or early stopping"
+            : "Lower trees.num_leaves or trees.num_iterations, raise trees.min_data_in_leaf or set trees.early_stopping_rounds";
+        return new TrainingWarning
+        {
+            Code = TrainingWarningCodes.Overfitting,
+            Column = head.Column,
+            Message =
+                $"The model overfits '{head.Column}': {metric} is {trainScore:0.###} on the training rows and {score:0.###} on the {heldOut.Examples:N0} {heldOut.Split} rows. "
+                + $"{fix}, remove identifier-like inputs, or add rows. With a split by time or group, the held-out rows may also differ from the training rows.",
+        };
+    }
+
+    /// <summary>Approximates the standard error of the held-out skill of a weak model.</summary>
+    private static double StandardError(ModelPlan model, HeadPlan head, Evaluation heldOut)
+    {
+        // The confusion matrix belongs to the first output with classes.
+        if (
+            !ReferenceEquals(
+                head,
+                model.Heads.FirstOrDefault(other =>
+                    other.Type is FeatureType.Category or FeatureType.Binary
+                )
+            )
+        )
+            return 1 / Math.Sqrt(heldOut.Examples);
+
+        // The variance of 2·AUC − 1 under the null hypothesis of the Mann-Whitney test, averaged over the classes.
+        var rows = (double)heldOut.Examples;
+        var variances = heldOut
+            .ConfusionMatrix.Select(row => row.Sum())
+            .Where(count => count > 0 && count < rows)
+            .Select(count => (rows + 1) / (3 * count * (rows - count)))
+            .DefaultIfEmpty(1 / rows)
+            .ToList();
+        return Math.Sqrt(variances.Average() / Math.Max(1, variances.Count - 1));
+    }
+}

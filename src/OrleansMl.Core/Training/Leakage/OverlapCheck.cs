@@ -1,0 +1,106 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Core.Training.Leakage;
+
+/// <summary>Finds held-out rows that also occur in training, beyond what chance explains.</summary>
+internal static class OverlapCheck
+{
+    private const int MinRows = 3;
+
+    /// <summary>By how much held-out rows must repeat more often than training rows do.</summary>
+    private const double MinCopiedFraction = 0.02;
+
+    private const double MinStandardErrors = 4;
+
+    /// <summary>By how much held-out rows must repeat more often than independent columns would. Real columns are correlated, so this is generous.</summary>
+    private const double MinDuplicatedFraction = 0.2;
+
+    /// <summary>Returns the columns in which two rows must agree to be the same row, the inputs first.</summary>
+    public static IEnumerable<DatasetColumn> ComparedColumns(CheckedData data) =>
+        data
+            .Inputs.Concat(data.Targets.Select(target => data.Column(target.Column)))
+            .Append(data.SplitTime)
+            .OfType<DatasetColumn>()
+            .DistinctBy(column => column.Name);
+
+    public static IEnumerable<TrainingWarning> Run(
+        CheckedData data,
+        RowSample sample,
+        RowOccurrences occurrences
+    )
+    {
+        var (repeated, heldOut) = (occurrences.RepeatedHeldOutRows, occurrences.HeldOutRows);
+        if (
+            repeated < MinRows
+            || (
+                CopiedBeyondChance(occurrences) ?? DuplicatedBeyondChance(data, sample, occurrences)
+            )
+                is not { } expected
+        )
+            yield break;
+
+        var split = data.HeldOutSplit;
+        yield return new TrainingWarning
+        {
+            Code = TrainingWarningCodes.TrainTestOverlap,
+            Message =
+                $"{repeated:N0} of {heldOut:N0} {(occurrences.IsSampled ? "sampled " : "")}{split} rows ({100.0 * repeated / heldOut:0.#}%) also occur in training with the same inputs and target; chance explains about {100 * expected:0.#}%. "
+                + $"The {split} score is too optimistic. Remove the duplicates before importing, or import with --group COLUMN so that the rows of one entity stay in one split.",
+        };
+    }
+
+    /// <summary>
+    /// Detects held-out rows that were copied from training. Under a random split, a held-out row has a copy in training as often as a
+    /// training row has, however few distinct rows the table can have.
+    /// </summary>
+    /// <returns>The fraction that chance explains; null if chance explains the overlap.</returns>
+    private static double? CopiedBeyondChance(RowOccurrences occurrences)
+    {
+        var (training, heldOut) = (
+            (double)occurrences.TrainingRows,
+            (double)occurrences.HeldOutRows
+        );
+        var expected = occurrences.RepeatedTrainingRows / training;
+        var excess = (occurrences.RepeatedHeldOutRows / heldOut) - expected;
+
+        var pooled =
+            (occurrences.RepeatedTrainingRows + occurrences.RepeatedHeldOutRows)
+            / (training + heldOut);
+        var standardError = Math.Sqrt(pooled * (1 - pooled) * ((1 / training) + (1 / heldOut)));
+        return excess >= Math.Max(MinCopiedFraction, MinStandardErrors * standardError)
+            ? expected
+            : null;
+    }
+
+    /// <summary>Detects rows that were duplicated before the split, for example by oversampling or by a join.</summary>
+    /// <returns>The fraction that chance explains; null if chance explains the overlap.</returns>
+    private static double? DuplicatedBeyondChance(
+        CheckedData data,
+        RowSample sample,
+        RowOccurrences occurrences
+    )
+    {
+        var observed = (double)occurrences.RepeatedHeldOutRows / occurrences.HeldOutRows;
+        if (observed < MinDuplicatedFraction)
+            return null;
+
+        // Correlated answers to a questionnaire coincide far more often than any simple estimate predicts.
+        if (
+            data.Inputs.All(input => sample.Values(input).Distinct().Count() <= InputView.FewValues)
+        )
+            return null;
+
+        var matchProbability = ComparedColumns(data)
+            .Aggregate(1.0, (product, column) => product * MatchProbability(sample.Values(column)));
+        var expected = 1 - Math.Exp(-occurrences.AllTrainingRows * matchProbability);
+        return observed - expected >= MinDuplicatedFraction && observed >= 2 * expected
+            ? expected
+            : null;
+    }
+
+    /// <summary>Estimates the probability that two different rows have the same value.</summary>
+    private static double MatchProbability(double[] values) =>
+        values.CountBy(value => value).Sum(value => (double)value.Value * (value.Value - 1))
+        / ((double)values.Length * (values.Length - 1));
+}

@@ -1,0 +1,107 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Core.Training.Leakage;
+
+/// <summary>Tests each input by itself for whether it gives a target away.</summary>
+internal static class TargetLeakageCheck
+{
+    /// <summary>The warnings are stored with the run and the version, so their number is limited.</summary>
+    public const int MaxWarnings = 20;
+
+    /// <summary>The fix for a feature that a feature view computes from labels.</summary>
+    public const string FeatureFix =
+        "If the feature is computed from labels, its window must end before the row's own label is known: set a gap in the feature view (for example 'gap: 1d'), or 'available_at' to the column that says when each label arrived.";
+
+    public static IReadOnlyList<TrainingWarning> Run(CheckedData data, RowSample sample)
+    {
+        var targets = data.Targets.Select(head => new SampledTarget(data, sample, head)).ToList();
+        List<TrainingWarning> warnings = [];
+        // The split already keeps the groups and periods of training rows out of the held-out rows.
+        foreach (
+            var column in data.Inputs.Where(input =>
+                input.Name != data.Group?.Name && input.Name != data.SplitTime?.Name
+            )
+        )
+        {
+            data.Cancellation.ThrowIfCancellationRequested();
+            warnings.AddRange(
+                targets.SelectMany(target => Test(data, sample, column, target)).Take(1)
+            );
+        }
+
+        if (warnings.Count <= MaxWarnings)
+            return warnings;
+        var last = warnings[MaxWarnings - 1];
+        return
+        [
+            .. warnings.Take(MaxWarnings - 1),
+            last with
+            {
+                Message =
+                    $"{last.Message} {warnings.Count - MaxWarnings:N0} more inputs leak and are not listed.",
+            },
+        ];
+    }
+
+    private static IEnumerable<TrainingWarning> Test(
+        CheckedData data,
+        RowSample sample,
+        DatasetColumn column,
+        SampledTarget target
+    )
+    {
+        foreach (var view in ViewsOf(data, sample, column, target))
+        {
+            var evidence =
+                TargetDependence.Find(view, target, target.Rows)
+                ?? (target.IsNumber ? null : ClassMarkers.Find(view, target));
+            if (evidence is null)
+                continue;
+
+            yield return new TrainingWarning
+            {
+                Code = TrainingWarningCodes.TargetLeakage,
+                Column = column.Name,
+                Message =
+                    $"Possible target leakage: {view.Subject} {evidence}. {FixOf(data, column, view)}",
+            };
+        }
+    }
+
+    private static IEnumerable<InputView> ViewsOf(
+        CheckedData data,
+        RowSample sample,
+        DatasetColumn column,
+        SampledTarget target
+    )
+    {
+        foreach (var view in InputView.Of(column, sample))
+            yield return view;
+        if (data.IsFreeText(column))
+            yield return target.IsNumber
+                ? TextViews.FirstNumber(column, sample)
+                : TextViews.Keywords(column, sample, target.Rows, target.Outcome.Slots);
+    }
+
+    private static string FixOf(CheckedData data, DatasetColumn column, InputView view)
+    {
+        if (column.Feature is not null)
+            return FeatureFix;
+
+        var remove =
+            $"If '{column.Name}' is not known at prediction time, the scores will not hold in production: remove it from input_features, or pass it to 'oml auto --except'.";
+        return column.Kind switch
+        {
+            ColumnKind.Date when data.SplitTime is null =>
+                $"{remove} If it is the rows' time, import with --time so that later rows validate earlier ones.",
+            ColumnKind.Text
+            or ColumnKind.Integer
+                when data.Group is null
+                    && view.DistinctValues > InputView.FewValues
+                    && view.DistinctValues <= view.Values.Length / 2 =>
+                $"{remove} If it identifies an entity with several rows, import with --group.",
+            _ => remove,
+        };
+    }
+}
