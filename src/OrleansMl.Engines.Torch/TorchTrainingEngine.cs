@@ -105,6 +105,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         var loader = new TableLoader(_reader, (long)(memory * _options.DatasetMemoryShare));
         Directory.CreateDirectory(job.ScratchDirectory);
         var course = new CourseRecorder(observer);
+        var copies = new HoldoutCopies(plan);
         using ITrainingAttempt trainer =
             plan.Online is not null
                 ? new OnlineTrainer(
@@ -165,6 +166,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             Notes =
             [
                 .. plan.Notes,
+                .. copies.Notes,
                 .. trainer.Notes,
                 .. BaselineNotes.Of(
                     trainer.Model,
@@ -179,15 +181,17 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         static string There(string path) => File.Exists(path) ? path : "";
 
         TrainingTables Load(TrainingPlan part) =>
-            loader.Load(
-                part.Model,
-                job.Dataset,
-                job.ShardPaths,
-                observer.Stop,
-                plan.Continuation,
-                plan.Trainer.Seed,
-                job.Part,
-                plan.CrossValidation?.Group ?? plan.CrossValidation?.Time
+            copies.RemoveFrom(
+                loader.Load(
+                    part.Model,
+                    job.Dataset,
+                    job.ShardPaths,
+                    observer.Stop,
+                    plan.Continuation,
+                    plan.Trainer.Seed,
+                    job.Part,
+                    KeyColumns.Of(plan, job.Dataset)
+                )
             );
 
         FittedTraining Fit() => new(job, plan, Load, course, _time, () => device.Value);

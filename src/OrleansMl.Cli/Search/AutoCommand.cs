@@ -1,8 +1,6 @@
 using System.CommandLine;
-using System.Text;
 using System.Text.Json;
 using OrleansMl.Cli.Datasets;
-using OrleansMl.Client.Datasets;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Search;
@@ -25,6 +23,7 @@ internal static class AutoCommand
             "Find the best model for a table, register it and serve it."
         ).Examples(
             "oml auto customers.csv --target churned --budget 5m",
+            "oml auto sales.csv --target units --time day --except revenue",
             "oml auto churn --target churned --save churn.yaml"
         );
         var source = command.Argument<string>(
@@ -55,38 +54,58 @@ internal static class AutoCommand
         );
         var seed = command.Option(
             "--seed",
-            "The same seed thinks of the same trials.",
+            "The same seed samples the same trials.",
             otherwise: 42L
         );
         var save = command.Option<string?>(
             "--save FILE",
             "Write the configuration that it chose to a file."
         );
+        var time = SplitOptions.AddTime(command);
+        var group = SplitOptions.AddGroup(command);
+        var except = command.Option<string[]>(
+            "--except COLUMN",
+            "A column that is not an input; repeatable or comma-separated."
+        );
+        var features = command.Option<string[]>(
+            "--features VIEW",
+            "A feature view to join to the rows point-in-time; repeatable or comma-separated."
+        );
         var table = TableFlags.AddTo(command);
         return command.Runs(async session =>
         {
             var began = session.Environment.TimeProvider.GetTimestamp();
             var seconds = SecondsOf(session.Get(budget));
-            var dataset = await ImportAsync(
+            var import = new AutoImport(
                 session,
-                session.Get(source),
                 session.Get(name),
-                table(session)
+                table(session),
+                session.Get(time),
+                session.Get(group)
             );
+            var dataset = await import.ResolveAsync(session.Get(source));
             var left =
                 seconds - (long)session.Environment.TimeProvider.GetElapsedTime(began).TotalSeconds;
             var work = await session.Client.Work.SubmitAsync(
                 "search",
                 Write(
-                    dataset,
-                    session.Get(targets),
-                    // Beside days, what the import took doesn't matter.
-                    left < ManySeconds
-                        ? $"{Math.Max(LeastSeconds, left)}s"
-                        : session.Get(budget),
-                    session.Get(model),
-                    session.Get(metric) ?? [],
-                    session.Get(seed)
+                    new()
+                    {
+                        ["dataset"] = $"{dataset.Id}",
+                        ["targets"] = session.Get(targets),
+                        // Compared with a budget of days, the import's time does not matter.
+                        ["budget"] =
+                            left < ManySeconds
+                                ? $"{Math.Max(LeastSeconds, left)}s"
+                                : session.Get(budget),
+                        ["seed"] = session.Get(seed),
+                        ["model"] = session.Get(model),
+                        ["optimize"] = session.Get(metric),
+                        ["time"] = session.Get(time),
+                        ["group"] = session.Get(group),
+                        ["except"] = ColumnsOf(session.Get(except) ?? [], dataset),
+                        ["features"] = session.Get(features)?.SelectMany(SplitList).ToArray(),
+                    }
                 ),
                 again: true,
                 cancellationToken: session.Stopping
@@ -121,69 +140,6 @@ internal static class AutoCommand
         session.Line($"{version} is served. Ask it: oml predict {state.Model} --file rows.csv");
     }
 
-    private static async Task<string> ImportAsync(
-        CliSession session,
-        string source,
-        string? name,
-        TableOptions? table
-    )
-    {
-        if (!File.Exists(source))
-        {
-            if (
-                ResourceName.IsValid(source.Split('@')[0])
-                && !source.Contains('/', StringComparison.Ordinal)
-            )
-                return source;
-            throw new FileNotFoundException(
-                $"'{source}' is no file, and no dataset can be called so."
-            );
-        }
-        name ??= NameOf(source);
-        var manifest = await ImportDisplay.RunAsync(
-            session,
-            progress =>
-                session.Client.Datasets.ImportAsync(
-                    name,
-                    [source],
-                    new DatasetImportOptions
-                    {
-                        Table = table,
-                        // All rows are learnt from, and judge by turns.
-                        Splits = new SplitPolicy { Validation = 0, Test = 0 },
-                    },
-                    progress,
-                    session.Stopping
-                )
-        );
-        if (!session.Json)
-        {
-            session.Line(
-                $"{manifest.Id}: {TextFormat.Count(manifest.Rows)} rows, {manifest.Schema.Count} columns"
-            );
-            foreach (var decision in manifest.Reading)
-                session.Line(decision);
-        }
-        return manifest.Id.ToString();
-    }
-
-    /// <summary>A file's name as a dataset's: <c>My Customers.csv</c> is my-customers.</summary>
-    private static string NameOf(string file)
-    {
-        var text = new StringBuilder();
-        foreach (var c in Path.GetFileName(file).Split('.')[0].ToLowerInvariant())
-        {
-            if (char.IsAsciiLetterOrDigit(c) || c == '_')
-                text.Append(c);
-            else if (text is [.., not '-'])
-                text.Append('-');
-        }
-        var name = text.ToString().Trim('-', '_');
-        return name.Length == 0 ? "table"
-            : name.Length > ResourceName.MaxLength ? name[..ResourceName.MaxLength]
-            : name;
-    }
-
     private static long SecondsOf(string budget) =>
         SpanText.SecondsOf(budget) is not { } seconds
             ? throw new InvalidInputException(
@@ -194,27 +150,20 @@ internal static class AutoCommand
             $"--budget: expected at least {LeastSeconds} s, got '{budget}'."
         );
 
-    /// <summary>The search's document, JSON.</summary>
-    private static string Write(
-        string dataset,
-        string[] targets,
-        string budget,
-        string? model,
-        string[] metrics,
-        long seed
-    )
-    {
-        var keys = new Dictionary<string, object>
-        {
-            ["dataset"] = dataset,
-            ["targets"] = targets,
-            ["budget"] = budget,
-            ["seed"] = seed,
-        };
-        if (model is not null)
-            keys["model"] = model;
-        if (metrics.Length > 0)
-            keys["optimize"] = metrics;
-        return JsonSerializer.Serialize(keys);
-    }
+    /// <summary>Splits comma-separated lists, unless a column has that very name.</summary>
+    private static string[] ColumnsOf(string[] values, DatasetManifest dataset) =>
+        [
+            .. values.SelectMany(value =>
+                dataset.Schema.Any(column => column.Name == value) ? [value] : SplitList(value)
+            ),
+        ];
+
+    private static string[] SplitList(string list) =>
+        list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>Writes the search document as JSON, without the options that were not given.</summary>
+    private static string Write(Dictionary<string, object?> keys) =>
+        JsonSerializer.Serialize(
+            keys.Where(key => key.Value is not (null or string[] { Length: 0 })).ToDictionary()
+        );
 }

@@ -18,7 +18,7 @@ internal static class SearchCommand
     );
 
     public static Command Build() =>
-        new Command("search", "Try many ways to train, and train the best.")
+        new Command("search", "Run a hyperparameter search and train the best configuration.")
         {
             List(),
             Start(),

@@ -42,16 +42,18 @@ internal static class SearchText
         if (state.Version is { } version)
             Add(
                 $"{version}",
-                (state.Chosen.Count > 1 ? $"{state.Chosen.Count} of them" : "the best")
-                    // Where time was short: its score and theirs don't compare.
+                (state.Chosen.Count > 1 ? $"ensemble of {state.Chosen.Count}" : "best trial")
+                    // If time was short, its score is not comparable with those of the trials.
                     + (
                         state.Folds > 1 && state.Spread.Values.All(spread => spread == 0)
-                            ? ", by one part of the rows"
+                            ? ", scored on one fold"
                             : ""
                     ),
                 state.Scores,
                 state.Spread
             );
+        if (state.Test is { } test)
+            Add("", $"on {TextFormat.Count(test.Examples)} test rows", test.Metrics, Nothing);
         foreach (var trial in board.Ranked.Take(Shown))
             Add(
                 $"{trial.Number}",
@@ -62,7 +64,7 @@ internal static class SearchText
                 board.RemarkOn(trial)
             );
         if (board.Ranked is [var first, ..])
-            Add("-", "always the same answer", first.Baseline, Nothing);
+            Add("-", "constant baseline", first.Baseline, Nothing);
         session.Table(["trial", "what", .. board.Metrics, "took", "in the model"], rows);
         if (board.Level is { } level)
             session.Line(level);

@@ -11,6 +11,15 @@ public sealed record SearchState
     /// <summary>What it learns from.</summary>
     public required DatasetVersionId Dataset { get; init; }
 
+    /// <summary>The join of that dataset with the feature views, on which trials train; null without features.</summary>
+    public DatasetVersionId? TrainingSet { get; init; }
+
+    /// <summary>The date column by which the search chose to validate, because the target is autocorrelated; else null.</summary>
+    public string? DetectedTime { get; init; }
+
+    /// <summary>The version's scores on the test split, which no trial saw; null if the dataset has none.</summary>
+    public Training.Evaluation? Test { get; init; }
+
     /// <summary>The model that the best is registered under.</summary>
     public required string Model { get; init; }
 

@@ -1,8 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Documents;
-using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Search;
@@ -13,14 +11,8 @@ namespace OrleansMl.Core.Search;
 /// </summary>
 internal static class DefaultSpaces
 {
-    /// <summary>Rows up to which each is answered in ten parts.</summary>
-    private const long FewRows = 1_000;
-
-    /// <summary>Rows from which on one part of five is enough to judge by,</summary>
+    /// <summary>From this many rows, networks train in large batches.</summary>
     private const long ManyRows = 20_000;
-
-    /// <summary>and that have a second each: with less time, it is better spent on more trials.</summary>
-    private const double RowsASecond = 100;
 
     /// <summary>Rows from which on trees with many leaves are likelier to be good than those with few.</summary>
     private const long ManyLeavesRows = 2_000;
@@ -41,20 +33,19 @@ internal static class DefaultSpaces
     /// <summary>Steps that a network needs to learn a table.</summary>
     private const int Steps = 6_000;
 
-    /// <summary>The spaces for a dataset.</summary>
-    /// <param name="dataset">Learnt from.</param>
-    /// <param name="targets">Columns to predict.</param>
-    /// <param name="model">Registered under.</param>
-    /// <param name="budget">For all trials.</param>
-    /// <exception cref="InvalidInputException">A column isn't there, or can't be predicted.</exception>
+    /// <summary>Returns the spaces for a dataset.</summary>
+    /// <param name="ask">The search, without a training configuration.</param>
+    /// <param name="dataset">The rows, with their features.</param>
+    /// <param name="model">The model's name.</param>
+    /// <exception cref="InvalidInputException">A target is missing or cannot be predicted.</exception>
     public static IReadOnlyList<NamedSpace> Of(
+        SearchDocument ask,
         DatasetManifest dataset,
-        IReadOnlyList<string> targets,
-        string model,
-        TimeSpan budget
+        string model
     )
     {
-        var outputs = TargetChooser.Choose(dataset, targets, findsTags: true);
+        var keys = new SharedKeys(ask, dataset, model);
+        var outputs = keys.Outputs;
         var rows = LearntRows(dataset);
         var classes = outputs.Sum(output =>
             output.Type is FeatureType.Category
@@ -64,44 +55,35 @@ internal static class DefaultSpaces
                     .Max(column => column.Values.Count)
                 : 1
         );
-        var inputs = ColumnChooser
-            .Choose(dataset, [.. outputs.Select(output => output.Column)], [], takesRemarks: true)
-            .Any(column => column.Type is FeatureType.Text or FeatureType.Tags)
-            ? "{ text: true }"
-            : "all";
-        var head = $"""
-            model: {model}
-            dataset: {dataset.Id}
-            input_features: {inputs}
-            output_features: [{string.Join(", ", outputs.Select(Write))}]
-            cross_validation: {PartsFor(rows, budget)}
+        var isSolvable = rows * Math.Max(8, dataset.Schema.Count) * classes <= SolvableWork;
+        // One tree per iteration serves two classes.
+        var treeSeconds =
+            (classes > 2 ? classes : 1)
+            * (TreeSeconds + (rows * dataset.Schema.Count * TreeSecondsAValue));
 
-            """;
-        List<NamedSpace> spaces = [];
-        if (rows * Math.Max(8, dataset.Schema.Count) * classes <= SolvableWork)
-            spaces.Add(Linear(head));
-        spaces.Add(
-            Trees(
-                head,
-                rows,
-                // Of two classes one tree tells both.
-                (classes > 2 ? classes : 1)
-                    * (TreeSeconds + (rows * dataset.Schema.Count * TreeSecondsAValue)),
-                budget
-            )
-        );
-        spaces.Add(Networks(head, rows));
-        return spaces;
+        var all = SpacesWith(keys.Write(omitsTime: false));
+        if (!keys.CanOmitTime)
+            return all;
+
+        // Later rows lie outside the time column's training range. Whether its trend and calendar parts help or mislead
+        // depends on the data, so the folds decide. Networks extrapolate erratically and never get it.
+        var timeless = SpacesWith(keys.Write(omitsTime: true))
+            .ConvertAll(space =>
+                space with
+                {
+                    Name = $"{space.Name} without time",
+                    OmitsTime = true,
+                }
+            );
+        return [.. timeless[..^1], .. Enumerable.Reverse(all[..^1]), timeless[^1]];
+
+        List<NamedSpace> SpacesWith(string head) =>
+            [
+                .. isSolvable ? [Linear(head)] : Array.Empty<NamedSpace>(),
+                Trees(head, rows, treeSeconds, ask.Budget),
+                Networks(head, rows),
+            ];
     }
-
-    /// <summary>How a table of so many rows is parted to judge by.</summary>
-    public static string PartsFor(long rows, TimeSpan budget) =>
-        // Of very few rows each part still has some.
-        rows < 40
-            ? $"{{ folds: {Math.Max(2, rows / 4)} }}"
-        : rows < FewRows ? "{ folds: 10 }"
-        : rows < Math.Min(ManyRows, RowsASecond * budget.TotalSeconds) ? "{ folds: 5 }"
-        : "{ folds: 5, tried: 1 }";
 
     /// <summary>Rows that a model may learn from: all but those of the test.</summary>
     public static long LearntRows(DatasetManifest dataset) =>
@@ -209,15 +191,6 @@ internal static class DefaultSpaces
                 ["trainer.optimizer.learning_rate"] = Text(rate),
                 ["trainer.optimizer.weight_decay"] = Text(decay),
             };
-    }
-
-    private static string Write((string Column, string Name, FeatureType Type) output)
-    {
-        var column =
-            output.Column == output.Name
-                ? ""
-                : $", column: {DocumentWriter.Flow(new ScalarNode(1, 1, output.Column, Quoted: true))}";
-        return $"{{ name: {output.Name}{column}, type: {$"{output.Type}".ToLowerInvariant()} }}";
     }
 
     private static string Text(IFormattable value) =>

@@ -10,6 +10,9 @@ public sealed record NamedSpace(
     IReadOnlyList<IReadOnlyDictionary<string, string>> First
 )
 {
+    /// <summary>Whether the time column is left out of the inputs. The members of an ensemble must agree in this.</summary>
+    public bool OmitsTime { get; init; }
+
     /// <summary>The same, with what was best elsewhere tried behind the first of its own values.</summary>
     public NamedSpace After(IEnumerable<IReadOnlyDictionary<string, string>> past)
     {

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Features;
 
 namespace OrleansMl.Core.Search;
 
@@ -34,6 +35,36 @@ public sealed record SearchDocument
     [Count(1, 16)]
     public IReadOnlyList<string> Targets { get; init; } = [];
 
+    /// <summary>The time column, without a configuration.</summary>
+    [Key(
+        "The time column, if there is no training configuration. Trials are validated on rows later than their training rows.",
+        Unset = "the dataset's, else a date column along which the target is autocorrelated"
+    )]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public string? Time { get; init; }
+
+    /// <summary>The group column, without a configuration.</summary>
+    [Key(
+        "The group column, if there is no training configuration. Rows with the same value stay in one fold, and the column is not an input.",
+        Unset = "the dataset's"
+    )]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public string? Group { get; init; }
+
+    /// <summary>The columns that are not inputs, without a configuration.</summary>
+    [Key("Columns that are not inputs, if there is no training configuration.", Unset = "none")]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    [Count(0, 10_000)]
+    public IReadOnlyList<string> Except { get; init; } = [];
+
+    /// <summary>The feature views, without a configuration.</summary>
+    [Key(
+        "Feature views that are joined to the rows point-in-time, if there is no training configuration.",
+        Unset = "none"
+    )]
+    [Form(typeof(ShortListRule), typeof(FeatureAsk), 1, TrainingSetDocument.MaxViews)]
+    public IReadOnlyList<FeatureAsk> Features { get; init; } = [];
+
     /// <summary>Model that the best is registered under.</summary>
     [Key(
         "Model that the best is registered under.",
@@ -52,15 +83,13 @@ public sealed record SearchDocument
     [Range(1, MostTrials)]
     public int Trials { get; init; } = MostTrials;
 
-    /// <summary>How the next trial is thought of.</summary>
-    [Key(
-        "How the next trial is thought of: tpe looks where earlier ones were good, random anywhere."
-    )]
+    /// <summary>The sampling algorithm.</summary>
+    [Key("Sampling algorithm: tpe (Tree-structured Parzen Estimator) or random.")]
     public SearchMethod Method { get; init; }
 
-    /// <summary>Whether trials are left early.</summary>
+    /// <summary>Whether trials are pruned.</summary>
     [Key(
-        "Answer a part of the rows first, and go on with those trials that are among the best third there (asynchronous successive halving).",
+        "Prune trials: score one fold first, and continue only with the best third (asynchronous successive halving).",
         Unset = "true from 5,000 rows on"
     )]
     public bool? Halving { get; init; }
@@ -103,8 +132,8 @@ public sealed record SearchDocument
     )]
     public bool Past { get; init; } = true;
 
-    /// <summary>What trials are thought of by.</summary>
-    [Key("The same seed thinks of the same trials.")]
+    /// <summary>The seed of the sampler.</summary>
+    [Key("The same seed samples the same trials.")]
     [Range(0, int.MaxValue)]
     public long Seed { get; init; } = 42;
 }

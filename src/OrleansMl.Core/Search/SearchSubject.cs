@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Search;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -17,6 +18,13 @@ public static class SearchSubject
     public static string DatasetOf(SearchDocument ask)
     {
         ArgumentNullException.ThrowIfNull(ask);
+        if (
+            ask.Training is not null
+            && ((ask.Time ?? ask.Group) is not null || ask.Except.Count + ask.Features.Count > 0)
+        )
+            throw new InvalidInputException(
+                "search: time, group, except and features apply only without training. In a training configuration, use cross_validation.time, cross_validation.group, input_features.except and features."
+            );
         if (ask.Training is { } space)
             return ask.Dataset is null && ask.Targets.Count == 0
                 ? ConfigOf(space).Dataset.ToString()
@@ -83,7 +91,7 @@ public static class SearchSubject
             return
             [
                 .. DefaultSpaces
-                    .Of(dataset, ask.Targets, model, ask.Budget)
+                    .Of(ask, dataset, model)
                     .Select(own => own.After(past?.GetValueOrDefault(own.Name) ?? [])),
             ];
         // Trials are compared by rows that they haven't learnt.
@@ -96,10 +104,7 @@ public static class SearchSubject
                         ? new Dictionary<string, string>
                         {
                             ["model"] = model,
-                            ["cross_validation"] = DefaultSpaces.PartsFor(
-                                DefaultSpaces.LearntRows(dataset),
-                                ask.Budget
-                            ),
+                            ["cross_validation"] = SearchFolds.Write(SearchFolds.For(ask, dataset)),
                         }
                         : new Dictionary<string, string> { ["model"] = model }
                 ),
@@ -116,15 +121,21 @@ public static class SearchSubject
     )
     {
         ArgumentNullException.ThrowIfNull(state);
-        return TableTraits.Of(
-            dataset,
-            TrainingPlanner
-                .Plan(ConfigOf(SpacesOf(ask, dataset, state.Model)[0].Space), dataset)
-                .Model
-        );
+        return TableTraits.Of(dataset, PlanOf(ask, dataset).Model);
     }
 
-    private static TrainingConfig ConfigOf(SearchSpace space) =>
+    /// <summary>Returns a configuration of the search that is pinned to a dataset version. All its trials share these data keys.</summary>
+    internal static TrainingConfig ConfigOf(SearchDocument ask, DatasetManifest dataset) =>
+        ConfigOf(SpacesOf(ask, dataset, ModelOf(ask, dataset))[0].Space) with
+        {
+            Dataset = DatasetReference.Parse($"{dataset.Id}"),
+        };
+
+    /// <summary>Plans that configuration on rows that include their features.</summary>
+    internal static TrainingPlan PlanOf(SearchDocument ask, DatasetManifest dataset) =>
+        TrainingPlanner.Plan(ConfigOf(ask, dataset), dataset);
+
+    internal static TrainingConfig ConfigOf(SearchSpace space) =>
         TrainingConfigParser.Parse(space.Write(new Dictionary<string, string>()));
 
     /// <summary>The model that the best is registered under.</summary>

@@ -12,6 +12,9 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
     /// <summary>The kind of such work.</summary>
     public const string Kind = "trial";
 
+    /// <summary>Part of the document's hash, so that scores from an earlier way of forming folds are not reused.</summary>
+    public int FoldsVersion { get; init; }
+
     /// <summary>Where it goes on from; null: it begins.</summary>
     public ArtifactId? Checkpoint { get; init; }
 

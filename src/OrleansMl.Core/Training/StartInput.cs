@@ -16,4 +16,7 @@ public sealed record StartInput
 
     /// <summary>What it was trained on; null: not known.</summary>
     public DatasetVersionId? Dataset { get; init; }
+
+    /// <summary>If that dataset is split by time: the end of the rows that it was trained on.</summary>
+    public SplitBoundary? TrainedUntil { get; init; }
 }

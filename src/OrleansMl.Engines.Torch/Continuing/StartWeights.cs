@@ -28,7 +28,10 @@ internal static class StartWeights
                     $"The network of {start.Version} was written by a later release; train with that release."
                 ),
             start.Dataset
-        );
+        )
+        {
+            TrainedUntil = start.TrainedUntil,
+        };
     }
 
     /// <summary>Puts the version's weights into a network that was just drawn.</summary>

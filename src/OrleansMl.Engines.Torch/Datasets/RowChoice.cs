@@ -1,3 +1,4 @@
+using System.Collections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Architectures;
@@ -16,11 +17,13 @@ internal sealed class RowChoice
     private const int Sample = 1_000;
 
     private readonly int _since;
+    private readonly BitArray? _heldOutBefore;
     private readonly HashSet<long> _drawn = [];
 
-    private RowChoice(int since, long newRows)
+    private RowChoice(int since, BitArray? heldOutBefore, long newRows)
     {
         _since = since;
+        _heldOutBefore = heldOutBefore;
         New = newRows;
     }
 
@@ -38,7 +41,9 @@ internal sealed class RowChoice
     /// <param name="version">The dataset version that brought it.</param>
     /// <param name="place">Its place among all rows.</param>
     public (bool Kept, bool Earlier) Of(int version, long place) =>
-        version > _since ? (true, false) : (_drawn.Contains(place), true);
+        version > _since || _heldOutBefore?[(int)place] == true
+            ? (true, false)
+            : (_drawn.Contains(place), true);
 
     /// <summary>Chooses; null where all rows are learnt from.</summary>
     public static RowChoice? Choose(
@@ -62,6 +67,13 @@ internal sealed class RowChoice
             new Dictionary<string, PriorityQueue<long, ulong>>()
         );
         var (place, newRows) = (0L, 0L);
+        var heldOutBefore = NewlyTrainableRows.Find(
+            reader,
+            continuation.Start,
+            dataset,
+            shards,
+            stop
+        );
         // Without labels any column counts the rows.
         var column = plan.Predicting() is [var first, ..] ? first.Column : plan.Inputs[0].Column;
         for (var i = 0; i < shards.Count; i++)
@@ -78,14 +90,17 @@ internal sealed class RowChoice
                         continue;
                     var label = ClassOf(plan.Heads[0], batch.Columns[0], row);
                     classes[label] = classes.GetValueOrDefault(label) + 1;
-                    if (dataset.Shards[i].SinceVersion > since)
+                    if (
+                        dataset.Shards[i].SinceVersion > since
+                        || heldOutBefore?[(int)place] == true
+                    )
                         newRows++;
                     else if (most > 0)
                         Add(label, place);
                 }
             }
         }
-        var choice = new RowChoice(since, newRows) { Classes = classes };
+        var choice = new RowChoice(since, heldOutBefore, newRows) { Classes = classes };
         choice.Draw(earlier, most);
         return choice;
 

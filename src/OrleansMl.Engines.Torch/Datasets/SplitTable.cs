@@ -15,8 +15,11 @@ internal sealed record SplitTable(
     /// <summary>The dataset versions that brought them, one after the other.</summary>
     public IReadOnlyList<RowPart> Parts { get; init; } = [];
 
-    /// <summary>What parts of them are made by, a number a row; null: no column was named for it.</summary>
-    public RowStore<double>? Keys { get; init; }
+    /// <summary>Each row's time, negative infinity if missing; null without a time column.</summary>
+    public RowStore<double>? Times { get; init; }
+
+    /// <summary>A code of each row's group, negative infinity if missing; null without a group column.</summary>
+    public RowStore<double>? Groups { get; init; }
 
     /// <summary>The first rows, in the same memory: others were counted on, and lacked what is to be predicted.</summary>
     public SplitTable First(int rows) =>
@@ -25,7 +28,8 @@ internal sealed record SplitTable(
             Rows = rows,
             Features = [.. Features.Select(column => column.First(rows))],
             Targets = [.. Targets.Select(column => column.First(rows))],
-            Keys = Keys?.First(rows),
+            Times = Times?.First(rows),
+            Groups = Groups?.First(rows),
         };
 
     /// <summary>Copies of some rows.</summary>
@@ -38,6 +42,8 @@ internal sealed record SplitTable(
         )
         {
             Parts = [new RowPart(Parts.Count > 0 ? Parts[^1].Version : 1, 0, rows.Length)],
+            Times = Times?.Take(rows),
+            Groups = Groups?.Take(rows),
         };
 
     /// <summary>These rows and then those of <paramref name="more"/>, in the same memory.</summary>
@@ -49,6 +55,7 @@ internal sealed record SplitTable(
             [.. Targets.Zip(more.Targets, (first, then) => first.Then(then))]
         )
         {
-            Keys = Keys is null || more.Keys is null ? null : Keys.Then(more.Keys),
+            Times = more.Times is null ? null : Times?.Then(more.Times),
+            Groups = more.Groups is null ? null : Groups?.Then(more.Groups),
         };
 }

@@ -1,7 +1,6 @@
-using System.Security.Cryptography;
-using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Engines.Torch.Datasets;
@@ -33,15 +32,17 @@ internal static class TableColumnWriter
         return column.Booleans is { } booleans ? booleans[row] : column.Integers![row] != 0;
     }
 
-    /// <summary>A value by which rows are parted: equal ones are equal numbers, and moments and numbers keep their order.</summary>
-    public static double Key(ColumnBatch column, int row)
-    {
-        if (IsMissing(column, row))
-            return double.NegativeInfinity;
-        return column.Texts is { } texts
-            ? BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(texts[row]!)))
-            : RawNumber(column, row);
-    }
+    /// <summary>Returns a row's time; negative infinity if it is missing.</summary>
+    public static double TimeKey(ColumnBatch column, int row) =>
+        SplitKeys.TimeOf(column, row) ?? double.NegativeInfinity;
+
+    /// <summary>Returns a code of a row's group; negative infinity if it is missing.</summary>
+    public static double GroupKey(ColumnBatch column, int row) =>
+        // 53 bits fit a double exactly, so that neighboring 64-bit IDs keep distinct codes.
+        SplitKeys.GroupOf(column, row)
+            is { } hash
+            ? hash % ((1UL << 53) - 111)
+            : double.NegativeInfinity;
 
     /// <summary>Writes one dense input's floats.</summary>
     public static void WriteDense(

@@ -110,8 +110,13 @@ internal sealed class TableFiller
         AddFeatures(table, index, batch.Columns, row);
         for (var i = 0; i < _heads.Count; i++)
             AddTarget(i, table.Targets[i], index, batch.Columns[_targets[i]], row);
-        if (table.Keys is { } keys)
-            keys[index][0] = TableColumnWriter.Key(batch.Columns[^1], row);
+        if (table.Times is { } times)
+            times[index][0] = TableColumnWriter.TimeKey(
+                batch.Columns[table.Groups is null ? ^1 : ^2],
+                row
+            );
+        if (table.Groups is { } groups)
+            groups[index][0] = TableColumnWriter.GroupKey(batch.Columns[^1], row);
         if (_parts[number] is not [.., (var version, _)] || version != Version)
             _parts[number].Add((Version, index));
         return number;

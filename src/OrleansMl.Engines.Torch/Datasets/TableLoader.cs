@@ -24,7 +24,7 @@ internal sealed class TableLoader(IDatasetReader reader, long memoryLimit)
     /// <param name="continuation">What the training goes on from; null: it begins with nothing.</param>
     /// <param name="seed">The run's.</param>
     /// <param name="part">Which training rows; who doesn't lead needs no others.</param>
-    /// <param name="keys">A column by which the rows are parted; null: none.</param>
+    /// <param name="keys">The time and group columns to load; null: none.</param>
     /// <exception cref="InvalidInputException">It doesn't fit the memory limit, a target is missing or unknown, or the shards aren't what the manifest says.</exception>
     public TrainingTables Load(
         ModelPlan plan,
@@ -34,7 +34,7 @@ internal sealed class TableLoader(IDatasetReader reader, long memoryLimit)
         Continuation? continuation = null,
         long seed = 0,
         TrainingPart? part = null,
-        string? keys = null
+        KeyColumns? keys = null
     )
     {
         part ??= TrainingPart.Whole;
@@ -53,7 +53,11 @@ internal sealed class TableLoader(IDatasetReader reader, long memoryLimit)
                 (count, i) => Allocate(plan, i < Splits.Length ? Splits[i] : Splits[0], count)
             )
             .Select(table =>
-                keys is null ? table : table with { Keys = new RowStore<double>(table.Rows, 1) }
+                table with
+                {
+                    Times = keys?.Time is null ? null : new RowStore<double>(table.Rows, 1),
+                    Groups = keys?.Group is null ? null : new RowStore<double>(table.Rows, 1),
+                }
             )
             .ToArray();
         var rawSplit = Math.Max(0, Array.FindLastIndex(Known(plan, dataset, rows), r => r > 0));
@@ -62,7 +66,7 @@ internal sealed class TableLoader(IDatasetReader reader, long memoryLimit)
         var columns = plan
             .Inputs.Select(input => input.Column)
             .Concat(TableFiller.TargetColumns(plan))
-            .Concat(keys is null ? [] : [keys])
+            .Concat(keys?.Names ?? [])
             .ToList();
         for (var i = 0; i < shards.Count; i++)
         {

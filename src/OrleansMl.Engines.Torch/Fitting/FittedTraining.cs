@@ -69,7 +69,7 @@ internal sealed class FittedTraining : ITrainingAttempt
         _baselines = TargetBaselines.Of(heads, LearntRows(0));
         if (plan.CrossValidation is { } config)
         {
-            _folds = FoldPlan.Of(config, LearntRows(0), _members[0].Plan.Trainer.Seed);
+            _folds = FoldPlan.Of(config, LearntRows(0), plan.Model, _members[0].Plan.Trainer.Seed);
             _held = new HeldOutAnswers(heads, LearntRows(0), _folds);
             _tried = config.Tried ?? config.Folds;
         }
@@ -95,7 +95,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     public double Seconds => _clock.Seconds;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Notes => _warnings;
+    public IReadOnlyList<string> Notes => [.. _folds?.Notes ?? [], .. _warnings];
 
     /// <inheritdoc/>
     public ModelPlan Model => _plan.Model;
@@ -202,7 +202,7 @@ internal sealed class FittedTraining : ITrainingAttempt
 
     private void AnswerFold(int fold)
     {
-        var (learnt, held) = (_folds!.Learnt(fold), _folds.HeldOut(fold));
+        var (learnt, held) = (_folds!.Training(fold), _folds.HeldOut(fold));
         var answers = new List<IReadOnlyList<HeadPrediction>>();
         for (var i = 0; i < _members.Count; i++)
         {

@@ -1,103 +1,206 @@
 using OrleansMl.Contracts;
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Engines.Torch.Fitting;
 
-/// <summary>Parts of a table's rows, each of which is answered by a model that learnt others.</summary>
+/// <summary>
+/// Assigns a table's rows to cross-validation folds. Groups and duplicates stay in one fold. With a time column, fold 0
+/// holds the latest rows, and each fold's model trains on earlier rows only.
+/// </summary>
 internal sealed class FoldPlan
 {
-    private readonly bool _inOrder;
+    /// <summary>The fold of rows that are never held out: the earliest ones, and those without a time or group.</summary>
+    private const int AlwaysTrained = int.MaxValue;
 
-    private FoldPlan(int[] parts, int folds, bool inOrder)
-    {
-        (Parts, Folds, _inOrder) = (parts, folds, inOrder);
-    }
+    private const int MixedClasses = -1;
 
-    /// <summary>Each row's part, from 0.</summary>
-    public int[] Parts { get; }
+    private readonly int[] _folds;
+    private readonly bool _byTime;
 
-    /// <summary>Parts that can be answered.</summary>
-    public int Folds { get; }
+    private FoldPlan(int[] folds, bool byTime, IReadOnlyList<string> notes) =>
+        (_folds, _byTime, Notes) = (folds, byTime, notes);
 
-    /// <summary>The rows that are answered.</summary>
-    public int[] HeldOut(int fold) => Rows(part => part == Place(fold));
+    /// <summary>Sentences for the user on how the folds were formed.</summary>
+    public IReadOnlyList<string> Notes { get; }
 
-    /// <summary>The rows that are learnt for it.</summary>
-    public int[] Learnt(int fold) =>
-        Rows(part => _inOrder ? part < Place(fold) : part != Place(fold));
+    /// <summary>Returns the rows that a fold validates on.</summary>
+    public int[] HeldOut(int fold) => Rows(other => other == fold);
 
-    /// <summary>Deals the rows.</summary>
-    /// <exception cref="InvalidInputException">There are too few.</exception>
-    public static FoldPlan Of(CrossValidationConfig config, SplitTable table, long seed)
-    {
-        var order = Shuffled(table.Rows, seed);
-        if (config.Time is not null)
-        {
-            // One part more: the first is only learnt.
-            var sorted = Enumerable.Range(0, table.Rows).OrderBy(row => table.Keys![row][0]);
-            return Of(config, [.. sorted], table.Rows, inOrder: true);
-        }
-        if (config.Group is null)
-        {
-            // Rows of one class are dealt one after the other: each part gets its share.
-            if (table.Targets[0] is not TargetColumn.Number)
-                order = [.. order.OrderBy(row => ClassOf(table.Targets[0], row))];
-            return Deal(config, order, table.Rows, (_, place) => place % config.Folds);
-        }
-        var groups = order
-            .GroupBy(row => table.Keys![row][0])
-            .OrderByDescending(group => group.Count())
-            .ToList();
-        if (groups.Count < config.Folds)
-            throw new InvalidInputException(
-                $"cross_validation: column '{config.Group}' has {groups.Count:N0} different values, too few for {config.Folds} folds."
-            );
-        var (sizes, folds) = (new int[config.Folds], new Dictionary<double, int>());
-        foreach (var group in groups)
-        {
-            var smallest = Array.IndexOf(sizes, sizes.Min());
-            sizes[smallest] += group.Count();
-            folds.Add(group.Key, smallest);
-        }
-        return Deal(config, order, table.Rows, (row, _) => folds[table.Keys![row][0]]);
-    }
+    /// <summary>Returns the rows that a fold trains on.</summary>
+    public int[] Training(int fold) => Rows(other => _byTime ? other > fold : other != fold);
 
-    private int Place(int fold) => _inOrder ? fold + 1 : fold;
-
-    private int[] Rows(Func<int, bool> isIn) =>
-        [.. Enumerable.Range(0, Parts.Length).Where(row => isIn(Parts[row]))];
-
-    private static FoldPlan Of(CrossValidationConfig config, int[] order, int rows, bool inOrder)
-    {
-        CheckRows(config, rows);
-        var parts = new int[rows];
-        for (var place = 0; place < rows; place++)
-            parts[order[place]] = (int)((long)place * (config.Folds + 1) / rows);
-        return new FoldPlan(parts, config.Folds, inOrder);
-    }
-
-    private static FoldPlan Deal(
+    /// <summary>Forms the folds.</summary>
+    /// <param name="config">The cross-validation.</param>
+    /// <param name="table">The rows, with the times and groups that the configuration names.</param>
+    /// <param name="model">The model, whose inputs decide which rows are duplicates.</param>
+    /// <param name="seed">The seed of the shuffle.</param>
+    /// <exception cref="InvalidInputException">There are too few rows, groups or times.</exception>
+    public static FoldPlan Of(
         CrossValidationConfig config,
-        int[] order,
-        int rows,
-        Func<int, int, int> partOf
+        SplitTable table,
+        ModelPlan model,
+        long seed
     )
     {
-        CheckRows(config, rows);
-        var parts = new int[rows];
-        for (var place = 0; place < rows; place++)
-            parts[order[place]] = partOf(order[place], place);
-        return new FoldPlan(parts, config.Folds, inOrder: false);
+        if (table.Rows < 2 * config.Folds)
+            throw new InvalidInputException(
+                $"cross_validation: {table.Rows:N0} rows are too few for {config.Folds} folds; expected two or more a fold."
+            );
+
+        var order = Shuffled(table.Rows, seed);
+        var duplicates = DuplicateRows.Find(table, model);
+        // A later row with the same inputs but its own outcome is a new observation.
+        if (config.Time is not null && duplicates is { AreCopies: false })
+            duplicates = null;
+
+        var notes = Describe(config, table);
+        if (duplicates is not null && Assign(config, table, order, duplicates) is { } together)
+        {
+            notes.Add(
+                $"Rows with the same inputs were kept in the same fold ({duplicates.Count:N0} duplicates)."
+            );
+            return new FoldPlan(together, config.Time is not null, notes);
+        }
+        if (duplicates is not null)
+            notes.Add(
+                $"{duplicates.Count:N0} duplicate rows could not be kept in the same fold, because too few independent rows would remain. The scores may be optimistic; remove the duplicates or use fewer folds."
+            );
+
+        var folds =
+            Assign(config, table, order, duplicates: null)
+            ?? throw new InvalidInputException(
+                config is { Time: not null, Group: null }
+                    ? $"cross_validation: column '{config.Time}' has too few distinct times for {config.Folds} folds; expected at least {config.Folds + 1}. Use fewer folds."
+                    : $"cross_validation: column '{config.Group}' has too few distinct values for {config.Folds} folds. Use fewer folds."
+            );
+        return new FoldPlan(folds, config.Time is not null, notes);
     }
 
-    private static void CheckRows(CrossValidationConfig config, int rows)
+    private int[] Rows(Func<int, bool> includes) =>
+        [.. Enumerable.Range(0, _folds.Length).Where(row => includes(_folds[row]))];
+
+    private static List<string> Describe(CrossValidationConfig config, SplitTable table)
     {
-        if (rows < 2 * config.Folds)
-            throw new InvalidInputException(
-                $"cross_validation: {rows:N0} rows are too few for {config.Folds} folds; expected two or more a fold."
+        List<string> notes = [];
+        if (config.Time is not null)
+            notes.Add(
+                config.Group is null
+                    ? $"Cross-validated by time: each fold is later in '{config.Time}' than the rows its model was trained on."
+                    : $"Cross-validated by time and group: each fold holds values of '{config.Group}' that first appear no earlier in '{config.Time}' than those its model was trained on."
             );
+        else if (config.Group is not null)
+            notes.Add(
+                $"Cross-validated by group: rows with the same '{config.Group}' are in the same fold."
+            );
+
+        var missing = Enumerable.Range(0, table.Rows).Count(row => LacksKey(table, row));
+        if (missing > 0)
+            notes.Add(
+                $"Rows without '{config.Time ?? config.Group}' are training rows in every fold: {missing:N0}."
+            );
+        return notes;
+    }
+
+    private static bool LacksKey(SplitTable table, int row) =>
+        (table.Times ?? table.Groups) is { } keys && double.IsNegativeInfinity(keys[row][0]);
+
+    /// <summary>Returns each row's fold; null if a fold would be empty.</summary>
+    private static int[]? Assign(
+        CrossValidationConfig config,
+        SplitTable table,
+        int[] order,
+        DuplicateRows? duplicates
+    )
+    {
+        var folds = new int[table.Rows];
+        if (config is { Time: null, Group: null } && duplicates is null)
+        {
+            // Dealing the rows class by class stratifies the folds.
+            foreach (var (place, row) in order.OrderBy(row => ClassOf(table, row)).Index())
+                folds[row] = place % config.Folds;
+            return folds;
+        }
+
+        var sets = new FoldUnits(table.Rows);
+        if (config.Group is not null)
+            sets.JoinGroups(table.Groups!);
+        if (duplicates is not null)
+            sets.JoinDuplicates(duplicates);
+        var units = order
+            .GroupBy(sets.Of)
+            .Select(unit => unit.ToArray())
+            .Where(unit => !unit.Any(row => LacksKey(table, row)))
+            .ToList();
+
+        Array.Fill(folds, AlwaysTrained);
+        var isFilled = config.Time is null
+            ? Balance(units, table, config.Folds, folds)
+            : CutByTime(units, table, config, folds);
+        return isFilled ? folds : null;
+    }
+
+    /// <summary>Gives each unit, the largest first, to the fold with the fewest rows of its class.</summary>
+    private static bool Balance(List<int[]> units, SplitTable table, int count, int[] folds)
+    {
+        var sizes = new int[count];
+        var byClass = new Dictionary<int, int[]>();
+        foreach (var unit in units.OrderByDescending(unit => unit.Length))
+        {
+            var label = ClassOf(table, unit[0]);
+            if (unit.Any(row => ClassOf(table, row) != label))
+                label = MixedClasses;
+            if (!byClass.TryGetValue(label, out var ofClass))
+                byClass[label] = ofClass = new int[count];
+
+            var fold = Enumerable.Range(0, count).MinBy(i => (ofClass[i], sizes[i]));
+            ofClass[fold] += unit.Length;
+            sizes[fold] += unit.Length;
+            foreach (var row in unit)
+                folds[row] = fold;
+        }
+        return units.Count >= count;
+    }
+
+    /// <summary>Cuts the units, ordered by their first time, into one block per fold and an earliest block for training only.</summary>
+    private static bool CutByTime(
+        List<int[]> units,
+        SplitTable table,
+        CrossValidationConfig config,
+        int[] folds
+    )
+    {
+        var byTime = units
+            .GroupBy(unit => unit.Min(row => table.Times![row][0]))
+            .OrderByDescending(time => time.Key)
+            .ToList();
+        List<int[]> steps = [.. byTime.Select(time => time.SelectMany(unit => unit).ToArray())];
+        var left = steps.Sum(step => step.Length);
+        // Where many groups begin together, as in panel data, only a cut between groups gives even folds.
+        var isTooCoarse = steps.Exists(step => step.Length > 2.0 * left / (config.Folds + 1));
+        if (config.Group is not null && (isTooCoarse || steps.Count <= config.Folds))
+            steps = [.. byTime.SelectMany(time => time)];
+        if (steps.Count <= config.Folds)
+            return false;
+
+        var next = 0;
+        for (var fold = 0; fold < config.Folds; fold++)
+        {
+            var blocksAfter = config.Folds - fold;
+            var (rows, wanted) = (0, left / (blocksAfter + 1.0));
+            do
+            {
+                foreach (var row in steps[next])
+                    folds[row] = fold;
+                rows += steps[next++].Length;
+            } while (
+                steps.Count - next > blocksAfter && rows + (steps[next].Length / 2.0) <= wanted
+            );
+            left -= rows;
+        }
+        return true;
     }
 
     private static int[] Shuffled(int rows, long seed)
@@ -112,8 +215,11 @@ internal sealed class FoldPlan
         return order;
     }
 
-    private static int ClassOf(TargetColumn target, int row) =>
-        target is TargetColumn.Category category
-            ? category.Classes[row][0]
-            : (int)((TargetColumn.Binary)target).Flags[row][0];
+    private static int ClassOf(SplitTable table, int row) =>
+        table.Targets[0] switch
+        {
+            TargetColumn.Category category => category.Classes[row][0],
+            TargetColumn.Binary binary => (int)binary.Flags[row][0],
+            _ => 0,
+        };
 }

@@ -52,7 +52,9 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
         if (document is PromoteDocument { If: PromotionDemand.Any })
             return found;
 
-        var (models, rows) = await LoadAsync(found, cancellationToken);
+        var (models, named) = await LoadAsync(found, cancellationToken);
+        var rows = await UnseenRows.ChooseAsync(grains, named, models, document, cancellationToken);
+        found[^1] = Things.Of(rows.Id);
         found.InsertRange(
             found.Count - 1,
             await comparer.FindFeatureSourcesAsync(models, rows, cancellationToken)

@@ -55,6 +55,7 @@ public sealed partial class PastSearches(
                     ),
                 Notes =
                 [
+                    .. state.Notes,
                     $"Tried early what was best on {string.Join(" and ", nearest.Select(search => $"'{search.Dataset}'"))}, as tables like this one.",
                 ],
             };
@@ -89,10 +90,7 @@ public sealed partial class PastSearches(
     {
         if (
             ask.Training is not null
-            || await grains
-                .GetGrain<IDatasetGrain>(state.Dataset.Name)
-                .GetVersionAsync(state.Dataset.Version, cancellationToken)
-                is not { } dataset
+            || await SearchRows.FindAsync(grains, state, cancellationToken) is not { } dataset
         )
             return;
         await catalog.UpsertAsync(

@@ -4,11 +4,17 @@ using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Search;
+using OrleansMl.Services.Features.Inputs;
 
 namespace OrleansMl.Services.Search;
 
 /// <summary>Finds what a search is about: the exact data, the spaces, the slots.</summary>
-public sealed class SearchBeginning(IGrainFactory grains, PastSearches past)
+public sealed class SearchBeginning(
+    IGrainFactory grains,
+    PastSearches past,
+    DataResolver resolver,
+    TimeDetection detection
+)
 {
     /// <summary>Rows from which on trials are left early.</summary>
     internal const long HalvingRows = 5_000;
@@ -35,21 +41,49 @@ public sealed class SearchBeginning(IGrainFactory grains, PastSearches past)
             throw new InvalidInputException(
                 "No silo of the cluster trains on a cpu: install the package orleansml-training where a silo is to train, and try again."
             );
-        var dataset = await FindDataAsync(
+        var source = await FindDataAsync(
             // There may be a newer version since it was submitted.
             madeOf.Count > 0
                 ? madeOf[0]["data/".Length..]
                 : SearchSubject.DatasetOf(ask),
             cancellationToken
         );
-        return await past.BeginAsync(
-            ask,
+        var data = await resolver.ResolveTrainingAsync(
+            SearchSubject.ConfigOf(ask, source),
+            cancellationToken
+        );
+        var dataset = data.AsSource();
+        var time = await detection.FindAsync(ask, dataset, cancellationToken);
+        var state = SearchSubject.Begin(
+            ask with
+            {
+                Time = time?.Column ?? ask.Time,
+            },
             dataset,
-            SearchSubject.Begin(
-                ask,
-                dataset,
-                slots + pool.WorkSlots.GetValueOrDefault(TrialDocument.Kind)
-            ),
+            slots + pool.WorkSlots.GetValueOrDefault(TrialDocument.Kind)
+        ) with
+        {
+            TrainingSet = data.Rows.Id == source.Id ? null : data.Rows.Id,
+            DetectedTime = time?.Column,
+            Notes = time is null
+                ? []
+                :
+                [
+                    $"The search is validated by time, because '{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}). Random folds would overstate how well the model predicts later rows.",
+                ],
+        };
+        return await past.BeginAsync(ask, dataset, state, cancellationToken);
+    }
+
+    /// <summary>Returns the lineage names of the search's dataset (first), its feature views and their tables.</summary>
+    internal async Task<IReadOnlyList<string>> FindSourcesAsync(
+        SearchDocument ask,
+        CancellationToken cancellationToken
+    )
+    {
+        var source = await FindDataAsync(SearchSubject.DatasetOf(ask), cancellationToken);
+        return await resolver.FindTrainingSourcesAsync(
+            SearchSubject.ConfigOf(ask, source),
             cancellationToken
         );
     }
@@ -78,10 +112,18 @@ public sealed class SearchBeginning(IGrainFactory grains, PastSearches past)
         ArgumentNullException.ThrowIfNull(ask);
         ArgumentNullException.ThrowIfNull(state);
         var dataset =
-            await grains
-                .GetGrain<IDatasetGrain>(state.Dataset.Name)
-                .GetVersionAsync(state.Dataset.Version, cancellationToken)
-            ?? throw new NotFoundException($"There is no dataset version {state.Dataset}.");
-        return SearchSubject.SpacesOf(ask, dataset, state.Model, state.Past);
+            await SearchRows.FindAsync(grains, state, cancellationToken)
+            ?? throw new NotFoundException(
+                $"There is no dataset version {state.TrainingSet ?? state.Dataset}."
+            );
+        return SearchSubject.SpacesOf(
+            ask with
+            {
+                Time = state.DetectedTime ?? ask.Time,
+            },
+            dataset,
+            state.Model,
+            state.Past
+        );
     }
 }

@@ -48,26 +48,27 @@ public sealed class SearchEnd(
             );
         var most =
             FoundConfiguration.CanJoin(spaces) && ask.Constraints.Count == 0 ? ask.Ensemble : 1;
-        var chosen = await JoinAsync(state, ranked, most, left, cancellationToken);
+        // The members of an ensemble share their inputs.
+        var alike = ranked.FindAll(trial =>
+            SpaceOf(trial).OmitsTime == SpaceOf(ranked[0]).OmitsTime
+        );
+        var chosen = await JoinAsync(state, alike, most, left, cancellationToken);
         var members = chosen
-            .Select(choice =>
-                (
-                    spaces.Single(space => space.Name == choice.Trial.Space),
-                    choice.Trial,
-                    choice.Weight
-                )
-            )
+            .Select(choice => (SpaceOf(choice.Trial), choice.Trial, choice.Weight))
             .ToList();
-        // Where time is short, one part judges what all have judged before.
+        // If time is short, the final model is scored on the first of the same folds.
+        var folds = SearchSubject.ConfigOf(spaces[0].Space).CrossValidation!;
         var parts =
             SecondsOf(chosen.Select(choice => choice.Trial)) > left.TotalSeconds && state.Folds > 1
-                ? $"{{ folds: {Math.Max(2, state.Folds)}, tried: 1 }}"
+                ? SearchFolds.Write(folds with { Tried = 1 })
                 : null;
         return state with
         {
             Chosen = chosen.ToDictionary(choice => choice.Trial.Number, choice => choice.Weight),
             Configuration = FoundConfiguration.Write(members, parts),
         };
+
+        NamedSpace SpaceOf(SearchTrial trial) => spaces.Single(space => space.Name == trial.Space);
     }
 
     /// <summary>Trains by the chosen configuration; the same run, whoever goes on.</summary>
@@ -104,6 +105,7 @@ public sealed class SearchEnd(
         {
             Run = id,
             Version = run.Version,
+            Test = run.Evaluations.FirstOrDefault(e => e.Split == "test"),
             Scores = judged.Metrics,
             Spread = judged.Spread,
             Baseline = judged.Baseline,

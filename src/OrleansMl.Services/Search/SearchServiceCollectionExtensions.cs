@@ -16,6 +16,7 @@ public static class SearchServiceCollectionExtensions
     ) =>
         services
             .AddSingleton<PastSearches>()
+            .AddSingleton<TimeDetection>()
             .AddSingleton<SearchBeginning>()
             .AddSingleton<SearchEnd>()
             .AddWork<SearchWork>(SearchWork.Kind, work);

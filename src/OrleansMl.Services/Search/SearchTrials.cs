@@ -17,6 +17,8 @@ internal sealed class SearchTrials(
     TimeProvider time
 )
 {
+    private const int FoldsVersion = 1;
+
     private readonly SearchConstraints _constraints = SearchConstraints.Of(ask.Constraints);
     private readonly bool _halves =
         ask.Halving ?? state.Rows >= SearchBeginning.HalvingRows && state.Folds > 1;
@@ -32,8 +34,13 @@ internal sealed class SearchTrials(
             {
                 Kind = TrialDocument.Kind,
                 Document = JsonSerializer.Serialize(
-                    new TrialDocument(space.Write(trial.Values), state.Dataset, until)
+                    new TrialDocument(
+                        space.Write(trial.Values),
+                        state.TrainingSet ?? state.Dataset,
+                        until
+                    )
                     {
+                        FoldsVersion = FoldsVersion,
                         Checkpoint = trial.Checkpoint,
                         Measures = _constraints.Any && until == state.Folds,
                     },

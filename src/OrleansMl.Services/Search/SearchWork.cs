@@ -7,7 +7,6 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Work;
-using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
 
@@ -42,17 +41,7 @@ public sealed partial class SearchWork(
     public async Task<IReadOnlyList<string>> FindInputsAsync(
         SearchDocument document,
         CancellationToken cancellationToken
-    ) =>
-        [
-            Things.Of(
-                (
-                    await beginning.FindDataAsync(
-                        SearchSubject.DatasetOf(document),
-                        cancellationToken
-                    )
-                ).Id
-            ),
-        ];
+    ) => await beginning.FindSourcesAsync(document, cancellationToken);
 
     /// <inheritdoc/>
     public async Task<bool> IsThereAsync(SearchState result, CancellationToken cancellationToken)

@@ -68,6 +68,9 @@ public sealed class TrainingStarts(
                 Onnx = onnx,
                 Weights = weights,
                 Dataset = (await resolver.GetRequirementAsync(version, cancellationToken)).Source,
+                TrainedUntil = (
+                    await TrainedPeriod.FindAsync(grains, version, cancellationToken)
+                )?.Until,
             },
             plan
         );

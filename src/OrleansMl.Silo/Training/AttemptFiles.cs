@@ -43,6 +43,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
                     OnnxPath = await FetchAsync(start.Onnx),
                     WeightsPath = await FetchAsync(start.Weights),
                     Dataset = start.Dataset,
+                    TrainedUntil = start.TrainedUntil,
                 }
                 : null,
             ScratchDirectory = scratch,

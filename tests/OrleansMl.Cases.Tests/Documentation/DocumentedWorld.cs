@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
+using OrleansMl.Cli;
 
 namespace OrleansMl.Cases.Tests.Documentation;
 
@@ -47,6 +48,9 @@ public sealed class DocumentedWorld : IAsyncLifetime
     /// <returns>The exit code, and all that was written.</returns>
     public async Task<(int Code, string Text)> RunAsync(string commands)
     {
+        if (commands.Contains("parcels", StringComparison.Ordinal))
+            await ResetParcelsAsync();
+
         // A key for each page: some take it away.
         var key = await OmlAsync(
             "key",
@@ -189,6 +193,31 @@ public sealed class DocumentedWorld : IAsyncLifetime
     {
         await CasesSilo.OmlAt(null, "down", "--data", Path.Combine(_folder, "data"));
         Directory.Delete(_folder, recursive: true);
+    }
+
+    /// <summary>Many pages append to the dataset <c>parcels</c> or promote <c>parcels-late</c>. Each starts from the original rows and without a champion.</summary>
+    private async Task ResetParcelsAsync()
+    {
+        await OmlAsync(
+            "dataset",
+            "import",
+            "parcels",
+            Path.Combine(_folder, "examples", "parcels.csv")
+        );
+
+        var removed = await CasesSilo.OmlAt(
+            _http.ToString(),
+            "model",
+            "alias",
+            "parcels-late",
+            "champion",
+            "--remove",
+            "--api-key",
+            Key
+        );
+        // The first page finds no such model.
+        if (removed.Code != ExitCodes.NotFound)
+            removed.Done();
     }
 
     /// <summary>Pictures of noise in the files of Fashion-MNIST.</summary>

@@ -23,7 +23,7 @@ public sealed class SearchPageTests(ConsoleWorld world, Browser browser)
         await Expect(tab.Page.Locator(".bar .pill").First)
             .ToHaveTextAsync("succeeded", new() { Timeout = 90_000 });
         await Expect(tab.Page.GetByRole(AriaRole.Table).First)
-            .ToContainTextAsync("always the same answer");
+            .ToContainTextAsync("constant baseline");
         await Expect(tab.Page.GetByRole(AriaRole.Figure)).Not.ToHaveCountAsync(0);
         await Expect(tab.Page.Locator("dl.facts").First.GetByRole(AriaRole.Link))
             .ToHaveTextAsync($"{ConsoleWorld.Model}-side@1");

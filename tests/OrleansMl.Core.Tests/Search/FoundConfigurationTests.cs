@@ -22,10 +22,9 @@ public sealed class FoundConfigurationTests
     public void Each_default_space_trains_with_any_of_its_values()
     {
         var spaces = DefaultSpaces.Of(
+            new SearchDocument { Targets = ["left the firm"] },
             Customers,
-            ["left the firm"],
-            "leavers",
-            TimeSpan.FromMinutes(5)
+            "leavers"
         );
         Assert.Equal(["linear", "trees", "network"], spaces.Select(space => space.Name));
         foreach (var space in spaces)
@@ -58,10 +57,9 @@ public sealed class FoundConfigurationTests
     public void What_was_found_trains_as_it_is()
     {
         var spaces = DefaultSpaces.Of(
+            new SearchDocument { Targets = ["left the firm"] },
             Customers,
-            ["left the firm"],
-            "leavers",
-            TimeSpan.FromMinutes(5)
+            "leavers"
         );
         var chosen = spaces
             .Select(
@@ -198,7 +196,7 @@ public sealed class FoundConfigurationTests
         Assert.Equal(["penguins", "vehicles"], nearest.Select(search => search.Dataset));
 
         var linear = DefaultSpaces
-            .Of(Customers, ["left the firm"], "leavers", TimeSpan.FromMinutes(5))
+            .Of(new SearchDocument { Targets = ["left the firm"] }, Customers, "leavers")
             .Single(space => space.Name == "linear");
         Assert.Equal(
             ["1", "0.3", "0.4", "0.01", "30"],

@@ -78,13 +78,14 @@ public static class TrainingPlanner
             : completed.Members.Count > 0
                 ? EnsemblePlanner.Plan(completed, dataset, dataDecides, reading)
             : Plan(completed, columns, reading, start);
+        var folds = CrossValidationPlanner.Plan(config.CrossValidation, dataset, reading);
         errors = reading.Errors();
         if (reading.Failed)
             plan = null;
         else
             plan = plan! with
             {
-                CrossValidation = config.CrossValidation,
+                CrossValidation = folds,
                 Chosen = [.. inputs, .. chosen, .. plan!.Chosen],
                 Notes =
                 [

@@ -148,7 +148,7 @@ public static class ColumnChooser
         train.Values is [{ Count: 1 }, ..] && Words(name).Any(NamesOfIds.Contains);
 
     /// <summary><c>customerID</c> and <c>Customer_Id</c> as customer, id.</summary>
-    private static IEnumerable<string> Words(string name)
+    internal static IEnumerable<string> Words(string name)
     {
         var start = 0;
         for (var i = 1; i <= name.Length; i++)

@@ -28,6 +28,9 @@ public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId
     internal Dictionary<string, string> InputNames() =>
         Plan.Inputs.DistinctBy(input => input.Column).ToDictionary(i => i.Column, i => i.Name);
 
+    /// <summary>If its dataset is split by time: the end of the rows that it was trained on.</summary>
+    public SplitBoundary? TrainedUntil { get; init; }
+
     /// <summary>Its input of a name, or null.</summary>
     public InputPlan? Input(string name) => Plan.Inputs.FirstOrDefault(input => input.Name == name);
 

@@ -3,33 +3,36 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Core.Training.Configuration.Kinds;
 
 /// <summary>
-/// Judges a way to train by all rows: they are parted into folds, and each fold is answered by a model that learnt the others. The model
-/// that is kept learns all of them.
+/// K-fold cross-validation over the training and validation rows. Each fold is scored by a model trained on other folds,
+/// and the registered model is trained on all of them.
 /// </summary>
 public sealed record CrossValidationConfig
 {
-    /// <summary>Parts.</summary>
-    [Key("Parts of the rows, each of which is answered by a model that learnt the others.")]
+    /// <summary>The number of folds.</summary>
+    [Key("Number of folds. Each is scored by a model that was not trained on it.")]
     [Range(2, 50)]
     public required int Folds { get; init; }
 
-    /// <summary>Parts that are answered.</summary>
-    [Key("Parts that are answered at all: fewer take less time.", Unset = "all")]
+    /// <summary>The number of folds that are scored.</summary>
+    [Key(
+        "Number of folds that are scored; fewer take less time. With a time column, these are the latest folds.",
+        Unset = "all"
+    )]
     [Range(1, 50)]
     public int? Tried { get; init; }
 
-    /// <summary>Rows that stay together.</summary>
+    /// <summary>The group column.</summary>
     [Key(
-        "A column of the dataset: rows with the same value in it, such as a customer's, stay in one part.",
-        Unset = "each row for itself"
+        "A column that identifies an entity, such as a customer. Rows with the same value stay in one fold.",
+        Unset = "the dataset's group column, if it has one"
     )]
     [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
     public string? Group { get; init; }
 
-    /// <summary>Rows in their order.</summary>
+    /// <summary>The time column.</summary>
     [Key(
-        "A column of the dataset with moments or numbers: each part is answered by a model that learnt earlier ones alone.",
-        Unset = "parts are drawn, each with its share of every class"
+        "A date or number column. Each fold is scored by a model trained on earlier rows only.",
+        Unset = "the dataset's time column, if it has one; else the folds are random and stratified by class"
     )]
     [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
     public string? Time { get; init; }

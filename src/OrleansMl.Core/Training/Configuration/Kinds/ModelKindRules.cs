@@ -80,12 +80,6 @@ internal static class ModelKindRules
                 "tried",
                 $"expected at most the {parts.Folds} folds, got {parts.Tried}."
             );
-        if (parts is { Group: not null, Time: not null })
-            reading.ReportKey(
-                "cross_validation",
-                "time",
-                "rows are parted by group or by time, not by both; remove one."
-            );
     }
 
     private static void CheckMembers(TrainingConfig config, DocumentReading reading)

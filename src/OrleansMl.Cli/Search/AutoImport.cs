@@ -1,0 +1,205 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using OrleansMl.Cli.Datasets;
+using OrleansMl.Client;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+
+namespace OrleansMl.Cli.Search;
+
+/// <summary>Finds or imports the dataset of <c>oml auto</c>, without damaging an existing dataset of the same name.</summary>
+/// <param name="session">The session.</param>
+/// <param name="name">The value of <c>--name</c>.</param>
+/// <param name="table">The options for reading the file.</param>
+/// <param name="time">The value of <c>--time</c>.</param>
+/// <param name="group">The value of <c>--group</c>.</param>
+internal sealed class AutoImport(
+    CliSession session,
+    string? name,
+    TableOptions? table,
+    string? time,
+    string? group
+)
+{
+    /// <summary>How many of a dataset's newest versions are searched for the same file.</summary>
+    private const int MaxVersions = 20;
+
+    /// <summary>Returns the dataset version for a file or a dataset's name.</summary>
+    public async Task<DatasetManifest> ResolveAsync(string source)
+    {
+        if (File.Exists(source))
+            return await ResolveFileAsync(source, name ?? NameOf(source));
+
+        if (!ResourceName.IsValid(source.Split('@')[0]))
+            throw new FileNotFoundException(
+                $"'{source}' is no file, and no dataset can be called so."
+            );
+        var reference = Core.Datasets.DatasetReference.Parse(source);
+        return await session.Client.Datasets.GetVersionAsync(
+            reference.Name,
+            reference.Version,
+            session.Stopping
+        );
+    }
+
+    private async Task<DatasetManifest> ResolveFileAsync(string file, string dataset)
+    {
+        var existing = await FindAsync(dataset);
+        if (existing is not null && await FindSameFileAsync(existing, file) is { } same)
+        {
+            Print(
+                $"Using {same.Id}, which was imported from the same file: {TextFormat.Count(same.Rows)} rows, {same.Schema.Count} columns"
+            );
+            return same;
+        }
+
+        var latest = existing?.Latest;
+        var manifest = await ImportAsync(file, dataset, latest);
+        Print(
+            $"{manifest.Id}: {TextFormat.Count(manifest.Rows)} rows, {manifest.Schema.Count} columns"
+        );
+        foreach (var decision in manifest.Reading)
+            Print(decision);
+        if (manifest.Anomalies.Any(anomaly => anomaly.Blocks))
+            throw new InvalidInputException(
+                $"{manifest.Id} is blocked by the dataset's expectations. If its rows are correct, run 'oml dataset bless {manifest.Id} --reason WHY' and then 'oml auto {dataset}'."
+            );
+
+        if (latest is not null)
+            session.Note(
+                $"{manifest.Id} replaces {latest.Id} ({TextFormat.Count(latest.Rows)} rows) as the latest version and keeps its split fractions. To keep the two apart, pass another --name."
+            );
+        return manifest;
+    }
+
+    private async Task<DatasetManifest> ImportAsync(
+        string file,
+        string dataset,
+        DatasetManifest? latest
+    )
+    {
+        // A file that only happens to share its name with a dataset in use must not change that dataset's columns.
+        var keepsColumns = name is null && latest is { Statistics.Count: > 1 };
+        var options = new DatasetImportOptions
+        {
+            Table = table,
+            Splits = SplitsAfter(latest),
+            ColumnKinds = keepsColumns
+                ? latest!.Schema.ToDictionary(column => column.Name, column => column.Kind)
+                : null,
+        };
+        try
+        {
+            return await ImportDisplay.RunAsync(
+                session,
+                progress =>
+                    session.Client.Datasets.ImportAsync(
+                        dataset,
+                        [file],
+                        options,
+                        progress,
+                        session.Stopping
+                    )
+            );
+        }
+        catch (OrleansMlException error)
+            when (keepsColumns && error.Code == OrleansMlErrorCodes.InvalidInput)
+        {
+            throw new InvalidInputException(
+                $"The dataset '{dataset}' exists, and {Path.GetFileName(file)} cannot be imported with its columns: {error.Message} Pass --name with another name, or --name {dataset} to replace it.",
+                error
+            );
+        }
+    }
+
+    private SplitPolicy SplitsAfter(DatasetManifest? latest)
+    {
+        var policy = latest?.Splits switch
+        {
+            // A new dataset holds nothing out: the search cross-validates, and the final model trains on all rows.
+            null => new SplitPolicy { Validation = 0, Test = 0 },
+            // One file cannot be split by file names.
+            { Kind: SplitKind.Given, Column: null } given => given with { Kind = SplitKind.Hash },
+            var kept => kept,
+        };
+        if (time is null && group is null)
+            return policy;
+
+        return policy with
+        {
+            Kind = policy.Kind is SplitKind.Random ? SplitKind.Hash : policy.Kind,
+            StratifyBy = null,
+            Time = time ?? policy.Time,
+            Group = group ?? policy.Group,
+        };
+    }
+
+    private async Task<DatasetSnapshot?> FindAsync(string dataset)
+    {
+        try
+        {
+            return await session.Client.Datasets.GetAsync(dataset, session.Stopping);
+        }
+        catch (OrleansMlException error) when (error.Status is HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    private async Task<DatasetManifest?> FindSameFileAsync(DatasetSnapshot dataset, string file)
+    {
+        if (table is not null)
+            return null;
+        await using var content = File.OpenRead(file);
+        var hash = Convert.ToHexStringLower(await SHA256.HashDataAsync(content, session.Stopping));
+
+        var blocked = dataset
+            .Verdicts.Where(verdict => verdict.IsBlocked)
+            .Select(verdict => verdict.Version);
+        foreach (
+            var version in dataset.Versions.Except(blocked).OrderDescending().Take(MaxVersions)
+        )
+        {
+            var manifest = await session.Client.Datasets.GetVersionAsync(
+                dataset.Name,
+                version,
+                session.Stopping
+            );
+            if (
+                manifest is not { Parent: null, Origin.Files: [var imported] }
+                || $"{imported}" != hash
+            )
+                continue;
+            // An older import with other settings would bring back what the newer one changed.
+            var fits =
+                (time ?? manifest.Splits.Time, group ?? manifest.Splits.Group)
+                == (manifest.Splits.Time, manifest.Splits.Group);
+            return fits ? manifest : null;
+        }
+        return null;
+    }
+
+    private void Print(string line)
+    {
+        if (!session.Json)
+            session.Line(line);
+    }
+
+    /// <summary>A file's name as a dataset's: <c>My Customers.csv</c> is my-customers.</summary>
+    private static string NameOf(string file)
+    {
+        var text = new StringBuilder();
+        foreach (var c in Path.GetFileName(file).Split('.')[0].ToLowerInvariant())
+        {
+            if (char.IsAsciiLetterOrDigit(c) || c == '_')
+                text.Append(c);
+            else if (text is [.., not '-'])
+                text.Append('-');
+        }
+        var name = text.ToString().Trim('-', '_');
+        return name.Length == 0 ? "table"
+            : name.Length > ResourceName.MaxLength ? name[..ResourceName.MaxLength]
+            : name;
+    }
+}

@@ -1,0 +1,81 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Configuration.Kinds;
+
+namespace OrleansMl.Core.Search;
+
+/// <summary>Chooses and writes the cross-validation of a search.</summary>
+internal static class SearchFolds
+{
+    /// <summary>Below this many rows, ten folds are used.</summary>
+    private const long FewRows = 1_000;
+
+    /// <summary>From this many rows, one fold of five is enough to compare trials.</summary>
+    private const long ManyRows = 20_000;
+
+    /// <summary>With more rows than this per second of budget, time is better spent on trials than on folds.</summary>
+    private const double RowsPerSecond = 100;
+
+    /// <summary>Chooses the folds for a dataset, a budget and the search's time and group columns.</summary>
+    public static CrossValidationConfig For(SearchDocument ask, DatasetManifest dataset)
+    {
+        var rows = DefaultSpaces.LearntRows(dataset);
+        var (time, group) = (ask.Time ?? dataset.Splits.Time, ask.Group ?? dataset.Splits.Group);
+        var isLarge =
+            rows >= Math.Max(FewRows, Math.Min(ManyRows, RowsPerSecond * ask.Budget.TotalSeconds));
+        var wanted = (isLarge, time, rows) switch
+        {
+            (true, _, _) => 5,
+            (_, not null, _) => 9,
+            (_, _, < FewRows) => 10,
+            _ => 5,
+        };
+
+        // Folds by time need one more block, which is only trained on.
+        var values = (group ?? time) is { } column ? CountValues(dataset, column) : null;
+        var possible = Math.Min(rows / 4, values - (time is null ? 0 : 1) ?? wanted);
+        var folds = (int)Math.Clamp(possible, 2, wanted);
+
+        // The earliest folds train on too few rows to represent the final model.
+        int? tried = time is null ? null : (folds + 1) / 2;
+        return new CrossValidationConfig
+        {
+            Folds = folds,
+            Tried = isLarge ? 1 : tried,
+            Time = ask.Time,
+            Group = ask.Group,
+        };
+    }
+
+    /// <summary>Writes a cross-validation as YAML.</summary>
+    public static string Write(CrossValidationConfig config)
+    {
+        List<string> keys = [$"folds: {config.Folds}"];
+        if (config.Tried is { } tried)
+            keys.Add($"tried: {tried}");
+        if (config.Time is { } time)
+            keys.Add($"time: {Quote(time)}");
+        if (config.Group is { } group)
+            keys.Add($"group: {Quote(group)}");
+        return $"{{ {string.Join(", ", keys)} }}";
+    }
+
+    /// <summary>Writes a string as a YAML scalar.</summary>
+    public static string Quote(string text) =>
+        DocumentWriter.Flow(new ScalarNode(1, 1, text, Quoted: true));
+
+    /// <summary>Counts a column's distinct values outside the test split; null if the statistics do not list them all.</summary>
+    public static int? CountValues(DatasetManifest dataset, string column)
+    {
+        var splits = dataset
+            .Statistics.Where(split => split.Split != "test")
+            .SelectMany(split => split.Columns)
+            .Where(statistics => statistics.Column == column)
+            .ToList();
+        var count = splits
+            .SelectMany(split => split.Values)
+            .DistinctBy(value => value.Value)
+            .Count();
+        return count == 0 || splits.Exists(split => split.ValuesTruncated) ? null : count;
+    }
+}

@@ -1,0 +1,99 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Features;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+
+namespace OrleansMl.Core.Search;
+
+/// <summary>Writes the keys that all default spaces of a search share: data, inputs, outputs and cross-validation.</summary>
+internal sealed class SharedKeys
+{
+    private readonly SearchDocument _ask;
+    private readonly DatasetManifest _dataset;
+    private readonly string _model;
+    private readonly List<string> _except;
+    private readonly List<ColumnChoice> _inputs;
+    private readonly string? _time;
+
+    public SharedKeys(SearchDocument ask, DatasetManifest dataset, string model)
+    {
+        (_ask, _dataset, _model) = (ask, dataset, model);
+        _time = ask.Time ?? dataset.Splits.Time;
+        Outputs = [.. TargetChooser.Choose(dataset, ask.Targets, findsTags: true)];
+
+        // Every validated group is new to the model, so its identifier can only be memorized.
+        _except =
+        [
+            .. ask.Except.Union(new[] { ask.Group ?? dataset.Splits.Group }.OfType<string>()),
+        ];
+        _inputs =
+        [
+            .. ColumnChooser
+                .Choose(
+                    dataset,
+                    [.. _except, .. Outputs.Select(output => output.Column)],
+                    [],
+                    takesRemarks: true
+                )
+                .Where(choice => choice.Type is not null),
+        ];
+    }
+
+    public IReadOnlyList<(string Column, string Name, FeatureType Type)> Outputs { get; }
+
+    /// <summary>Whether the time column is an input, but not the only one.</summary>
+    public bool CanOmitTime => _inputs.Count > 1 && _inputs.Exists(input => input.Column == _time);
+
+    /// <summary>Returns the YAML, ending in a line break.</summary>
+    public string Write(bool omitsTime)
+    {
+        List<string> lines = [$"model: {_model}", $"dataset: {_dataset.Id}"];
+        if (_ask.Features.Count > 0)
+        {
+            if (
+                _dataset.Schema.Any(column =>
+                    column.Name == _ask.Time && column.Kind is ColumnKind.Date
+                )
+            )
+                lines.Add($"time: {SearchFolds.Quote(_ask.Time!)}");
+            lines.Add($"features: [{string.Join(", ", _ask.Features.Select(Write))}]");
+        }
+
+        lines.Add($"input_features: {WriteInputs(omitsTime ? [.. _except, _time!] : _except)}");
+        lines.Add($"output_features: [{string.Join(", ", Outputs.Select(Write))}]");
+        lines.Add($"cross_validation: {SearchFolds.Write(SearchFolds.For(_ask, _dataset))}");
+        return string.Join('\n', lines) + '\n';
+    }
+
+    private string WriteInputs(List<string> except)
+    {
+        List<string> keys = [];
+        if (except.Count > 0)
+            keys.Add($"except: {Write(except)}");
+        if (_inputs.Exists(input => input.Type is FeatureType.Text or FeatureType.Tags))
+            keys.Add("text: true");
+        return keys.Count == 0 ? "all" : $"{{ {string.Join(", ", keys)} }}";
+    }
+
+    private static string Write(FeatureAsk features)
+    {
+        List<string> keys = [$"view: {SearchFolds.Quote(features.View)}"];
+        if (features.Columns.Count > 0)
+            keys.Add($"columns: {Write(features.Columns)}");
+        if (features.Keys.Count > 0)
+            keys.Add($"keys: {Write(features.Keys)}");
+        if (features.Prefix.Length > 0)
+            keys.Add($"prefix: {SearchFolds.Quote(features.Prefix)}");
+        return $"{{ {string.Join(", ", keys)} }}";
+    }
+
+    private static string Write((string Column, string Name, FeatureType Type) output)
+    {
+        var column =
+            output.Column == output.Name ? "" : $", column: {SearchFolds.Quote(output.Column)}";
+        return $"{{ name: {output.Name}{column}, type: {$"{output.Type}".ToLowerInvariant()} }}";
+    }
+
+    private static string Write(IEnumerable<string> columns) =>
+        $"[{string.Join(", ", columns.Select(SearchFolds.Quote))}]";
+}

@@ -1,0 +1,37 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Splitting;
+using OrleansMl.Core.Documents;
+
+namespace OrleansMl.Core.Training.Configuration.Kinds;
+
+/// <summary>Fits a cross-validation to its dataset.</summary>
+internal static class CrossValidationPlanner
+{
+    /// <summary>Fills in the dataset's time and group columns where the configuration names none, and reports unusable columns.</summary>
+    public static CrossValidationConfig? Plan(
+        CrossValidationConfig? config,
+        DatasetManifest dataset,
+        DocumentReading reading
+    )
+    {
+        if (config is null)
+            return null;
+
+        if (
+            config.Time is { } time
+            && SplitColumns.FindTimeProblem(dataset.Schema, time) is { } timeProblem
+        )
+            reading.ReportKey("cross_validation", "time", timeProblem);
+        if (
+            config.Group is { } group
+            && SplitColumns.FindGroupProblem(dataset.Schema, group) is { } groupProblem
+        )
+            reading.ReportKey("cross_validation", "group", groupProblem);
+
+        return config with
+        {
+            Time = config.Time ?? dataset.Splits.Time,
+            Group = config.Group ?? dataset.Splits.Group,
+        };
+    }
+}

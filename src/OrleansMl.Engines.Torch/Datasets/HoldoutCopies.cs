@@ -1,0 +1,75 @@
+using OrleansMl.Core.Training.Configuration;
+
+namespace OrleansMl.Engines.Torch.Datasets;
+
+/// <summary>
+/// Removes the training rows that are copies of validation or test rows. An import cannot keep these together when they
+/// differ in a column that is no input, such as an ID. The held-out rows stay as they are, so that every later
+/// evaluation of a split sees the same rows.
+/// </summary>
+internal sealed class HoldoutCopies(TrainingPlan plan)
+{
+    /// <summary>If fewer training rows remained, the model would suffer more than the score gains; the overlap is then only reported.</summary>
+    private const double MinRemaining = 0.25;
+
+    private (int[] Train, int[] Validation)? _kept;
+    private bool _hasSearched;
+
+    /// <summary>The number of rows that were removed.</summary>
+    public int Removed { get; private set; }
+
+    /// <summary>A sentence for the user, if rows were removed.</summary>
+    public IEnumerable<string> Notes =>
+        Removed == 0
+            ? []
+            :
+            [
+                $"Left out of training because their inputs duplicate a held-out row: {Removed:N0} rows. To train on them, remove the duplicates, or import the dataset with --group COLUMN so that they stay in one split.",
+            ];
+
+    /// <summary>Returns the tables without the copies. The members of an ensemble all lose the same rows.</summary>
+    public TrainingTables RemoveFrom(TrainingTables tables)
+    {
+        // These trainings choose or share out their rows themselves.
+        if (plan.Workers is not null || plan.Continuation?.Since is not null)
+            return tables;
+        if (!_hasSearched)
+            _kept = Search(tables);
+        _hasSearched = true;
+        if (_kept is not var (train, validation))
+            return tables;
+
+        return tables with
+        {
+            Train = Take(tables.Train, train),
+            Validation = Take(tables.Validation, validation),
+        };
+    }
+
+    private static SplitTable Take(SplitTable table, int[] rows) =>
+        rows.Length == table.Rows ? table : table.Take(rows);
+
+    private (int[] Train, int[] Validation)? Search(TrainingTables tables)
+    {
+        var (train, validation) = (tables.Train.Rows, tables.Validation.Rows);
+        // Cross-validation trains on the validation rows too.
+        var trained = plan.CrossValidation is null ? train : train + validation;
+        var all = tables.Train.Then(tables.Validation.Then(tables.Test));
+        if (
+            trained == all.Rows
+            || DuplicateRows.Find(all, plan.Model) is not { AreCopies: true } copies
+        )
+            return null;
+
+        var heldOut = copies.First[trained..].ToHashSet();
+        var kept = Enumerable
+            .Range(0, train + validation)
+            .Where(row => row >= trained || !heldOut.Contains(copies.First[row]))
+            .ToLookup(row => row < train);
+        if (kept[true].Count() < MinRemaining * train)
+            return null;
+
+        Removed = train + validation - kept.Sum(rows => rows.Count());
+        return ([.. kept[true]], [.. kept[false].Select(row => row - train)]);
+    }
+}

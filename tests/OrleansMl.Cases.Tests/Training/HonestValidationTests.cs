@@ -1,0 +1,233 @@
+using System.Globalization;
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Search;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Work;
+
+namespace OrleansMl.Cases.Tests.Training;
+
+/// <summary>Scores are measured on rows that stand for new ones: later, of other entities, and not duplicates.</summary>
+public sealed class HonestValidationTests(CasesSilo silo)
+{
+    private static readonly string RandomWalk = CasesSilo.File(
+        "projects/06-random-split-of-time/past.csv"
+    );
+
+    [Fact]
+    public async Task Duplicated_coin_tosses_score_no_better_than_chance()
+    {
+        await OmlAsync(
+            "dataset",
+            "import",
+            "coins",
+            CasesSilo.File("edges/coins.csv"),
+            "--validation",
+            "0",
+            "--test",
+            "0"
+        );
+
+        var run = await TrainAsync(
+            "coins",
+            await File.ReadAllTextAsync(
+                CasesSilo.File("edges/coins.yaml"),
+                TestContext.Current.CancellationToken
+            )
+        );
+
+        Assert.InRange(
+            run.Evaluations.Single(e => e.Split == "cross_validation").Metrics["accuracy"],
+            0.3,
+            0.65
+        );
+    }
+
+    [Fact]
+    public async Task Auto_validates_a_random_walk_by_time_and_says_so()
+    {
+        var state = await SearchAsync(
+            "walk",
+            "{ dataset: walk, targets: [price], trials: 2, seed: 3 }",
+            RandomWalk
+        );
+
+        Assert.Equal("day", state.DetectedTime);
+        Assert.True(state.Scores["r2"] < 0.5, $"R² {state.Scores["r2"]}");
+        Assert.Contains("validated by time", (await OmlAsync("search", "show", "walk")).Out);
+        Assert.Contains("time:", (await OmlAsync("search", "best", "walk")).Out);
+    }
+
+    [Theory]
+    [InlineData("search.yaml")]
+    [InlineData("search-listed.yaml")]
+    [InlineData("automatic")]
+    public async Task Search_trials_train_with_the_feature_views(string file)
+    {
+        var name = $"c9-{Path.GetFileNameWithoutExtension(file)}";
+        const string Folder = "projects/09-search-trials-lack-features";
+        const string Data = "projects/01-file-ignores-row-time";
+        await OmlAsync("dataset", "import", $"{name}-rain", CasesSilo.File($"{Data}/rain.csv"));
+        await OmlAsync("dataset", "import", $"{name}-trips", CasesSilo.File($"{Data}/trips.csv"));
+        await OmlAsync(
+            "feature",
+            "save",
+            $"{name}-rain",
+            Write($"{name}-view.yaml", Read("view.yaml"))
+        );
+        var document =
+            file == "automatic"
+                ? $"{{ dataset: {name}-trips, targets: [late], trials: 2, time: at, features: [{name}-rain], except: [km] }}"
+                : Read(file);
+
+        var state = await SearchAsync(name, document);
+
+        Assert.Equal([1, 1], state.Trials.Select(trial => trial.Metrics["roc_auc"]));
+        Assert.Equal(1, state.Scores["roc_auc"]);
+        Assert.Contains($"{name}-rain", state.Configuration);
+
+        string Read(string path) =>
+            File.ReadAllText(CasesSilo.File($"{Folder}/{path}"))
+                .Replace("model: c9", $"model: {name}")
+                .Replace("c1-", $"{name}-");
+    }
+
+    [Fact]
+    public async Task Auto_leaves_an_existing_dataset_fit_for_comparisons()
+    {
+        await OmlAsync("dataset", "import", "kept", Days("first.csv", 0, 200), "--time", "day");
+
+        var unrelated = await silo.Oml(
+            "auto",
+            Write("kept.csv", "a,y\n1,2\n3,4\n"),
+            "--target",
+            "y"
+        );
+        // An unknown target ends each command after its import.
+        var same = await silo.Oml("auto", Days("kept.csv", 0, 200), "--target", "none");
+        var longer = await silo.Oml("auto", Days("kept.csv", 0, 300), "--target", "none");
+        var renamed = await silo.Oml(
+            "auto",
+            Days("kept.csv", 0, 50),
+            "--target",
+            "none",
+            "--name",
+            "kept-apart"
+        );
+
+        Assert.Contains("Pass --name", unrelated.Ended(2).Error);
+        Assert.Contains("Using kept@1", same.Out);
+        Assert.Contains("kept@2 replaces kept@1", longer.Error);
+        Assert.Contains("kept-apart@1: 50 rows", renamed.Out);
+        var latest = Parse<DatasetManifest>(await OmlAsync("dataset", "show", "kept@2", "--json"));
+        Assert.Equal("day", latest.Splits.Time);
+        Assert.Equal([240, 30, 30], latest.Statistics.Select(split => split.Rows));
+    }
+
+    [Theory]
+    [InlineData("rolling", "", 160)]
+    [InlineData("rolling-folds", "cross_validation: 2", 180)]
+    public async Task After_an_append_new_rows_and_comparisons_follow_the_moved_split(
+        string name,
+        string folds,
+        int trainedFirst
+    )
+    {
+        var config = $$"""
+            model: {{name}}
+            dataset: {{name}}
+            input_features: [{ name: x, type: number }]
+            output_features: [{ name: y, type: number }]
+            model_type: trees
+
+            """;
+        await OmlAsync("dataset", "import", name, Days($"{name}-1.csv", 0, 200), "--time", "day");
+        await TrainAsync($"{name}-1", config + folds);
+        await OmlAsync("dataset", "append", name, Days($"{name}-2.csv", 200, 200));
+
+        var second = await TrainAsync(
+            $"{name}-2",
+            config + $"start_from: {name}@1\nrows: new\nreplay: 0"
+        );
+        var rollback = await OmlAsync(
+            "work",
+            "submit",
+            "evaluate",
+            Write($"{name}-back.yaml", $"{{ model: {name}@1, against: {name}@2 }}"),
+            "--follow",
+            "--json"
+        );
+        var seen = await silo.Oml(
+            "work",
+            "submit",
+            "evaluate",
+            Write($"{name}-seen.yaml", $"{{ model: {name}@2, dataset: {name}@1 }}"),
+            "--follow"
+        );
+
+        Assert.Equal(
+            320 - trainedFirst,
+            second.Evaluations.Single(e => e.Split == "train").Examples
+        );
+        Assert.Equal(
+            $"{name}@2",
+            JsonSerializer
+                .Deserialize<JsonElement>(Parse<WorkSnapshot>(rollback).Result!)
+                .GetProperty("dataset")
+                .GetString()
+        );
+        Assert.Contains("was trained on test rows", seen.Ended(2).Error);
+    }
+
+    private static T Parse<T>(OmlRun run) =>
+        JsonSerializer.Deserialize<T>(run.Out, ContractsJson.Options)!;
+
+    private async Task<OmlRun> OmlAsync(params string[] args) => (await silo.Oml(args)).Done();
+
+    private async Task<TrainingRunSnapshot> TrainAsync(string id, string config)
+    {
+        await OmlAsync("train", Write($"{id}.yaml", config), "--follow", "--run-id", id);
+        return Parse<TrainingRunSnapshot>(await OmlAsync("runs", "show", id, "--json"));
+    }
+
+    private async Task<SearchState> SearchAsync(string id, string document, string? import = null)
+    {
+        if (import is not null)
+            await OmlAsync("dataset", "import", id, import, "--validation", "0", "--test", "0");
+        var work = Parse<WorkSnapshot>(
+            await OmlAsync(
+                "search",
+                "start",
+                Write($"{id}.yaml", document),
+                "--search-id",
+                id,
+                "--json"
+            )
+        );
+        return JsonSerializer.Deserialize<SearchState>(work.Result!, ContractsJson.Options)!;
+    }
+
+    private string Days(string file, int first, int count) =>
+        Write(
+            file,
+            "day,x,y\n"
+                + string.Concat(
+                    Enumerable
+                        .Range(first, count)
+                        .Select(day =>
+                            string.Create(
+                                CultureInfo.InvariantCulture,
+                                $"{new DateOnly(2024, 1, 1).AddDays(day):O},{day * 37 % 1009},{(day * 37 % 1009) + 0.5}\n"
+                            )
+                        )
+                )
+        );
+
+    private string Write(string file, string text)
+    {
+        var path = silo.Scratch(file);
+        File.WriteAllText(path, text);
+        return path;
+    }
+}
