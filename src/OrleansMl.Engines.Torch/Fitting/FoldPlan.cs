@@ -20,8 +20,11 @@ internal sealed class FoldPlan
     private readonly int[] _folds;
     private readonly bool _byTime;
 
-    private FoldPlan(int[] folds, bool byTime, IReadOnlyList<string> notes) =>
-        (_folds, _byTime, Notes) = (folds, byTime, notes);
+    private FoldPlan(int[] folds, CrossValidationConfig config, IReadOnlyList<string> notes) =>
+        (_folds, _byTime, Folds, Notes) = (folds, config.Time is not null, config.Folds, notes);
+
+    /// <summary>The number of folds.</summary>
+    public int Folds { get; }
 
     /// <summary>Sentences for the user on how the folds were formed.</summary>
     public IReadOnlyList<string> Notes { get; }
@@ -62,7 +65,7 @@ internal sealed class FoldPlan
             notes.Add(
                 $"Rows with the same inputs were kept in the same fold ({duplicates.Count:N0} duplicates)."
             );
-            return new FoldPlan(together, config.Time is not null, notes);
+            return new FoldPlan(together, config, notes);
         }
         if (duplicates is not null)
             notes.Add(
@@ -76,7 +79,7 @@ internal sealed class FoldPlan
                     ? $"cross_validation: column '{config.Time}' has too few distinct times for {config.Folds} folds; expected at least {config.Folds + 1}. Use fewer folds."
                     : $"cross_validation: column '{config.Group}' has too few distinct values for {config.Folds} folds. Use fewer folds."
             );
-        return new FoldPlan(folds, config.Time is not null, notes);
+        return new FoldPlan(folds, config, notes);
     }
 
     private int[] Rows(Func<int, bool> includes) =>
