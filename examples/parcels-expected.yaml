@@ -5,5 +5,5 @@ columns:
   distance_km: { missing: 0, min: 0, max: 3000 }
 conditions:
   - express = 0 or weight_kg < 25                                 # heavy parcels don't go by express
-least_rows: 20
+min_rows: 20
 warn: [new_column, missing_values]

@@ -8,6 +8,9 @@ internal sealed class FileDownload(GatewayTransport transport, GatewayCall call,
     private const int BufferBytes = 1 << 20;
     private readonly GatewayCall _call = call with { Streamed = true };
 
+    /// <summary>Whether the response's ETag is the file's SHA-256. A file that is generated while it is sent has none.</summary>
+    public bool HasChecksum { get; init; } = true;
+
     public async Task<long> RunAsync(CancellationToken cancellationToken)
     {
         var partial = $"{path}.{CommandId.New(transport.Options.TimeProvider)}.partial";
@@ -20,7 +23,8 @@ internal sealed class FileDownload(GatewayTransport transport, GatewayCall call,
                 var (bytes, hash, failure) = await CopyAsync(response, partial, cancellationToken);
                 if (failure is null)
                 {
-                    Check(response, hash);
+                    if (HasChecksum)
+                        Check(response, hash);
                     File.Move(partial, path, overwrite: true);
                     return bytes;
                 }

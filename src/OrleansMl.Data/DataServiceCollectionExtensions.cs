@@ -2,10 +2,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Data.Datasets;
+using OrleansMl.Data.Datasets.Export;
 using OrleansMl.Data.Features;
 
 namespace OrleansMl.Data;
@@ -37,6 +39,7 @@ public static class DataServiceCollectionExtensions
         services.TryAddSingleton<IDatasetShardWriter, DatasetShards>();
         services.TryAddSingleton<IDatasetShards, DatasetShards>();
         services.TryAddSingleton<IDatasetPreview, ShardPreview>();
+        services.TryAddSingleton<IDatasetExporter, DatasetExporter>();
         services.TryAddSingleton<ITableReader, TableReader>();
         services.TryAddSingleton<IFeatureFiles, FeatureFiles>();
         return services;

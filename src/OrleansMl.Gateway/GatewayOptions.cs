@@ -44,10 +44,25 @@ public sealed class GatewayOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public int MaxInstances { get; set; } = 10_000;
 
-    /// <summary>The most imports of data or models at a time in this process; each has a thread and a disk busy. One more is refused with 429.</summary>
+    /// <summary>The most imports of data or models at a time in this process; each keeps a thread and a disk busy. Further imports wait in a queue.</summary>
     /// <value>The default is 2.</value>
     [Range(1, double.PositiveInfinity)]
     public int MaxConcurrentImports { get; set; } = 2;
+
+    /// <summary>The most imports and file predictions that wait for a free slot in this process. One more is rejected with 429.</summary>
+    /// <value>The default is 64.</value>
+    [Range(0, 100_000)]
+    public int MaxQueuedImports { get; set; } = 64;
+
+    /// <summary>The most dataset exports at a time in this process. Further exports wait in a queue.</summary>
+    /// <value>The default is 4.</value>
+    [Range(1, 1_000)]
+    public int MaxConcurrentExports { get; set; } = 4;
+
+    /// <summary>The most dataset exports that wait for a free slot in this process. One more is rejected with 429.</summary>
+    /// <value>The default is 64.</value>
+    [Range(0, 100_000)]
+    public int MaxQueuedExports { get; set; } = 64;
 
     /// <summary>The most event streams at a time in this process; each holds a connection and a watch on a grain. One more is refused with 429.</summary>
     /// <value>The default is 1,000.</value>

@@ -75,6 +75,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<EventStreams>();
         services.AddSingleton<Spool>();
         services.AddSingleton<ImportSlots>();
+        services.AddSingleton<ExportSlots>();
         services.AddSingleton<DatasetImports>();
         services.AddFlowStep<ImportStep>();
         services.AddSingleton<ImportAnswer>();

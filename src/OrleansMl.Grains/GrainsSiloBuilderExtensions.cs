@@ -30,6 +30,7 @@ using OrleansMl.Grains.Watching;
 using OrleansMl.Grains.Work;
 using OrleansMl.Services;
 using OrleansMl.Services.Comparing;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Events;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Federated.Starting;
@@ -83,6 +84,8 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<Derivations>();
         services.TryAddSingleton<EarlierWork>();
         services.TryAddSingleton<DataValidation>();
+        services.TryAddSingleton<DatasetRevisions>();
+        services.TryAddSingleton<VersionBlocking>();
         services.AddSingleton<ModelComparer>();
         services.AddSingleton<ComparedVersions>();
         services.AddSingleton<CanaryRollout>();

@@ -177,7 +177,10 @@ internal static class SiloHost
         services.AddWork<ValidateWork>(
             ValidateWork.Kind,
             options =>
-                options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Train) ? 2 : 0
+            {
+                options.Version = 2;
+                options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Train) ? 2 : 0;
+            }
         );
         services.AddWork<EvaluateWork>(EvaluateWork.Kind, options => options.Slots = Serving);
         services.AddWork<PromoteWork>(PromoteWork.Kind, options => options.Slots = Serving);

@@ -6,17 +6,19 @@ namespace OrleansMl.Cli.Datasets;
 internal static class DatasetCommand
 {
     public static Command Build() =>
-        new Command("dataset", "Import, list, show and delete datasets.")
+        new Command("dataset", "Import, validate, export and delete datasets.")
         {
             DatasetImportCommand.Build(append: false),
             DatasetImportCommand.Build(append: true),
             List(),
             Show(),
             Rows(),
+            DatasetExportCommand.Build(),
             ValidationCommands.Expect(),
             ValidationCommands.Validate(),
-            ValidationCommands.Judge(isBlocked: false),
-            ValidationCommands.Judge(isBlocked: true),
+            ValidationCommands.Block(),
+            ValidationCommands.Unblock("unblock"),
+            ValidationCommands.Bless(),
             Remove(),
         }.Examples(
             "oml dataset import fashion *-ubyte.gz",

@@ -34,7 +34,7 @@ internal static class DatasetImportCommand
             "--format",
             "Default: by the files' names and first bytes."
         );
-        format.AcceptOnlyFromAmong("idx", "csv", "xlsx", "json", "parquet");
+        format.AcceptOnlyFromAmong("idx", "csv", "xlsx", "json", "parquet", "exported-csv");
         var columns = command.Option<string[]>(
             "--column NAME=KIND",
             "A column's kind in place of the inferred one, for example zip=text."
@@ -111,7 +111,7 @@ internal static class DatasetImportCommand
         if (!manifest.Anomalies.Any(anomaly => anomaly.Blocks))
             return ExitCodes.Done;
         session.Note(
-            $"{manifest.Id} is blocked: it is kept, but not used as the newest. If its rows are right: oml dataset bless {manifest.Id} --reason WHY"
+            $"{manifest.Id} is blocked: it is stored, but its rows are not used. If they are correct: oml dataset unblock {manifest.Id} --reason WHY"
         );
         return ExitCodes.Failed;
     }

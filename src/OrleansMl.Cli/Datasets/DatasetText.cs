@@ -54,12 +54,18 @@ internal static class DatasetText
     /// <summary>What a check found.</summary>
     public static void Report(CliSession session, DataReport report)
     {
+        var outcome = report switch
+        {
+            { IsBlocked: true } => "blocked",
+            { Anomalies.Count: > 0 } => "passed with warnings",
+            _ => "passed",
+        };
         session.Line(
-            $"{report.Dataset}: {TextFormat.Count(report.Rows)} rows checked{(report.Against is { } against ? $" beside {against}" : "")}: {(report.Anomalies.Count == 0 ? "nothing stands out" : report.IsBlocked ? "blocked" : "let through")}"
+            $"{report.Dataset}: {TextFormat.Count(report.Rows)} rows checked{(report.Against is { } against ? $" against {against}" : "")}: {outcome}"
         );
         foreach (var anomaly in report.Anomalies)
         {
-            session.Line($"{(anomaly.Blocks ? "- " : "- (told only) ")}{anomaly.Text}");
+            session.Line($"{(anomaly.Blocks ? "- " : "- warning: ")}{anomaly.Text}");
             if (anomaly.Examples.Count > 0)
                 session.Line($"  for example {string.Join(", ", anomaly.Examples)}");
         }

@@ -8,7 +8,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Cli.Datasets;
 
-/// <summary><c>oml dataset expect</c>, <c>validate</c>, <c>bless</c> and <c>block</c>.</summary>
+/// <summary><c>oml dataset expect</c>, <c>validate</c>, <c>block</c> and <c>unblock</c>.</summary>
 internal static class ValidationCommands
 {
     private const string Kind = "validate";
@@ -17,7 +17,7 @@ internal static class ValidationCommands
     {
         var command = new Command(
             "expect",
-            "Write down what a version's rows are, or keep it as what new rows are expected to be."
+            "Infer expectations from a version, or set the expectations that new rows must meet."
         ).Examples(
             "oml dataset expect parcels > expected.yaml",
             "oml dataset expect parcels --set expected.yaml"
@@ -25,9 +25,9 @@ internal static class ValidationCommands
         var dataset = DatasetCommand.Dataset(command);
         var file = command.Option<string?>(
             "--set FILE",
-            "Keep this file: each import is checked by it from now on. '-' reads standard input."
+            "Validate each import against this file from now on. '-' reads standard input."
         );
-        var nothing = command.Option<bool>("--nothing", "Let new rows come in unchecked.");
+        var nothing = command.Option<bool>("--nothing", "Stop validating imports.");
         return command.Runs(async session =>
         {
             var reference = DatasetReference.Parse(session.Get(dataset));
@@ -59,7 +59,7 @@ internal static class ValidationCommands
     {
         var command = new Command(
             "validate",
-            "Check the rows that a version brought, beside those before it; exit 1 where an anomaly blocks."
+            "Validate the rows that a version added against the earlier rows; exit 1 on a blocking anomaly."
         ).Examples(
             "oml dataset validate parcels@2",
             "oml dataset validate march --against parcels"
@@ -67,11 +67,11 @@ internal static class ValidationCommands
         var dataset = DatasetCommand.Dataset(command);
         var against = command.Option<string?>(
             "--against DATASET",
-            "What its rows are compared with. Default: the last version before it that was not blocked."
+            "The reference rows. Default: the last earlier version that is not blocked."
         );
         var mark = command.Option<bool>(
             "--mark",
-            "Block the version where an anomaly blocks, or let it through."
+            "Block the version on a blocking anomaly, and otherwise mark it as passed."
         );
         return command.Runs(async session =>
         {
@@ -100,17 +100,39 @@ internal static class ValidationCommands
         });
     }
 
-    public static Command Judge(bool isBlocked)
+    public static Command Block() =>
+        SetsVerdict(
+            new Command(
+                "block",
+                "Block a version and take its rows out of the newest version."
+            ).Examples("oml dataset block parcels@2 --reason 'the scale was broken'"),
+            isBlocked: true
+        );
+
+    public static Command Unblock(string name) =>
+        SetsVerdict(
+            new Command(
+                name,
+                "Unblock a version and bring its rows into the newest version."
+            ).Examples("oml dataset unblock parcels@2 --reason 'the parcels were heavy'"),
+            isBlocked: false
+        );
+
+    /// <summary>The earlier name of <c>unblock</c>.</summary>
+    public static Command Bless()
     {
-        var verb = isBlocked ? "block" : "bless";
-        var command = new Command(
-            verb,
-            isBlocked
-                ? "Keep a version back: it stays, but is neither the newest nor appended to."
-                : "Let a blocked version through: its rows are right."
-        ).Examples($"oml dataset {verb} parcels@2 --reason 'the scale was replaced'");
+        var command = Unblock("bless");
+        command.Hidden = true;
+        return command;
+    }
+
+    private static Command SetsVerdict(Command command, bool isBlocked)
+    {
         var dataset = DatasetCommand.Dataset(command);
-        var reason = command.Option<string>("--reason WHY", "Why, for whoever looks at it later.");
+        var reason = command.Option<string>(
+            "--reason WHY",
+            "The reason, which is stored with the verdict."
+        );
         reason.Required = true;
         return command.Runs(async session =>
         {
@@ -127,7 +149,7 @@ internal static class ValidationCommands
             );
             session.Result(
                 judged,
-                $"{session.Get(dataset)} is {(isBlocked ? "blocked" : "let through")}; the newest version is {judged.Name}@{judged.LatestVersion}"
+                $"{session.Get(dataset)} is {(isBlocked ? "blocked" : "unblocked")}. {judged.Note}".TrimEnd()
             );
         });
     }

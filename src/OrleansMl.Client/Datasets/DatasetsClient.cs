@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Client.Datasets;
@@ -87,6 +88,37 @@ public sealed class DatasetsClient
             .With("limit", limit)
             .GetAsync<DatasetPreview>(cancellationToken);
 
+    /// <summary>Downloads a version, or one of its splits, as a Parquet or CSV file. The file is created or replaced only when it is complete.</summary>
+    /// <param name="name">The dataset.</param>
+    /// <param name="version">The version's number; null means the newest.</param>
+    /// <param name="path">The file to write.</param>
+    /// <param name="options">The format and the rows; null exports all rows as Parquet.</param>
+    /// <param name="cancellationToken">Cancels the download and removes the incomplete file.</param>
+    /// <returns>The file's size in bytes.</returns>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> for an empty split, or for vectors and images in CSV; no such version, or no response.</exception>
+    public Task<long> ExportAsync(
+        string name,
+        int? version,
+        string path,
+        DatasetExportOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var call = Version(name, version)
+            .Add("export")
+            .With("format", options?.Format is DatasetExportFormat.Csv ? "csv" : "parquet")
+            .With("split", options?.Split)
+            .With("split-column", options?.SplitColumn)
+            .Get() with
+        {
+            Accept = "*/*",
+            Transfer = true,
+        };
+        return new FileDownload(_transport, call, path) { HasChecksum = false }.RunAsync(
+            cancellationToken
+        );
+    }
+
     /// <summary>What a version's rows are, written as expectations of new ones: YAML to read over and keep.</summary>
     /// <param name="name">The dataset.</param>
     /// <param name="version">Its number; null means the newest.</param>
@@ -126,13 +158,42 @@ public sealed class DatasetsClient
             : path.PutAsync<DatasetSnapshot>(GatewayContent.Yaml(expectations), cancellationToken);
     }
 
-    /// <summary>Blocks a version, or lets a blocked one through. A blocked one is kept, but neither the newest nor appended to.</summary>
+    /// <summary>Blocks a version. If later versions contain its rows, a new version without them is created.</summary>
+    /// <param name="name">The dataset.</param>
+    /// <param name="version">The version.</param>
+    /// <param name="reason">The reason, which is stored with the verdict.</param>
+    /// <param name="cancellationToken">Ends the wait; the version may have been blocked.</param>
+    /// <returns>The dataset; <see cref="DatasetSnapshot.Note"/> describes the effect on its rows.</returns>
+    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
+    public Task<DatasetSnapshot> BlockAsync(
+        string name,
+        int version,
+        string reason,
+        CancellationToken cancellationToken = default
+    ) => JudgeAsync(name, version, isBlocked: true, reason, cancellationToken);
+
+    /// <summary>Unblocks a version and brings its rows into the newest version, exactly once.</summary>
+    /// <param name="name">The dataset.</param>
+    /// <param name="version">The version.</param>
+    /// <param name="reason">The reason, which is stored with the verdict.</param>
+    /// <param name="cancellationToken">Ends the wait; the version may have been unblocked.</param>
+    /// <returns>The dataset; <see cref="DatasetSnapshot.Note"/> describes the effect on its rows.</returns>
+    /// <exception cref="OrleansMlException"><c>conflict</c> when the rows no longer fit the dataset; no such version, or no response.</exception>
+    public Task<DatasetSnapshot> UnblockAsync(
+        string name,
+        int version,
+        string reason,
+        CancellationToken cancellationToken = default
+    ) => JudgeAsync(name, version, isBlocked: false, reason, cancellationToken);
+
+    /// <summary>Does the same as <see cref="BlockAsync"/> or <see cref="UnblockAsync"/>.</summary>
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version.</param>
     /// <param name="isBlocked">Whether it is blocked from now on.</param>
-    /// <param name="reason">Why.</param>
-    /// <param name="cancellationToken">Ends the wait; it may have been decided.</param>
-    /// <exception cref="OrleansMlException">No such version, or no answer.</exception>
+    /// <param name="reason">The reason, which is stored with the verdict.</param>
+    /// <param name="cancellationToken">Ends the wait; the verdict may have been stored.</param>
+    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<DatasetSnapshot> JudgeAsync(
         string name,
         int version,
@@ -140,12 +201,17 @@ public sealed class DatasetsClient
         string reason,
         CancellationToken cancellationToken = default
     ) =>
-        Version(name, version)
-            .Add("verdict")
-            .PostAsync<DatasetSnapshot>(
-                GatewayContent.Json(new VerdictRequest { IsBlocked = isBlocked, Reason = reason }),
-                cancellationToken
-            );
+        _transport.SendAsync<DatasetSnapshot>(
+            Version(name, version).Add("verdict").Call(HttpMethod.Post) with
+            {
+                Content = GatewayContent.Json(
+                    new VerdictRequest { IsBlocked = isBlocked, Reason = reason }
+                ),
+                // A new version's statistics are computed from all its rows.
+                Transfer = true,
+            },
+            cancellationToken
+        );
 
     /// <summary>Deletes a version, or the whole dataset.</summary>
     /// <param name="name">The dataset.</param>

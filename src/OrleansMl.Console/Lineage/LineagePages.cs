@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Console.Lineage;
@@ -10,7 +11,8 @@ namespace OrleansMl.Console.Lineage;
 /// <summary>The page of what was made of what.</summary>
 internal static class LineagePages
 {
-    public static void Map(RouteGroupBuilder pages) =>
+    public static void Map(RouteGroupBuilder pages)
+    {
         pages
             .MapGet(
                 "/lineage/{kind}/{name}",
@@ -18,4 +20,7 @@ internal static class LineagePages
                     Page.WriteAsync<LineageView>(context, new() { ["Thing"] = $"{kind}/{name}" })
             )
             .Needs(Permission.Read, ModelScope.All);
+        // The API does not accept the console's session cookie.
+        pages.MapGet("/datasets/{name}/versions/{version}/export", DatasetDownloads.SendAsync);
+    }
 }

@@ -64,4 +64,11 @@ public sealed record DatasetCommit
     /// <summary>Replaces the parent's shards with ones that hold the same rows in other splits; null keeps them.</summary>
     [Id(14)]
     public IReadOnlyList<DatasetShard>? ParentShards { get; init; }
+
+    /// <summary>
+    /// Set when <see cref="NewShards"/> lists all shards of the version. They keep their <see cref="DatasetShard.SinceVersion"/> unless it is 0, and
+    /// <see cref="AppendTo"/> must be the newest version, or null when all are blocked.
+    /// </summary>
+    [Id(20)]
+    public DatasetRevision? Revision { get; init; }
 }

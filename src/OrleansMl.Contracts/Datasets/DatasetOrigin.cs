@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Contracts.Datasets;
@@ -22,4 +23,9 @@ public sealed record DatasetOrigin
     /// <summary>For rows that were joined with features: the time column of the point-in-time join.</summary>
     [Id(10)]
     public string? Time { get; init; }
+
+    /// <summary>The names and sizes of <see cref="Files"/>; null when they were not recorded.</summary>
+    [Id(20)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ImportedFile>? Sources { get; init; }
 }

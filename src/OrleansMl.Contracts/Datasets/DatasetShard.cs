@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>One Parquet file of rows. Its last column <c>__split</c> (INT32) gives each row's split: 0 train, 1 validation, 2 test. Rows of text files have their line in <c>__line</c> (INT64) and the file in <c>__file</c> (STRING) before it.</summary>
@@ -24,4 +26,12 @@ public sealed record DatasetShard
     /// <summary>For rows that were joined with features: the version of the source dataset that brought them.</summary>
     [Id(10)]
     public int? SourceVersion { get; init; }
+
+    /// <summary>The version whose import read these rows, where that is not <see cref="SinceVersion"/>: rows that were unblocked later have both.</summary>
+    [Id(20)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ImportedIn { get; init; }
+
+    /// <summary>Returns the version whose import read these rows.</summary>
+    public int GetImportVersion() => ImportedIn ?? SinceVersion;
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>What readers get of a dataset.</summary>
@@ -32,4 +34,9 @@ public sealed record DatasetSnapshot
     /// <summary>What was decided about versions that were checked.</summary>
     [Id(6)]
     public IReadOnlyList<DatasetVerdict> Verdicts { get; init; } = [];
+
+    /// <summary>In the response to blocking or unblocking a version: the effect on the dataset's rows. Otherwise null.</summary>
+    [Id(20)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Note { get; init; }
 }

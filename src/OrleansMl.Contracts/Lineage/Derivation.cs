@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Datasets;
+
 namespace OrleansMl.Contracts.Lineage;
 
 /// <summary>How a thing came to be: an operation on other things. Things are named <c>data/fashion@3</c>, <c>model/fashion@7</c>, <c>file/SHA-256</c>, <c>work/ID</c>.</summary>
@@ -23,4 +26,8 @@ public sealed record Derivation
 
     /// <summary>When it was made.</summary>
     public DateTimeOffset At { get; init; }
+
+    /// <summary>For an import: the names and sizes of its files; null when they were not recorded.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ImportedFile>? Sources { get; init; }
 }

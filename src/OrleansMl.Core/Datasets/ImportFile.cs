@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Core.Datasets;
@@ -6,4 +7,13 @@ namespace OrleansMl.Core.Datasets;
 /// <param name="Name">Its name where it comes from.</param>
 /// <param name="Artifact">An upload's bytes.</param>
 /// <param name="Path">Where it is on that silo.</param>
-public sealed record ImportFile(string Name, ArtifactId? Artifact, string? Path);
+public sealed record ImportFile(string Name, ArtifactId? Artifact, string? Path)
+{
+    /// <summary>For a text file that grew: the first line that was not imported before. 0 imports all rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long FirstLine { get; init; }
+
+    /// <summary>Whether a file of this name was imported before with other content, so that its rows may be duplicates.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRewritten { get; init; }
+}

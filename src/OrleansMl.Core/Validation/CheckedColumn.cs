@@ -67,9 +67,11 @@ internal sealed class CheckedColumn
             );
         }
         Profile = profile;
-        if (expected.Values.Count > 0)
-            _known = [.. expected.Values];
-        else if (column.Kind is ColumnKind.Text && profile.CategoriesComplete)
+        if (
+            expected.Values.Count == 0
+            && column.Kind is ColumnKind.Text
+            && profile.CategoriesComplete
+        )
             _known = [.. statistics.Values.Select(value => value.Value)];
     }
 
@@ -97,7 +99,7 @@ internal sealed class CheckedColumn
     /// <summary>Above it a single number is an anomaly.</summary>
     public double FarAbove { get; } = double.PositiveInfinity;
 
-    /// <summary>Whether a text is one of those that the document lists, else of those that came before; true where not all are known.</summary>
+    /// <summary>Whether a string occurred in the earlier rows; true when they are not all known, or when the document lists the allowed values.</summary>
     public bool Knows(string value) => _known?.Contains(value) ?? true;
 
     /// <summary>A number, or a category's bin, as people read it; null for NaN.</summary>

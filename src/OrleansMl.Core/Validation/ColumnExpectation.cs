@@ -7,41 +7,57 @@ namespace OrleansMl.Core.Validation;
 public sealed record ColumnExpectation
 {
     /// <summary>What it holds.</summary>
-    [Key("What it holds.", Unset = "as before")]
+    [Key("The kind of its values.", Unset = "as before")]
     public ColumnKind? Kind { get; init; }
 
     /// <summary>The most rows that may lack a value.</summary>
-    [Key("The largest share of rows without a value.", Unset = "as before")]
+    [Key("The largest fraction of rows without a value.", Unset = "as before")]
     [Range(0, 1)]
     public double? Missing { get; init; }
 
     /// <summary>The least number.</summary>
-    [Key("The least number.", Name = "min", Unset = "as before")]
+    [Key("The smallest allowed value.", Name = "min", Unset = "as before")]
     [Range(-1e15, 1e15)]
     public double? Least { get; init; }
 
     /// <summary>The largest number.</summary>
-    [Key("The largest number.", Name = "max", Unset = "as before")]
+    [Key("The largest allowed value.", Name = "max", Unset = "as before")]
     [Range(-1e15, 1e15)]
     public double? Most { get; init; }
 
     /// <summary>All texts that there are.</summary>
-    [Key("All values that there are, of texts and truth values.", Unset = "as before")]
+    [Key("The allowed values.", Unset = "as before")]
     [Text("a value", 256)]
     [Count(1, 1_000)]
     public IReadOnlyList<string> Values { get; init; } = [];
 
     /// <summary>Whether all values differ.</summary>
-    [Key("No value comes twice.")]
+    [Key("No value occurs twice, in the new rows or in the rows that they are appended to.")]
     public bool Unique { get; init; }
 
     /// <summary>Whether a single row is too much.</summary>
     [Key(
-        "One row that breaks min, max, values or missing is too much; else so many as chance alone doesn't bring."
+        "A single row that violates min, max, values or missing blocks. Otherwise violations within sampling noise are warnings."
     )]
     public bool Strict { get; init; }
 
     /// <summary>Whether its values may be spread otherwise than before.</summary>
-    [Key("Its values may move on, as those of a counter or a season do: they are not compared.")]
+    [Key(
+        "Do not compare its distribution with the earlier rows. Written bounds still apply.",
+        Name = "ignore_drift",
+        Alias = "moves"
+    )]
     public bool Moves { get; init; }
+
+    /// <summary>Explains why these expectations cannot apply to a column; null when they can.</summary>
+    public string? FindMismatch(DatasetColumn column)
+    {
+        ArgumentNullException.ThrowIfNull(column);
+        var kind = Documents.Declarations.Write($"{column.Kind}");
+        if ((Least ?? Most) is not null && column.Kind is ColumnKind.Text or ColumnKind.Date)
+            return $"min and max apply to numbers, but '{column.Name}' is of kind {kind}; use a condition instead";
+        if ((Unique || Values.Count > 0) && column.Shape.Count > 0)
+            return $"values and unique apply to single values, but '{column.Name}' is of kind {kind}";
+        return Least > Most ? $"'{column.Name}' has min {Least} above max {Most}" : null;
+    }
 }

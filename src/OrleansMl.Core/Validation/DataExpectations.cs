@@ -16,7 +16,7 @@ public sealed record DataExpectations
 
     /// <summary>What holds in each row.</summary>
     [Key(
-        "Conditions that each row keeps, in SQL over its columns: delivered >= ordered.",
+        "SQL conditions that no row may make false: delivered >= ordered. A missing value makes a comparison unknown, which passes.",
         Unset = "none"
     )]
     [Text("a condition in SQL", 1_000)]
@@ -24,18 +24,36 @@ public sealed record DataExpectations
     public IReadOnlyList<string> Conditions { get; init; } = [];
 
     /// <summary>The fewest rows that may come.</summary>
-    [Key("The fewest rows that may come at a time.")]
+    [Key("The minimum number of new rows.", Name = "min_rows", Alias = "least_rows")]
     [Range(0, 1e15)]
     public long LeastRows { get; init; }
 
     /// <summary>How far distributions may be from before.</summary>
-    [Key("How far a column's values may be from those before.")]
+    [Key(
+        "How far a column's distribution may be from the earlier rows. Limits other than the defaults always block."
+    )]
     public DistanceLimits Distances { get; init; } = new();
 
-    /// <summary>What is told, but keeps nothing back.</summary>
-    [Key("What is told, but keeps no rows back.")]
+    /// <summary>Kinds of anomalies that always block.</summary>
+    [Key(
+        "Kinds of anomalies that always block, even where they look like normal drift.",
+        Unset = "none"
+    )]
+    [Count(0, 12)]
+    public IReadOnlyList<AnomalyKind> Block { get; init; } = [];
+
+    /// <summary>Kinds of anomalies that are only warnings.</summary>
+    [Key("Kinds of anomalies that are only warnings, unless block lists them.")]
     [Count(0, 12)]
     public IReadOnlyList<AnomalyKind> Warn { get; init; } = [AnomalyKind.NewColumn];
+
+    /// <summary>Applies <see cref="Block"/> and <see cref="Warn"/> to an anomaly.</summary>
+    internal DataAnomaly WithSeverity(DataAnomaly anomaly) =>
+        anomaly with
+        {
+            Blocks =
+                Block.Contains(anomaly.Kind) || (anomaly.Blocks && !Warn.Contains(anomaly.Kind)),
+        };
 
     /// <summary>Reads a document.</summary>
     public static bool TryParse(

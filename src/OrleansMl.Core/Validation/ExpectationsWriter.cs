@@ -4,10 +4,14 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>Writes down what a version's rows are, for people to read over and keep.</summary>
+/// <summary>
+/// Infers expectations from a version's rows. Written expectations always apply, so it writes only those that healthy later rows will meet:
+/// no bounds for columns that depend on time, and a wide margin for the others.
+/// </summary>
 public static class ExpectationsWriter
 {
-    private const int MostValues = 30;
+    private const int MostValues = 12;
+    private const int LeastValueCount = 10;
     private const int LeastUnique = 100;
     private const int LeastEqualPairs = 7;
 
@@ -18,68 +22,98 @@ public static class ExpectationsWriter
     /// <param name="dataset">The version.</param>
     /// <param name="schema">Its columns.</param>
     /// <param name="statistics">What is known of them, all rows together.</param>
+    /// <param name="rows">The counted rows, whose order shows which columns depend on time.</param>
     /// <param name="conditions">What held in each row.</param>
     public static string Write(
         DatasetVersionId dataset,
         IReadOnlyList<DatasetColumn> schema,
         IReadOnlyList<ColumnStatistics> statistics,
+        RowCounts rows,
         IReadOnlyList<string> conditions
     )
     {
-        var keys = new List<KeyValuePair<ScalarNode, DocumentNode>>
-        {
-            Key(
-                "columns",
-                new MappingNode(
-                    1,
-                    1,
-                    [
-                        .. schema.Zip(
-                            statistics,
-                            (column, known) =>
-                                new KeyValuePair<ScalarNode, DocumentNode>(
-                                    Text(column.Name),
-                                    Describe(column, known)
-                                )
-                        ),
-                    ]
-                )
+        ArgumentNullException.ThrowIfNull(rows);
+        bool[] moves =
+        [
+            .. schema.Select(
+                (column, i) =>
+                    column.Kind is ColumnKind.Date
+                    || ColumnNames.IsCalendar(column.Name)
+                    || TimeOrder.IsAutocorrelated(rows.Sample, i)
             ),
-        };
+        ];
+        var columns = schema.Select(
+            (column, i) =>
+                new KeyValuePair<ScalarNode, DocumentNode>(
+                    Text(column.Name),
+                    Describe(
+                        column,
+                        statistics[i],
+                        isStable: !moves[i]
+                            && !ColumnNames.IsIdentifier(column.Name)
+                            && IsVaried(rows.Sample.Present(i), column),
+                        hasTime: moves.Contains(true)
+                    )
+                )
+        );
+
+        List<KeyValuePair<ScalarNode, DocumentNode>> keys =
+        [
+            Key("columns", new MappingNode(1, 1, [.. columns])),
+        ];
         if (conditions.Count > 0)
             keys.Add(Key("conditions", new SequenceNode(1, 1, [.. conditions.Select(Text)])));
         return $"""
-                # What new rows are expected to be, as those of {dataset} were. Read it over, change what you know better, and keep it:
+                # Expectations inferred from {dataset}. Review them, add the bounds that you know, and apply them:
                 #   oml dataset expect {dataset.Name} --set FILE
-                # Bounds hold but for so many rows as chance brings; with strict: true for each. Every key: docs/guides/data/validation.md.
+                # Inferred bounds have a wide margin, and columns that change over time have none. Every column is also compared with the
+                # earlier rows. All keys: docs/guides/data/validation.md.
 
                 """ + DocumentWriter.Write(new MappingNode(1, 1, keys));
     }
 
-    private static MappingNode Describe(DatasetColumn column, ColumnStatistics known)
+    /// <summary>A constant column, or a numeric one that is mostly one value, has not shown its range yet.</summary>
+    private static bool IsVaried(double[] values, DatasetColumn column) =>
+        values.Length > 0
+        && values.CountBy(value => value).Max(pair => pair.Value)
+            < (column.Kind is ColumnKind.Text ? values.Length : values.Length * 0.75);
+
+    private static MappingNode Describe(
+        DatasetColumn column,
+        ColumnStatistics known,
+        bool isStable,
+        bool hasTime
+    )
     {
-        var rows = known.Count + known.Missing;
-        var keys = new List<KeyValuePair<ScalarNode, DocumentNode>>
-        {
+        List<KeyValuePair<ScalarNode, DocumentNode>> keys =
+        [
             Key("kind", Plain(Declarations.Write($"{column.Kind}"))),
-            Key(
-                "missing",
-                Number(rows == 0 ? 0 : Math.Ceiling(1_000.0 * known.Missing / rows) / 1_000)
-            ),
-        };
+        ];
+        if (known.Missing == 0 && !hasTime)
+            keys.Add(Key("missing", Number(0)));
+
         if (
-            column.Kind is ColumnKind.Number or ColumnKind.Integer
-            && known
-                is { Minimum: >= -MostNumber and var least, Maximum: <= MostNumber and var most }
+            isStable
+            && column.Kind is ColumnKind.Number or ColumnKind.Integer
+            && known is { Minimum: { } least, Maximum: { } most }
+            && Math.Max(-least, most) <= MostNumber / 10
         )
         {
-            keys.Add(Key("min", Number(least)));
-            keys.Add(Key("max", Number(most)));
+            // Leaves room for a seasonal peak of three times the earlier maximum.
+            var margin = 2 * Math.Max(most - least, Math.Abs(most));
+            keys.Add(Key("min", Number(least >= 0 ? 0 : -RoundUp(margin - least))));
+            keys.Add(Key("max", Number(RoundUp(Math.Max(0, most + margin)))));
         }
+
+        // Rare values suggest that there are more which have not occurred yet.
         if (
-            column.Kind is ColumnKind.Text
-            && !known.ValuesTruncated
-            && known.Values.Count is > 0 and <= MostValues
+            isStable
+            && column.Kind is ColumnKind.Text
+            && known
+                is {
+                    ValuesTruncated: false,
+                    Values: { Count: <= MostValues } and [.., { Count: >= LeastValueCount }]
+                }
         )
             keys.Add(
                 Key(
@@ -87,6 +121,7 @@ public static class ExpectationsWriter
                     new SequenceNode(1, 1, [.. known.Values.Select(value => Text(value.Value))])
                 )
             );
+
         // Most frequent first: where the first came once, all did.
         if (
             column.Kind is ColumnKind.Text or ColumnKind.Integer
@@ -100,6 +135,19 @@ public static class ExpectationsWriter
     /// <summary>Whether whole numbers lie so close that chance would have made some equal: sums of money all differ, too, and are no ids.</summary>
     private static bool IsCrowded(ColumnStatistics known) =>
         Math.Pow(known.Count, 2) / 2 > LeastEqualPairs * (known.Maximum - known.Minimum);
+
+    /// <summary>Rounds a number that is not negative up to two significant digits.</summary>
+    private static double RoundUp(double number)
+    {
+        if (number == 0)
+            return 0;
+
+        var step = Math.Pow(10, Math.Floor(Math.Log10(number)) - 1);
+        return double.Parse(
+            (Math.Ceiling(number / step) * step).ToString("G3", CultureInfo.InvariantCulture),
+            CultureInfo.InvariantCulture
+        );
+    }
 
     private static KeyValuePair<ScalarNode, DocumentNode> Key(string name, DocumentNode value) =>
         new(Plain(name), value);

@@ -26,13 +26,9 @@ public sealed class RowCheck : IDisposable
     {
         ArgumentNullException.ThrowIfNull(expected);
         (_expected, _expressions) = (expected, expressions);
-        foreach (var name in expected.Columns.Keys)
-        {
-            if (schema.All(column => column.Name != name))
-                throw new Contracts.InvalidInputException(
-                    $"expectations: there is no column '{name}'{NearestName.Hint(name, [.. schema.Select(column => column.Name)])}"
-                );
-        }
+        RequireColumns(expected, schema);
+        if (expected.Conditions.Count > 0)
+            ConditionCheck.Require(expected, schema, expressions);
         _columns =
         [
             .. schema.Zip(
@@ -45,6 +41,26 @@ public sealed class RowCheck : IDisposable
                     )
             ),
         ];
+    }
+
+    /// <summary>Rejects expectations that name an unknown column, or that cannot apply to their column.</summary>
+    /// <exception cref="Contracts.InvalidInputException">The message names the column.</exception>
+    public static void RequireApplicable(
+        DataExpectations expected,
+        IReadOnlyList<DatasetColumn> schema
+    )
+    {
+        ArgumentNullException.ThrowIfNull(expected);
+        ArgumentNullException.ThrowIfNull(schema);
+        RequireColumns(expected, schema);
+        foreach (var column in schema)
+        {
+            if (
+                expected.Columns.GetValueOrDefault(column.Name)?.FindMismatch(column) is
+                { } mismatch
+            )
+                throw new Contracts.InvalidInputException($"expectations: {mismatch}.");
+        }
     }
 
     /// <summary>Counts rows.</summary>
@@ -96,17 +112,33 @@ public sealed class RowCheck : IDisposable
                 .. report.Anomalies,
                 .. schema
                     .Where(own => _columns.TrueForAll(column => column.Column.Name != own.Name))
-                    .Select(own => new DataAnomaly
-                    {
-                        Kind = AnomalyKind.NewColumn,
-                        Column = own.Name,
-                        Text = $"the column '{own.Name}' is new",
-                        Blocks = !_expected.Warn.Contains(AnomalyKind.NewColumn),
-                    }),
+                    .Select(own =>
+                        _expected.WithSeverity(
+                            new DataAnomaly
+                            {
+                                Kind = AnomalyKind.NewColumn,
+                                Column = own.Name,
+                                Text = $"the column '{own.Name}' is new",
+                                Blocks = true,
+                            }
+                        )
+                    ),
             ],
         };
     }
 
     /// <inheritdoc/>
     public void Dispose() => _programs.ForEach(program => program.Dispose());
+
+    private static void RequireColumns(
+        DataExpectations expected,
+        IReadOnlyList<DatasetColumn> schema
+    )
+    {
+        string[] names = [.. schema.Select(column => column.Name)];
+        if (expected.Columns.Keys.Except(names).FirstOrDefault() is { } name)
+            throw new Contracts.InvalidInputException(
+                $"expectations: there is no column '{name}'{NearestName.Hint(name, names)}"
+            );
+    }
 }

@@ -28,7 +28,14 @@ internal sealed class RowComparison(
     // A category that came so often is frequent by more than chance.
     private const int SteadyCount = 100;
 
-    private readonly List<DataAnomaly> _anomalies = [];
+    // A counter continues near its last value; a sorted column in another unit starts far above it.
+    private const double LargestCounterJump = 4;
+
+    private readonly WrittenChecks _written = new(expected, columns, rows, before.Rows);
+
+    // Violations of the schema or of written expectations, and statistical differences, whose severity is decided last.
+    private readonly List<DataAnomaly> _violations = [];
+    private readonly List<DataAnomaly> _differences = [];
     private readonly List<ColumnDistance> _distances = [];
     private readonly IReadOnlyDictionary<string, ColumnStatistics> _statistics = rows.Statistics();
 
@@ -37,54 +44,43 @@ internal sealed class RowComparison(
         .Missing.Zip(before.Missing)
         .Count(pair => pair.First.Count + pair.Second.Count > 0);
 
-    /// <summary>What differs, and how far each column is from before.</summary>
+    /// <summary>Returns the anomalies, blocking ones first, and each column's distance from the earlier rows.</summary>
     public DataReport Compare()
     {
-        if (rows.Rows < expected.LeastRows)
-            Add(
-                AnomalyKind.FewRows,
-                null,
-                $"{Count(rows.Rows)} rows came, at least {Count(expected.LeastRows)} are expected",
-                rows.Rows,
-                expected.LeastRows
-            );
+        _violations.AddRange(_written.CheckRows());
         List<int> sound = [];
         for (var i = 0; i < columns.Count; i++)
         {
-            var (found, measured) = (_anomalies.Count, _distances.Count);
+            var (found, measured) = (_violations.Count + _differences.Count, _distances.Count);
             CompareColumn(i, columns[i]);
             if (
-                _anomalies.Count == found
+                _violations.Count + _differences.Count == found
                 && columns[i] is { IsSingle: true, Expected.Moves: false }
                 && _distances.ElementAtOrDefault(measured) is { LInfinity: < MostRelated }
             )
                 sound.Add(i);
         }
-        _anomalies.AddRange(
+        _differences.AddRange(
             new ColumnRelations(columns, rows.Sample, before.Sample).Compare(sound)
         );
+
         // Without one of their columns more rows are alike.
         if (
             Enumerable.Range(0, columns.Count).All(rows.IsCounted)
             && Repetitions.Find(rows, before) is { } repeated
         )
-            _anomalies.Add(repeated);
-        for (var i = 0; i < expected.Conditions.Count; i++)
-            CompareCondition(expected.Conditions[i], rows.Broken[i], before.Broken[i]);
+            _violations.Add(repeated with { Blocks = true });
+
+        var anomalies = _violations
+            .Concat(
+                new DriftSeverity(expected, columns, rows, before, _distances).Apply(_differences)
+            )
+            .Select(expected.WithSeverity)
+            .OrderByDescending(anomaly => anomaly.Blocks);
         return new DataReport
         {
             Rows = rows.Rows,
-            Anomalies =
-            [
-                .. _anomalies
-                    .Select(anomaly =>
-                        anomaly with
-                        {
-                            Blocks = !expected.Warn.Contains(anomaly.Kind),
-                        }
-                    )
-                    .OrderByDescending(anomaly => anomaly.Blocks),
-            ],
+            Anomalies = [.. anomalies],
             Columns = _distances,
         };
     }
@@ -112,33 +108,47 @@ internal sealed class RowComparison(
                 return;
             }
         }
-        else if (!rows.IsCounted(index))
-        {
+
+        _violations.AddRange(_written.CheckColumn(index, statistics));
+        if (!rows.IsCounted(index))
             CompareMissing(index, column, rows.Rows, before.CountsOf(index));
-            return;
-        }
-        if (!column.IsSingle)
-        {
+        else if (column.IsSingle)
+            CompareValues(index, column, statistics);
+        else if (!column.Expected.Moves)
             CompareShapes(column, statistics);
-            return;
-        }
+    }
+
+    private void CompareValues(int index, CheckedColumn column, ColumnStatistics? statistics)
+    {
         var (here, there) = (rows.CountsOf(index), before.CountsOf(index));
         CompareMissing(index, column, here.Missing, there);
-        if (column.Expected.Unique && statistics is not null)
-            CompareUnique(name, statistics);
         if (here.Count == 0 || there.Count == 0)
             return;
-        var isUnknown = CompareUnknown(index, column, statistics, here, there);
+
         var moves =
             column.Expected.Moves
             || column.Column.Kind is ColumnKind.Date
-            || (!column.IsCategory && before.Rising[index] && before.Rows > MostNamed);
+            || IsCounter(index, here, there);
+        var isUnknown = !moves && CompareUnknown(index, column, statistics, here, there);
         var hasMoved =
             CompareBins(index, column, here, AsNewRows(column, there), isUnknown || moves)
-            || (!moves && !column.IsCategory && CompareShares(index, name));
-        if (!column.IsCategory && (!hasMoved || column.Expected.Strict))
-            CompareRange(index, column, here, there, moves);
+            || (!moves && !column.IsCategory && CompareShares(index, column.Column.Name));
+        if (
+            !column.IsCategory
+            && (!hasMoved || column.Expected.Strict)
+            && rows.Violations[index].OutOfRange.Count == 0
+        )
+            CompareRange(index, column, there, moves);
     }
+
+    /// <summary>Whether a column never decreased in the earlier rows and continues from where they ended.</summary>
+    private bool IsCounter(int index, FeatureCounts here, FeatureCounts there) =>
+        !columns[index].IsCategory
+        && before.Rising[index]
+        && before.Rows > MostNamed
+        && there.Minimum < there.Maximum
+        && here.Minimum >= there.Maximum
+        && (here.Minimum <= LargestCounterJump * there.Maximum || there.Maximum <= 0);
 
     private void CompareMissing(int index, CheckedColumn column, long missing, FeatureCounts there)
     {
@@ -146,39 +156,27 @@ internal sealed class RowComparison(
             (double)missing / rows.Rows,
             (double)there.Missing / before.Rows
         );
-        var limit = column.Expected.Missing ?? shareBefore;
-        var isMore = column.Expected.Strict
-            ? share > limit
-            : share > Math.Max(limit, shareBefore) + LeastMissing
-                && Chance.Of(missing, rows.Rows, there.Missing, before.Rows)
+        if (
+            column.Expected.Missing is null
+            && share > shareBefore + (column.Expected.Strict ? 0 : LeastMissing)
+            && (
+                column.Expected.Strict
+                || Chance.Of(missing, rows.Rows, there.Missing, before.Rows)
                     * Math.Max(1, _withGaps)
-                    < Chance.Alarm;
-        if (isMore)
+                    < Chance.Alarm
+            )
+        )
             Add(
                 AnomalyKind.MissingValues,
                 column.Column.Name,
                 $"'{column.Column.Name}' has no value in {Count(missing)} of {Count(rows.Rows)} rows ({Percent(share)}), before in {Percent(shareBefore)}",
                 share,
-                limit,
+                shareBefore,
                 rows.Missing[index].Examples
             );
     }
 
-    private void CompareUnique(string name, ColumnStatistics statistics)
-    {
-        var repeated = statistics.Values.Where(value => value.Count > 1).ToList();
-        if (repeated.Count > 0)
-            Add(
-                AnomalyKind.Repeated,
-                name,
-                $"'{name}' has {Count(repeated.Count)} values more than once, expected each once",
-                repeated.Count,
-                0,
-                [.. repeated.Take(MostNamed).Select(Named)]
-            );
-    }
-
-    /// <summary>Texts that the document doesn't list, or that never came before, and that come too often now to be just rare ones.</summary>
+    /// <summary>Reports strings that never occurred before and are now too frequent to have been merely rare.</summary>
     private bool CompareUnknown(
         int index,
         CheckedColumn column,
@@ -190,43 +188,22 @@ internal sealed class RowComparison(
         if (!column.IsCategory || statistics is null)
             return false;
         var name = column.Column.Name;
-        var earlier = column.Statistics.Values.ToDictionary(v => v.Value, v => v.Count);
-        var now = statistics.Values.ToDictionary(v => v.Value, v => v.Count);
         var unknown = statistics
             .Values.Where(value =>
                 !column.Knows(value.Value)
                 && (
                     column.Expected.Strict
-                    || IsNoChance(
-                        value.Count,
-                        here.Count,
-                        earlier.GetValueOrDefault(value.Value),
-                        there.Count,
-                        now.Count
-                    )
+                    || IsNoChance(value.Count, here.Count, 0, there.Count, statistics.Values.Count)
                 )
             )
             .ToList();
         if (unknown.Count == 0)
             return false;
-        // Whatever was frequent and is gone may have been given another name.
-        var gone = earlier
-            .Where(value =>
-                !now.ContainsKey(value.Key)
-                && IsNoChance(value.Value, there.Count, 0, here.Count, earlier.Count)
-            )
-            .Select(value => $"'{value.Key}'")
-            .Take(MostNamed)
-            .ToList();
+
         Add(
             AnomalyKind.UnknownValues,
             name,
-            $"'{name}' has values that {(column.Expected.Values.Count > 0 ? "are not expected" : "it never had")}: {string.Join(", ", unknown.Take(MostNamed).Select(Named))}"
-                + (
-                    gone.Count == 0
-                        ? ""
-                        : $". {string.Join(", ", gone)} came no more: was it renamed?"
-                ),
+            $"'{name}' has new values: {string.Join(", ", unknown.Take(MostNamed).Select(Named))}",
             unknown.Sum(value => value.Count),
             0,
             [
@@ -274,7 +251,7 @@ internal sealed class RowComparison(
         Add(
             AnomalyKind.Distribution,
             name,
-            $"{Spread(name, measure, figure, limit)}: {ChangeText.Of(column, _statistics[name], here, there)}",
+            $"{Spread(name, measure, figure, limit)}: {ChangeText.Of(column, here, there)}",
             figure,
             limit,
             rows.Binned[index][ChangeText.Grown(here, there)].Examples
@@ -330,13 +307,7 @@ internal sealed class RowComparison(
         return false;
     }
 
-    private void CompareRange(
-        int index,
-        CheckedColumn column,
-        FeatureCounts here,
-        FeatureCounts there,
-        bool moves
-    )
+    private void CompareRange(int index, CheckedColumn column, FeatureCounts there, bool moves)
     {
         var (beyond, far) = (rows.Beyond[index], rows.Far[index]);
         var isBeyond = !moves && IsTooMany(column, beyond.Count, before.Beyond[index].Count);
@@ -370,26 +341,10 @@ internal sealed class RowComparison(
         Add(
             AnomalyKind.Distribution,
             column.Column.Name,
-            $"the elements of '{column.Column.Name}' are spread otherwise than before (Jensen-Shannon divergence {distance.JensenShannonDivergence:0.###}, at most {expected.Distances.JensenShannon:0.###}): mean {statistics.Mean:G4}, before {column.Statistics.Mean:G4}",
+            $"the distribution of the elements of '{column.Column.Name}' changed (Jensen-Shannon divergence {distance.JensenShannonDivergence:0.###}, at most {expected.Distances.JensenShannon:0.###}): mean {statistics.Mean:G4}, before {column.Statistics.Mean:G4}",
             distance.JensenShannonDivergence,
             expected.Distances.JensenShannon
         );
-    }
-
-    private void CompareCondition(string condition, RowExamples broken, RowExamples brokenBefore)
-    {
-        if (
-            broken.Count > 0
-            && !(broken.Count <= brokenBefore.Count * rows.Rows / Math.Max(1, before.Rows))
-        )
-            Add(
-                AnomalyKind.Condition,
-                null,
-                $"{Count(broken.Count)} rows break '{condition}'",
-                broken.Count,
-                0,
-                broken.Examples
-            );
     }
 
     private bool IsTooMany(CheckedColumn column, long there, long earlier) =>
@@ -434,9 +389,10 @@ internal sealed class RowComparison(
         double? limit = null,
         IReadOnlyList<string>? examples = null
     ) =>
-        _anomalies.Add(
+        (kind is AnomalyKind.MissingColumn or AnomalyKind.Kind ? _violations : _differences).Add(
             new DataAnomaly
             {
+                Blocks = true,
                 Kind = kind,
                 Column = column,
                 Text = text,
@@ -454,7 +410,7 @@ internal sealed class RowComparison(
             is (ColumnKind.Number or ColumnKind.Integer, ColumnKind.Number or ColumnKind.Integer);
 
     private static string Spread(string name, string measure, double figure, double limit) =>
-        $"'{name}' is spread otherwise than before ({measure} {figure:0.###}, at most {limit:0.###})";
+        $"the distribution of '{name}' changed ({measure} {figure:0.###}, at most {limit:0.###})";
 
     private static string Word(ColumnKind kind) => Documents.Declarations.Write($"{kind}");
 

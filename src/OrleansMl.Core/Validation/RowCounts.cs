@@ -55,6 +55,7 @@ public sealed class RowCounts
         Array.Fill(_last, double.NegativeInfinity);
         Rising = Enumerable.Repeat(true, columns.Count).ToArray();
         Beyond = [.. columns.Select(_ => new RowExamples())];
+        Violations = [.. columns.Select(column => new ColumnViolations(column))];
         Far = [.. columns.Select(_ => new RowExamples())];
         Missing = [.. columns.Select(_ => new RowExamples())];
         Binned =
@@ -76,6 +77,9 @@ public sealed class RowCounts
 
     /// <summary>Numbers beyond a column's bounds.</summary>
     internal RowExamples[] Beyond { get; }
+
+    /// <summary>The values of each column that violate its written expectations.</summary>
+    internal ColumnViolations[] Violations { get; }
 
     /// <summary>Numbers so far beyond them that one is too many.</summary>
     internal RowExamples[] Far { get; }
@@ -152,6 +156,21 @@ public sealed class RowCounts
             (_beforeThat, _before) = (_before, hash);
         }
         Check(batch);
+
+        for (var i = 0; i < _columns.Count; i++)
+        {
+            if (_places[i] >= 0)
+                Violations[i].Add(_schema[_places[i]], batch, batch.Columns[_places[i]]);
+        }
+    }
+
+    /// <summary>Looks for these rows' unique values in rows that they are appended to, which have only the given columns.</summary>
+    public void AddEarlier(IReadOnlyList<DatasetColumn> columns, DatasetBatch batch)
+    {
+        ArgumentNullException.ThrowIfNull(batch);
+        foreach (var (own, values) in columns.Zip(batch.Columns))
+            Violations[_columns.TakeWhile(column => column.Column.Name != own.Name).Count()]
+                .AddEarlier(own, batch, values);
     }
 
     private void Check(DatasetBatch batch)

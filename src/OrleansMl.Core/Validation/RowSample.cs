@@ -44,9 +44,12 @@ internal sealed class RowSample
             _values[i].Add(values[i]);
     }
 
-    /// <summary>A column's numbers in their order.</summary>
-    public double[] Sorted(int column) =>
-        [.. _values[column].Where(value => !double.IsNaN(value)).Order()];
+    /// <summary>A column's values in row order, without the missing ones.</summary>
+    public double[] Present(int column) =>
+        [.. _values[column].Where(value => !double.IsNaN(value))];
+
+    /// <summary>A column's values in ascending order, without the missing ones.</summary>
+    public double[] Sorted(int column) => [.. Present(column).Order()];
 
     /// <summary>The first few of some rows as people find them, with a column's value.</summary>
     public IReadOnlyList<string> Show(int column, IEnumerable<int> rows) =>

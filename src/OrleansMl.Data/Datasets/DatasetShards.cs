@@ -53,7 +53,11 @@ internal sealed class DatasetShards(IArtifactStore store, IOptions<DataOptions> 
         var rows = await Task.Factory.StartNew(
             () =>
             {
-                using var writer = new ShardWriter(path, schema);
+                using var writer = new ShardWriter(
+                    path,
+                    schema,
+                    withLines: batches.All(batch => batch.Lines is not null)
+                );
                 foreach (var batch in batches)
                 {
                     statistics?.Add(batch);

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Data.Datasets.Export;
 using OrleansMl.Data.Datasets.Parquet;
 using OrleansMl.Data.Datasets.Tables;
 
@@ -20,6 +21,7 @@ internal static class RowSources
             "idx" => new IdxSource(request, options),
             "csv" or "xlsx" or "json" => new TextSource(request, options, isWhole),
             "parquet" => new ParquetSource(request, options, isWhole),
+            ExportedCsvSource.Format => new ExportedCsvSource(request, options),
             _ => throw new InvalidInputException(
                 $"Dataset '{request.Name}': expected the format idx, csv, xlsx, json or parquet, got '{request.Format}'."
             ),

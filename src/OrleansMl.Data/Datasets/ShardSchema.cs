@@ -90,7 +90,7 @@ internal static class ShardSchema
             ),
         ];
 
-    private static PrimitiveNode ToNode(DatasetColumn column) =>
+    public static PrimitiveNode ToNode(DatasetColumn column) =>
         new(
             column.Name,
             IsOptional(column.Kind) ? Repetition.Optional : Repetition.Required,

@@ -60,6 +60,26 @@ internal static class DatasetEndpoints
             )
             .TakesQuery("limit", "The most rows, 1 to 100; default 20.", JsonSchemaType.Integer);
         datasets
+            .MapGet("/{name}/versions/{version}/export", DatasetDownloads.SendAsync)
+            .WithSummary("Download a dataset version or one of its splits as Parquet or CSV")
+            .WithName("exportDataset")
+            .TakesQuery("format", "parquet (default) or csv.", JsonSchemaType.String)
+            .TakesQuery(
+                "split",
+                "train, validation or test; default: all rows.",
+                JsonSchemaType.String
+            )
+            .TakesQuery(
+                "split-column",
+                "The name of an added column that holds each row's split.",
+                JsonSchemaType.String
+            )
+            .Produces<Stream>(
+                StatusCodes.Status200OK,
+                DatasetDownloads.ParquetType,
+                DatasetDownloads.CsvType
+            );
+        datasets
             .MapDelete("/{name}", DeleteAsync)
             .Needs(Permission.Operate)
             .Audited("dataset.delete", "dataset", "name")
@@ -82,7 +102,7 @@ internal static class DatasetEndpoints
     )
     {
         QueryReading.Name(name, "dataset");
-        using var slot = slots.Take();
+        using var slot = await slots.TakeAsync(context.RequestAborted);
         await answer.WriteAsync(
             context,
             await MultipartUpload.ReadAsync(name, context, store, spool, context.Options)
@@ -99,7 +119,7 @@ internal static class DatasetEndpoints
         QueryReading.Name(name, "dataset");
         var request = await RequestBodies.ReadJsonAsync<ImportPathRequest>(context);
         var files = ImportRoots.Resolve(request.Paths, context.Options);
-        using var slot = slots.Take();
+        using var slot = await slots.TakeAsync(context.RequestAborted);
         await answer.WriteAsync(
             context,
             new ImportSpec

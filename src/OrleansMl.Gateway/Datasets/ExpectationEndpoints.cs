@@ -1,12 +1,14 @@
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Validation;
 
 namespace OrleansMl.Gateway.Datasets;
@@ -18,27 +20,27 @@ internal static class ExpectationEndpoints
     {
         datasets
             .MapGet("/{name}/versions/{version}/expectations", DescribeAsync)
-            .WithSummary("Write down what a version's rows are, as expectations of new ones")
+            .WithSummary("Infer expectations from a version")
             .WithName("describeDataset")
             .Produces<string>(StatusCodes.Status200OK, DocumentText.AllTypes[0]);
         datasets
             .MapPut("/{name}/expectations", ExpectAsync)
             .Needs(Permission.Operate)
             .Audited("dataset.expect", "dataset", "name")
-            .WithSummary("Keep what new rows are expected to be: each import is checked by it")
+            .WithSummary("Set the expectations that each import is validated against")
             .WithName("expectOfDataset")
             .Accepts<string>("application/json", DocumentText.Types);
         datasets
             .MapDelete("/{name}/expectations", ForgetAsync)
             .Needs(Permission.Operate)
             .Audited("dataset.expect-nothing", "dataset", "name")
-            .WithSummary("Let new rows come in unchecked")
+            .WithSummary("Stop validating imports")
             .WithName("forgetExpectationsOfDataset");
         datasets
             .MapPost("/{name}/versions/{version}/verdict", JudgeAsync)
             .Needs(Permission.Operate)
             .Audited("dataset.judge", "dataset", "name")
-            .WithSummary("Block a version, or let a blocked one through")
+            .WithSummary("Block or unblock a version; the newest version loses or gains its rows")
             .WithName("judgeDataset")
             .Accepts<VerdictRequest>("application/json");
     }
@@ -78,6 +80,7 @@ internal static class ExpectationEndpoints
     private static async Task<DatasetSnapshot> JudgeAsync(
         string name,
         string version,
+        [FromServices] VersionBlocking blocking,
         HttpContext context
     )
     {
@@ -85,17 +88,13 @@ internal static class ExpectationEndpoints
         if (string.IsNullOrWhiteSpace(request.Reason))
             throw RequestException.Invalid("reason: say why, for whoever looks at it later.");
         var manifest = await DatasetEndpoints.FindAsync(name, version, context);
-        return await context
-            .Grain<IDatasetGrain>(name)
-            .JudgeAsync(
-                new DatasetVerdict
-                {
-                    Version = manifest.Id.Version,
-                    IsBlocked = request.IsBlocked,
-                    Reason = request.Reason,
-                    By = Caller.Name(context),
-                },
-                context.RequestAborted
-            );
+        var verdict = new DatasetVerdict
+        {
+            Version = manifest.Id.Version,
+            IsBlocked = request.IsBlocked,
+            Reason = request.Reason,
+            By = Caller.Name(context),
+        };
+        return await blocking.ApplyAsync(name, [verdict], context.RequestAborted);
     }
 }

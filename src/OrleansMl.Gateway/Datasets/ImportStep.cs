@@ -5,23 +5,30 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
+using OrleansMl.Gateway.Datasets.Inbox;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>Imports the files of a folder that the dataset doesn't have yet.</summary>
+/// <summary>Imports the files of a folder that the dataset does not have yet, and the new rows of files that grew.</summary>
 internal sealed class ImportStep(
     IGrainFactory grains,
     IArtifactStore store,
     Derivations derivations,
+    IClusterUpgrade upgrade,
+    DatasetRevisions revisions,
     IOptions<GatewayOptions> options,
     TimeProvider time
 ) : DocumentStep<ImportStepDocument>
 {
-    private readonly NewFiles _new = new(derivations, time);
+    private const int MostNotes = 10;
+
+    private readonly NewFiles _new = new(derivations, store, time);
 
     public override string Name => "import";
 
@@ -32,10 +39,11 @@ internal sealed class ImportStep(
     )
     {
         var work = grains.GetGrain<IWorkGrain>(call.Id);
+        List<string> notes = [];
         // What an earlier attempt has begun is this step's import, whatever lies in the folder now.
         var spec =
             (await Patience.CallAsync(() => work.GetAsync(stop), time, stop))?.Spec
-            ?? await PrepareAsync(ask, call.By, stop);
+            ?? await PrepareAsync(ask, call.By, notes, stop);
         var dataset = grains.GetGrain<IDatasetGrain>(ask.Dataset);
         if (spec is null)
         {
@@ -46,7 +54,7 @@ internal sealed class ImportStep(
                 );
             return new StepResult(Result(there, files: 0), WasThere: true)
             {
-                Note = "no new files",
+                Note = string.Join("; ", notes.Prepend("no new files")),
             };
         }
         var done = await AwaitedWork.DoAsync(work, spec, time, stop);
@@ -70,7 +78,12 @@ internal sealed class ImportStep(
             Refusal: blocking.Count == 0
                 ? null
                 : string.Join("; ", blocking.Take(5).Select(anomaly => anomaly.Text))
-        );
+        )
+        {
+            Note = DescribeFiles(spec).Concat(notes).Take(MostNotes).ToList() is [_, ..] all
+                ? string.Join("; ", all)
+                : null,
+        };
     }
 
     public override Task CancelAsync(string id) =>
@@ -80,6 +93,7 @@ internal sealed class ImportStep(
     private async Task<WorkSpec?> PrepareAsync(
         ImportStepDocument ask,
         string by,
+        List<string> notes,
         CancellationToken stop
     )
     {
@@ -89,15 +103,45 @@ internal sealed class ImportStep(
             stop
         );
         var paths = ask.Files.SelectMany(pattern => ImportRoots.List(pattern, options.Value));
-        List<ImportFile> files = [];
-        foreach (var path in await _new.FindAsync(paths, dataset, stop))
-        {
-            await using var content = File.OpenRead(path);
-            var stored = await store.PutAsync(content, stop);
-            files.Add(new ImportFile(Path.GetFileName(path), stored.Id, null));
-        }
-        if (files.Count == 0)
+        var (found, skipped) = await _new.FindAsync(paths, dataset, ask.Append, stop);
+        notes.AddRange(skipped);
+        if (found.Count == 0)
             return null;
+        if (found.Exists(file => file.FirstLine > 0 || file.IsRewritten))
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Imports of files that changed",
+                stop
+            );
+
+        var appends = ask.Append && dataset?.Latest is not null;
+        List<ImportFile> files = [];
+        foreach (var file in found)
+        {
+            await using var content = new FilePrefix(file.Path, file.Bytes);
+            var stored = await store.PutAsync(content, stop);
+            files.Add(
+                new ImportFile(file.Name, stored.Id, null)
+                {
+                    FirstLine = file.FirstLine,
+                    IsRewritten = file.IsRewritten,
+                }
+            );
+            if (file.Truncated is not var (version, name))
+                continue;
+
+            appends &= await revisions.RemoveRowAsync(
+                ask.Dataset,
+                version,
+                name,
+                file.FirstLine,
+                stop
+            );
+            notes.Add(
+                $"line {file.FirstLine} of {file.Name} was incomplete at its last import, so its row was replaced"
+            );
+        }
+
         return new WorkSpec
         {
             Kind = ImportWork.Kind,
@@ -108,7 +152,7 @@ internal sealed class ImportStep(
                     Files = files,
                     Options = new DatasetImportOptions
                     {
-                        Append = ask.Append && dataset?.Latest is not null,
+                        Append = appends,
                         ColumnKinds = ask.Columns.Count > 0 ? ask.Columns : null,
                         Splits = ask.SplitsAfter(dataset?.Latest?.Splits),
                     },
@@ -118,6 +162,21 @@ internal sealed class ImportStep(
             Inputs = [.. files.Select(file => file.Artifact!.Value)],
             SubmittedBy = by,
         };
+    }
+
+    private static IEnumerable<string> DescribeFiles(WorkSpec spec)
+    {
+        foreach (
+            var file in JsonSerializer
+                .Deserialize<ImportSpec>(spec.Document, ContractsJson.Options)!
+                .Files
+        )
+        {
+            if (file.FirstLine > 0)
+                yield return $"{file.Name} grew and was read from line {file.FirstLine}";
+            else if (file.IsRewritten)
+                yield return $"{file.Name} was imported before with other content, and was read whole";
+        }
     }
 
     private static JsonElement Result(DatasetManifest manifest, int files) =>

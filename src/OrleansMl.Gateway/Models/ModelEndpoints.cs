@@ -251,7 +251,7 @@ internal static class ModelEndpoints
     {
         QueryReading.Name(model, "model");
         var import = ReadOptions(context);
-        using var slot = slots.Take();
+        using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
         var upload = await ModelUploads.ReadAsync(
             context,

@@ -22,7 +22,21 @@ internal sealed partial class DatasetGrain
             if (!DataExpectations.TryParse(document, out var expected, out var errors))
                 throw DocumentError.Refuse("expectations", errors);
             if (await GetVersionAsync(null, cancellationToken) is { } latest)
+            {
+                RowCheck.RequireApplicable(expected, latest.Schema);
                 ConditionCheck.Require(expected, latest.Schema, sql);
+            }
+            // A silo that cannot read the document would import without validating.
+            if (
+                expected.Block.Count > 0
+                || document.Contains("min_rows", StringComparison.Ordinal)
+                || document.Contains("ignore_drift", StringComparison.Ordinal)
+            )
+                await upgrade.RequireAsync(
+                    IClusterUpgrade.Since020,
+                    "The keys block, min_rows and ignore_drift",
+                    cancellationToken
+                );
             // Silos of the last release would forget them, and what is blocked.
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since010,
@@ -49,32 +63,48 @@ internal sealed partial class DatasetGrain
             "Blocked versions of data sets",
             cancellationToken
         );
-        await _state.CommitAsync(
-            state with
-            {
-                Versions =
-                [
-                    .. state.Versions.Select(entry =>
-                        entry.Version != verdict.Version
-                            ? entry
-                            : entry with
-                            {
-                                Verdict = verdict with
-                                {
-                                    At = time.GetUtcNow(),
-                                    // Who decides by hand doesn't take back what was found.
-                                    Anomalies =
-                                        verdict.By.Length > 0
-                                            ? entry.Verdict?.Anomalies ?? []
-                                            : verdict.Anomalies,
-                                },
-                            }
-                    ),
-                ],
-            }
-        );
+        await _state.CommitAsync(state with { Versions = WithVerdicts(state.Versions, [verdict]) });
         await notices.TellAsync(Notices.Data(Name), cancellationToken);
         await _catalog.PublishAsync(Row);
         return (await GetAsync(cancellationToken))!;
+    }
+
+    private IReadOnlyList<DatasetVersionEntry> WithVerdicts(
+        IReadOnlyList<DatasetVersionEntry> versions,
+        IReadOnlyList<DatasetVerdict> verdicts
+    ) =>
+        [
+            .. versions.Select(entry =>
+                verdicts.FirstOrDefault(verdict => verdict.Version == entry.Version) is { } verdict
+                    ? entry with
+                    {
+                        Verdict = Stamp(verdict, entry.Verdict),
+                    }
+                    : entry
+            ),
+        ];
+
+    // A manual verdict keeps the anomalies that validation found.
+    private DatasetVerdict Stamp(DatasetVerdict verdict, DatasetVerdict? before) =>
+        verdict with
+        {
+            At = time.GetUtcNow(),
+            Anomalies = verdict.By.Length > 0 ? before?.Anomalies ?? [] : verdict.Anomalies,
+        };
+
+    /// <summary>Rejects a revision that was planned on a version that is no longer the newest.</summary>
+    private async Task CheckRevisionAsync(DatasetCommit commit, CancellationToken cancellationToken)
+    {
+        if ((commit.AppendTo ?? 0) != LatestVersion)
+            throw new ConflictException(
+                $"The newest version of dataset '{Name}' is now {LatestVersion}; repeat the command."
+            );
+
+        // Silos of release 0.2.0 would lose the verdicts of a pending commit, and the import version of shards.
+        await upgrade.RequireAsync(
+            IClusterUpgrade.Since020,
+            "Versions that add or remove blocked rows",
+            cancellationToken
+        );
     }
 }

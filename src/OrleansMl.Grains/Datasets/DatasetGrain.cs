@@ -80,6 +80,7 @@ internal sealed partial class DatasetGrain(
                 {
                     CommandId = commit.CommandId,
                     Manifest = manifest,
+                    Revision = commit.Revision,
                     Verdict = commit.Verdict is null
                         ? null
                         : commit.Verdict with
@@ -189,7 +190,9 @@ internal sealed partial class DatasetGrain(
     )
     {
         DatasetManifest? parent = null;
-        if (commit.AppendTo is { } appendTo)
+        if (commit.Revision is not null)
+            await CheckRevisionAsync(commit, cancellationToken);
+        else if (commit.AppendTo is { } appendTo)
         {
             if (!Has(appendTo))
                 throw NoVersion(appendTo);
@@ -208,7 +211,14 @@ internal sealed partial class DatasetGrain(
         DatasetShard[] shards =
         [
             .. (commit.ParentShards ?? parent?.Shards ?? []).SkipLast(commit.Rewrites),
-            .. commit.NewShards.Select(shard => shard with { SinceVersion = id.Version }),
+            .. commit.NewShards.Select(shard =>
+                commit.Revision is not null && shard.SinceVersion > 0
+                    ? shard
+                    : shard with
+                    {
+                        SinceVersion = id.Version,
+                    }
+            ),
         ];
         return new DatasetManifest
         {
@@ -260,7 +270,11 @@ internal sealed partial class DatasetGrain(
             {
                 LastVersion = manifest.Id.Version,
                 CreatedAt = state.LastVersion == 0 ? manifest.CreatedAt : state.CreatedAt,
-                Versions = [.. state.Versions, entry],
+                Versions =
+                [
+                    .. WithVerdicts(state.Versions, pending.Revision?.Verdicts ?? []),
+                    entry,
+                ],
                 Pending = null,
                 Commands =
                 [

@@ -15,4 +15,8 @@ internal sealed record PendingCommit
 
     [Id(2)]
     public DatasetVerdict? Verdict { get; init; }
+
+    /// <summary>Verdicts on earlier versions that take effect with this one.</summary>
+    [Id(3)]
+    public DatasetRevision? Revision { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
@@ -39,15 +40,41 @@ public sealed class ImportWork(
     )
     {
         ArgumentNullException.ThrowIfNull(work);
+        if (!work.Document.Options.Append)
+            return await RunAsync(work, parent: null, stop);
+
+        var grain = grains.GetGrain<IDatasetGrain>(work.Document.Dataset);
+        var parent = await FindParentAsync();
+        while (true)
+        {
+            try
+            {
+                return await RunAsync(work, parent, stop);
+            }
+            catch (ConflictException)
+            {
+                // A concurrent append or unblock was committed first, so the rows are appended to its version.
+                var newest = await FindParentAsync();
+                if (newest.Id == parent.Id)
+                    throw;
+                parent = newest;
+            }
+        }
+
+        async Task<DatasetManifest> FindParentAsync() =>
+            await grain.GetVersionAsync(version: null, stop)
+            ?? throw new NotFoundException(
+                $"dataset '{work.Document.Dataset}' has no version to append to: import it first."
+            );
+    }
+
+    private async Task<ImportedDataset> RunAsync(
+        WorkContext<ImportSpec, ImportedDataset> work,
+        DatasetManifest? parent,
+        CancellationToken stop
+    )
+    {
         var (name, options) = (work.Document.Dataset, work.Document.Options);
-        var grain = grains.GetGrain<IDatasetGrain>(name);
-        DatasetManifest? parent = null;
-        if (options.Append)
-            parent =
-                await grain.GetVersionAsync(version: null, stop)
-                ?? throw new NotFoundException(
-                    $"dataset '{name}' has no version to append to: import it first."
-                );
         if ((options.Splits?.Time ?? options.Splits?.Group) is not null)
             await upgrade.RequireAsync(IClusterUpgrade.Since020, "Time and group columns", stop);
         var origin = OriginOf(work.Document);
@@ -67,8 +94,19 @@ public sealed class ImportWork(
             {
                 if (file.Artifact is not null)
                     leases.Add(await AcquireAsync(file, stop));
-                files.Add(new DatasetSourceFile(file.Name, file.Path ?? leases[^1].Path));
+                files.Add(
+                    new DatasetSourceFile(file.Name, file.Path ?? leases[^1].Path)
+                    {
+                        FirstLine = file.FirstLine,
+                    }
+                );
             }
+            origin = origin is null
+                ? null
+                : origin with
+                {
+                    Sources = [.. files.Zip(origin.Files, Describe)],
+                };
             result = await ImportAsync(
                 new DatasetImportRequest
                 {
@@ -97,6 +135,14 @@ public sealed class ImportWork(
             );
         return await CommitAsync(work, parent, result, origin, stop);
     }
+
+    private static ImportedFile Describe(DatasetSourceFile file, ArtifactId content) =>
+        new()
+        {
+            Name = file.Name,
+            Content = content,
+            Bytes = new FileInfo(file.Path).Length,
+        };
 
     /// <summary>What makes the version: a reader of another build may read the same files otherwise. Null for files whose bytes are not known.</summary>
     private DatasetOrigin? OriginOf(ImportSpec ask)
@@ -153,7 +199,10 @@ public sealed class ImportWork(
                         Reading = there.Reading,
                         Form = there.Form,
                     },
-                    origin,
+                    origin with
+                    {
+                        Sources = there.Origin?.Sources,
+                    },
                     stop
                 )
                 : null;
@@ -180,6 +229,14 @@ public sealed class ImportWork(
             areAppended: parent is not null,
             stop
         );
+        verdict = await RewrittenFiles.CheckAsync(
+            validation,
+            work.Document.Files,
+            parent,
+            result,
+            verdict,
+            stop
+        );
         var commit = new DatasetCommit
         {
             CommandId = work.Document.Options.CommandId ?? work.Id,
@@ -195,7 +252,7 @@ public sealed class ImportWork(
             [
                 .. result.Reading,
                 .. (verdict?.Anomalies ?? []).Select(anomaly =>
-                    $"{(anomaly.Blocks ? "kept back" : "note")}: {anomaly.Text}"
+                    $"{(anomaly.Blocks ? "blocked" : "warning")}: {anomaly.Text}"
                 ),
             ],
             Form = result.Form,

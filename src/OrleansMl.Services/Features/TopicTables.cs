@@ -243,7 +243,7 @@ public sealed class TopicTables(
                 },
                 cancellationToken
             );
-            shards.Add(written.Shard);
+            shards.Add(written.Shard with { ImportedIn = shard.GetImportVersion() });
             statistics = DatasetStatistics.Combine(
                 statistics,
                 written.Statistics,

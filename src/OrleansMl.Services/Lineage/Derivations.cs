@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -64,6 +65,34 @@ public sealed class Derivations(ICatalog catalog)
         string thing,
         CancellationToken cancellationToken
     ) => (await ListAsync(thing, MaxSteps, cancellationToken)).Where(step => step.Made != thing);
+
+    /// <summary>Lists how an operation made the things whose names start with a prefix, such as all versions of a dataset.</summary>
+    public async IAsyncEnumerable<Derivation> ListMadeAsync(
+        string prefix,
+        string operation,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        HashSet<string> seen = [];
+        for (var offset = 0; ; offset += MaxSteps)
+        {
+            var page = await catalog.ListAsync(
+                new CatalogQuery(CatalogKinds.Derivation, [operation], prefix, offset, MaxSteps),
+                cancellationToken
+            );
+            foreach (
+                var step in page.Select(row =>
+                    JsonSerializer.Deserialize<Derivation>(row.Summary, ContractsJson.Options)!
+                )
+            )
+            {
+                if (step.Made.StartsWith(prefix, StringComparison.Ordinal) && seen.Add(step.Made))
+                    yield return step;
+            }
+            if (page.Count < MaxSteps)
+                yield break;
+        }
+    }
 
     /// <summary>Follows a thing backwards to what it was made of, or forwards to what was made of it.</summary>
     /// <param name="thing">The thing.</param>

@@ -35,6 +35,18 @@ public static class Things
         ];
         if (manifest.Parent is { } parent)
             inputs.Add(Of(new DatasetVersionId(manifest.Id.Name, parent)));
+        inputs.AddRange(
+            manifest
+                .Shards.Where(shard =>
+                    shard.SinceVersion == manifest.Id.Version
+                    && shard.ImportedIn is not null
+                    && manifest.Origin is null
+                )
+                .Select(shard =>
+                    Of(new DatasetVersionId(manifest.Id.Name, shard.GetImportVersion()))
+                )
+                .Distinct()
+        );
         if (manifest.Lineage is { } scored)
             inputs.AddRange([Of(scored.Model), Of(scored.Input)]);
         var operation =
@@ -51,6 +63,7 @@ public static class Things
             Inputs = inputs,
             By = manifest.Lineage is { } lineage ? $"job/{lineage.Job}" : "",
             Text = Cut(manifest.Source),
+            Sources = manifest.Origin?.Sources,
             At = manifest.CreatedAt,
         };
     }

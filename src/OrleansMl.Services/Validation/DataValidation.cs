@@ -48,6 +48,14 @@ public sealed class DataValidation(
             )
             : null;
 
+    /// <summary>Rejects expectations that do not fit a version's columns, without reading rows.</summary>
+    /// <exception cref="Contracts.InvalidInputException">The message names the column or the condition.</exception>
+    public void Require(DataExpectations expected, IReadOnlyList<DatasetColumn> schema)
+    {
+        RowCheck.RequireApplicable(expected, schema);
+        ConditionCheck.Require(expected, schema, expressions);
+    }
+
     /// <summary>What a check means for a version.</summary>
     public static DatasetVerdict VerdictOf(int version, DataReport report)
     {
@@ -85,6 +93,9 @@ public sealed class DataValidation(
     )
     {
         ArgumentNullException.ThrowIfNull(rows);
+        if (rows.Count == 0)
+            return new DataReport { Rows = 0, Against = before?.Id };
+
         List<IArtifactLease> leases = [];
         try
         {
@@ -133,10 +144,17 @@ public sealed class DataValidation(
                 {
                     var orders = new DateOrders(dataset.Schema);
                     var statistics = Sum(files, dataset.Schema, orders, cancellationToken);
+                    using var check = new RowCheck(
+                        new DataExpectations(),
+                        dataset.Schema,
+                        statistics,
+                        expressions
+                    );
                     return ExpectationsWriter.Write(
                         dataset.Id,
                         dataset.Schema,
                         statistics,
+                        CountSample(check, files, dataset.Schema, cancellationToken),
                         orders.ToConditions()
                     );
                 },
@@ -147,6 +165,48 @@ public sealed class DataValidation(
         {
             leases.ForEach(lease => lease.Dispose());
         }
+    }
+
+    /// <summary>Counts the rows that two sets of shards share.</summary>
+    /// <param name="schema">Columns that both have.</param>
+    /// <param name="rows">The first set; memory grows with its rows.</param>
+    /// <param name="others">The second set.</param>
+    /// <param name="file">Restricts both to the rows from a file of this name, where shards record it; null compares all rows.</param>
+    /// <param name="cancellationToken">Cancels the comparison.</param>
+    public async Task<RowOverlap> FindOverlapAsync(
+        IReadOnlyList<DatasetColumn> schema,
+        IReadOnlyList<DatasetShard> rows,
+        IReadOnlyList<DatasetShard> others,
+        string? file,
+        CancellationToken cancellationToken
+    )
+    {
+        List<IArtifactLease> leases = [];
+        try
+        {
+            var first = await OpenAsync(rows, leases, cancellationToken);
+            var second = await OpenAsync(others, leases, cancellationToken);
+            return await OffPoolAsync(
+                () =>
+                {
+                    var overlap = new RowOverlap();
+                    foreach (var batch in Batches(first))
+                        overlap.Add(schema, batch);
+                    foreach (var batch in Batches(second))
+                        overlap.AddOther(schema, batch);
+                    return overlap;
+                },
+                cancellationToken
+            );
+        }
+        finally
+        {
+            leases.ForEach(lease => lease.Dispose());
+        }
+
+        IEnumerable<DatasetBatch> Batches(List<(string Path, long Rows)> files) =>
+            Read(files, schema, long.MaxValue, cancellationToken)
+                .Where(batch => file is null || (batch.File ?? file) == file);
     }
 
     /// <summary>What is known of the columns: more than the manifest has, where it is by split, and of many columns has few points.</summary>
@@ -184,20 +244,43 @@ public sealed class DataValidation(
         CancellationToken cancellationToken
     )
     {
-        var most = Math.Min(MostBefore, olds.Sum(file => file.Rows));
         using var check = new RowCheck(
             expected,
             schemaBefore,
             Sum(olds, schemaBefore, orders: null, cancellationToken),
             expressions
         );
-        var before = check.Count(schemaBefore, most);
-        foreach (var batch in Read(olds, schemaBefore, MostBefore, cancellationToken))
-            before.Add(batch);
+        var before = CountSample(check, olds, schemaBefore, cancellationToken);
         var counted = check.Count(schema, news.Sum(file => file.Rows), areAppended ? before : null);
         foreach (var batch in Read(news, schema, long.MaxValue, cancellationToken))
             counted.Add(batch);
+
+        // Uniqueness is exact, so it reads all earlier rows instead of the sample.
+        DatasetColumn[] unique =
+        [
+            .. schemaBefore.Where(column =>
+                expected.Columns.GetValueOrDefault(column.Name) is { Unique: true }
+            ),
+        ];
+        if (areAppended && unique.Length > 0)
+        {
+            foreach (var batch in Read(olds, unique, long.MaxValue, cancellationToken))
+                counted.AddEarlier(unique, batch);
+        }
         return check.Compare(counted, schema, before);
+    }
+
+    private RowCounts CountSample(
+        RowCheck check,
+        List<(string Path, long Rows)> files,
+        IReadOnlyList<DatasetColumn> schema,
+        CancellationToken cancellationToken
+    )
+    {
+        var counts = check.Count(schema, Parts(files, MostBefore).Sum(part => part.Take));
+        foreach (var batch in Read(files, schema, MostBefore, cancellationToken))
+            counts.Add(batch);
+        return counts;
     }
 
     private IEnumerable<DatasetBatch> Read(
@@ -207,21 +290,32 @@ public sealed class DataValidation(
         CancellationToken cancellationToken
     )
     {
-        var all = files.Sum(file => file.Rows);
-        // Every so many rows a part begins; where all are read, the parts touch.
-        var step = all <= most ? long.MaxValue : all / (most / PartRows);
-        foreach (var (path, rows) in files)
+        foreach (var (path, skip, take) in Parts(files, most))
         {
-            for (var skip = 0L; skip < rows; skip += step == long.MaxValue ? rows : step)
+            foreach (var batch in shards.ReadRows(path, schema, skip, take, withLines: true))
             {
-                var take = step == long.MaxValue ? rows : PartRows;
-                foreach (var batch in shards.ReadRows(path, schema, skip, take, withLines: true))
-                {
-                    cancellationToken.ThrowIfCancellationRequested();
-                    yield return batch;
-                }
+                cancellationToken.ThrowIfCancellationRequested();
+                yield return batch;
             }
         }
+    }
+
+    /// <summary>Selects evenly spaced runs of about <paramref name="most"/> rows in total, or all rows if there are no more.</summary>
+    private static IEnumerable<(string Path, long Skip, long Take)> Parts(
+        List<(string Path, long Rows)> files,
+        long most
+    )
+    {
+        var all = files.Sum(file => file.Rows);
+        if (all <= most)
+            return files.Select(file => (file.Path, 0L, file.Rows));
+
+        var step = all / (most / PartRows);
+        return files.SelectMany(file =>
+            Enumerable
+                .Range(0, (int)((file.Rows + step - 1) / step))
+                .Select(i => (file.Path, i * step, Math.Min(PartRows, file.Rows - (i * step))))
+        );
     }
 
     private async Task<List<(string Path, long Rows)>> OpenAsync(

@@ -4,15 +4,19 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Validation;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Validation;
 
 /// <summary>Checks the rows that a data set version brought, beside those of an earlier one.</summary>
-public sealed class ValidateWork(IGrainFactory grains, DataValidation validation, TimeProvider time)
-    : IWork<ValidateDocument, DataReport>,
-        IDerivedWork<ValidateDocument, DataReport>
+public sealed class ValidateWork(
+    IGrainFactory grains,
+    DataValidation validation,
+    VersionBlocking blocking,
+    TimeProvider time
+) : IWork<ValidateDocument, DataReport>, IDerivedWork<ValidateDocument, DataReport>
 {
     /// <summary>Its kind.</summary>
     public const string Kind = "validate";
@@ -35,6 +39,12 @@ public sealed class ValidateWork(IGrainFactory grains, DataValidation validation
             inputs.Add(Things.Of(await FindAsync(against, cancellationToken)));
         else if (Before(dataset!, checkedVersion.Version, document.Mark) is { } before)
             inputs.Add(Things.Of(new DatasetVersionId(checkedVersion.Name, before)));
+        // Expectations describe the columns of the reference, which is the last input so far.
+        if (document.Expect is { } expected)
+            validation.Require(
+                expected,
+                (await GetAsync(VersionOf(inputs[^1]), cancellationToken)).Schema
+            );
         if (document.Expect is null && dataset!.Expectations is { } kept)
             inputs.Add($"expectations/{Derivations.HashOf(kept)}");
         if (IsBlessed(document, dataset, checkedVersion.Version))
@@ -53,9 +63,7 @@ public sealed class ValidateWork(IGrainFactory grains, DataValidation validation
         [
             .. work
                 .MadeOf.Where(input => input.StartsWith(Data, StringComparison.Ordinal))
-                .Select(input =>
-                    DatasetVersionId.Parse(input[Data.Length..], CultureInfo.InvariantCulture)
-                ),
+                .Select(VersionOf),
         ];
         var grain = grains.GetGrain<IDatasetGrain>(versions[0].Name);
         var dataset = await Patience.CallAsync(() => grain.GetAsync(stop), time, stop);
@@ -65,9 +73,18 @@ public sealed class ValidateWork(IGrainFactory grains, DataValidation validation
             work.Document.Against is null && before is not null
                 ? before.Id.Version
                 : manifest.Id.Version - 1;
-        var rows = manifest.Parent is null
-            ? manifest.Shards
-            : [.. manifest.Shards.Where(shard => shard.SinceVersion > since)];
+        // Rows that a person has unblocked are not validated again when a later version brings them in.
+        var decided = dataset!
+            .Verdicts.Where(verdict => verdict.By.Length > 0)
+            .Select(verdict => verdict.Version)
+            .ToHashSet();
+        List<DatasetShard> rows =
+        [
+            .. manifest.Shards.Where(shard =>
+                shard.GetImportVersion() == manifest.Id.Version
+                || (shard.GetImportVersion() > since && !decided.Contains(shard.GetImportVersion()))
+            ),
+        ];
         var report = await validation.CheckAsync(
             manifest.Schema,
             rows,
@@ -90,23 +107,21 @@ public sealed class ValidateWork(IGrainFactory grains, DataValidation validation
         if (!work.Document.Mark)
             return report;
         // The oldest first, so that none of them is the newest in between. What a person has decided stands.
-        var judged = rows.Select(shard => shard.SinceVersion)
-            .Where(version => version > since)
+        var judged = rows.Select(shard => shard.GetImportVersion())
             .Append(manifest.Id.Version)
-            .Intersect(dataset!.Versions)
-            .Except(
-                dataset
-                    .Verdicts.Where(verdict => verdict.By.Length > 0)
-                    .Select(verdict => verdict.Version)
-            );
-        foreach (var version in judged.Order())
-            await Patience.CallAsync(
-                () => grain.JudgeAsync(DataValidation.VerdictOf(version, report), stop),
-                time,
-                stop
-            );
+            .Intersect(dataset.Versions)
+            .Except(decided)
+            .Order();
+        await blocking.ApplyAsync(
+            manifest.Id.Name,
+            [.. judged.Select(version => DataValidation.VerdictOf(version, report))],
+            stop
+        );
         return report;
     }
+
+    private static DatasetVersionId VersionOf(string input) =>
+        DatasetVersionId.Parse(input[Data.Length..], CultureInfo.InvariantCulture);
 
     /// <summary>Whether a person has let the version through; who compares it with another one asks something else.</summary>
     private static bool IsBlessed(ValidateDocument ask, DatasetSnapshot? dataset, int version) =>

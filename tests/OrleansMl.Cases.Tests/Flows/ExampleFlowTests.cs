@@ -108,7 +108,10 @@ public sealed class ExampleFlowTests : IAsyncDisposable
         Assert.Contains("check: refused", (await Oml("flow", "run", "flow")).Ended(1).Out);
         Assert.Contains("parcels@3", await DoAsync("dataset", "validate", "parcels"));
 
-        await DoAsync("dataset", "bless", "parcels@5", "--reason", "they were heavy");
+        Assert.Contains(
+            "The rows of parcels@4 stay out",
+            await DoAsync("dataset", "bless", "parcels@5", "--reason", "they are correct")
+        );
         Assert.Contains("check: succeeded", await DoAsync("flow", "run", "flow"));
     }
 

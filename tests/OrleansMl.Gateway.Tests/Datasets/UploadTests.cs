@@ -241,11 +241,11 @@ public sealed class UploadTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task One_import_more_than_allowed_is_refused_until_another_ends()
+    public async Task Imports_beyond_the_limit_wait_in_a_bounded_queue()
     {
         await using var gateway = await TestGateway.StartAsync(
             cluster,
-            options => options.MaxConcurrentImports = 1
+            options => (options.MaxConcurrentImports, options.MaxQueuedImports) = (1, 1)
         );
         var entered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -262,21 +262,21 @@ public sealed class UploadTests(GatewayCluster cluster)
         );
         await entered.Task.WaitAsync(TestContext.Current.CancellationToken);
 
-        await gateway.RefusedAsync(
-            HttpMethod.Post,
-            "/api/v1/datasets/up-second/import",
-            Form(null, ("a.csv", "x")),
-            429,
-            "overloaded"
-        );
+        // One of the two takes the only place in the queue; the other one's rejection shows that it has.
+        Task<HttpResponseMessage>[] later = [PostAsync("up-second"), PostAsync("up-third")];
+        var rejected = await Task.WhenAny(later);
+        Assert.Equal(429, (int)(await rejected).StatusCode);
+
         release.SetResult();
         await first;
-        await gateway.SendAsync<DatasetManifest>(
-            HttpMethod.Post,
-            "/api/v1/datasets/up-second/import",
-            Form(null, ("a.csv", "x")),
-            201
-        );
+        Assert.Equal(201, (int)(await later.Single(each => each != rejected)).StatusCode);
+
+        Task<HttpResponseMessage> PostAsync(string name) =>
+            gateway.Http.PostAsync(
+                new Uri($"/api/v1/datasets/{name}/import", UriKind.Relative),
+                Form(null, ("a.csv", "x")),
+                TestContext.Current.CancellationToken
+            );
     }
 
     [Fact]

@@ -183,11 +183,11 @@ public sealed class DatasetGrainTests(SharedCluster shared) : IClassFixture<Shar
         await dataset.CommitAsync(TestDatasets.Commit("a"), GrainCluster.Cancel);
 
         var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
-            dataset.ExpectAsync("leest_rows: 5", GrainCluster.Cancel)
+            dataset.ExpectAsync("min_rowz: 5", GrainCluster.Cancel)
         );
         var kept = await dataset.ExpectAsync("least_rows: 5", GrainCluster.Cancel);
 
-        Assert.Contains("did you mean 'least_rows'", error.Message);
+        Assert.Contains("did you mean 'min_rows'", error.Message);
         Assert.Equal("least_rows: 5", kept.Expectations);
         Assert.Null((await dataset.ExpectAsync(null, GrainCluster.Cancel)).Expectations);
     }

@@ -109,6 +109,16 @@ internal sealed class ParquetBatchReader : IDisposable
             case ColumnReader<double> reader when vectors is not null:
                 ReadVectors(reader, column, rows, v => v, vectors);
                 break;
+            case ColumnReader<FixedLenByteArray> reader
+                when _buffer.Columns[index].Pixels is { } pixels:
+                var width = ShardSchema.Width(column.Column);
+                Read(
+                    reader,
+                    index,
+                    rows,
+                    (_, v, row) => Bytes(v.Pointer, width).CopyTo(pixels.AsSpan(row * width))
+                );
+                break;
             case ColumnReader<bool> reader:
                 Read(reader, index, rows, (cells, v, row) => cells.Store(v, row));
                 break;

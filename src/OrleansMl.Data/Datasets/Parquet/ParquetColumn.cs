@@ -24,7 +24,16 @@ internal sealed record ParquetColumn(
             || Type.IsEmpty && ColumnText.IsScalar(kind)
             || (found, kind) == (ColumnKind.Integer, ColumnKind.Number)
             || (kind == ColumnKind.Text && ColumnText.IsScalar(found));
-        return fits ? this with { Column = Column with { Kind = kind } } : null;
+        return fits
+            ? this with
+            {
+                Column = Column with
+                {
+                    Kind = kind,
+                    TruthWords = kind == found ? Column.TruthWords : [],
+                },
+            }
+            : null;
     }
 
     public override string ToString() => DatasetSchemas.Describe(Column);

@@ -74,9 +74,18 @@ internal sealed class ParquetFile : IDisposable
                 $"{Name}: expected at most {_options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), got {columns.Count}."
             );
         var found = new List<ParquetColumn>();
+        var described = ColumnMetadata.Read(Reader.FileMetaData, _options);
         foreach (var column in columns)
         {
             var parts = column.ToList();
+            if (
+                parts is [{ Path.Length: 1 } only]
+                && described.TryGetValue(only.Ordinal, out var known)
+            )
+            {
+                found.Add(known);
+                continue;
+            }
             if (parts.Count(p => p.Path.Length == 1) > 1)
                 throw new InvalidInputException(
                     $"{Name}: expected different names of columns, got '{column.Key}' {parts.Count} times."

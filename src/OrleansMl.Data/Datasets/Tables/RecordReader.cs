@@ -49,6 +49,9 @@ internal sealed class RecordReader : IDisposable
     /// <summary>Whether a record is one line though its values have line breaks, as in <see cref="RecordText"/>.</summary>
     public bool IsRecordALine { get; init; }
 
+    /// <summary>Whether quoted fields stay exactly as written, and a record of empty quoted fields counts as one with a value.</summary>
+    public bool IsVerbatim { get; init; }
+
     /// <summary>Fields of the current record.</summary>
     public int Count { get; private set; }
 
@@ -147,10 +150,10 @@ internal sealed class RecordReader : IDisposable
                 at = SkipSpaces(text, field.Start + field.Length + 1);
                 if (at == text.Length ? !_ended : !EndsField(text, at))
                     return at == text.Length ? Parsed.Cut : Parsed.Malformed;
-                if (field.Length > 0 && PlainText.MayBeWide(text[field.Start]))
+                if (!IsVerbatim && field.Length > 0 && PlainText.MayBeWide(text[field.Start]))
                     PlainText.Narrow(text.Slice(field.Start, field.Length));
                 escaped |= field.IsEscaped;
-                hasValue |= field.Length > 0;
+                hasValue |= IsVerbatim || field.Length > 0;
             }
             else
             {

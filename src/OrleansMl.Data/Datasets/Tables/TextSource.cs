@@ -97,7 +97,7 @@ internal sealed class TextSource : IRowSource
             while (true)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var rows = Fill(buffer, lines, file, places);
+                var rows = Fill(buffer, lines, file, places, _request.Files[f].FirstLine);
                 if (rows == 0)
                     break;
                 _reading.Rows += rows;
@@ -118,12 +118,14 @@ internal sealed class TextSource : IRowSource
 
     public void Dispose() => _file?.Dispose();
 
-    private int Fill(TableBuffer buffer, long[] lines, TableFile file, int[] places)
+    private int Fill(TableBuffer buffer, long[] lines, TableFile file, int[] places, long firstLine)
     {
         var rows = 0;
         var letters = 0L;
         while (rows < buffer.Capacity && letters < _options.MaxBytesPerBatch && file.Read())
         {
+            if (file.Line < firstLine)
+                continue;
             for (var c = 0; c < _kept.Length; c++)
             {
                 var column = _kept[c];

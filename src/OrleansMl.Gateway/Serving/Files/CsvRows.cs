@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Gateway.Serving.Files;

@@ -27,7 +27,7 @@ internal sealed class FilePredictions(
     {
         var (version, _) = await service.DescribeAsync(model, reference, context);
         var callers = await signatures.OfCallersAsync(version, context.RequestAborted);
-        using var slot = slots.Take();
+        using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
         var request = await ReceiveAsync(folder, callers, context);
         using var table = await ScoringCalls.OffPoolAsync(

@@ -1,0 +1,104 @@
+using System.CommandLine;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+
+namespace OrleansMl.Cli.Datasets;
+
+/// <summary><c>oml dataset export</c>.</summary>
+internal static class DatasetExportCommand
+{
+    public static Command Build()
+    {
+        var command = new Command(
+            "export",
+            "Write a dataset version, or one of its splits, to a Parquet or CSV file."
+        ).Examples(
+            "oml dataset export churn churn.parquet",
+            "oml dataset export churn@2 holdout.csv --split test"
+        );
+        var dataset = DatasetCommand.Dataset(command);
+        var file = command.Argument<string>(
+            "FILE",
+            "The file to write. It is created or replaced only when the export is complete."
+        );
+        var format = command.Option<string?>("--format", "Default: by the file's extension.");
+        format.AcceptOnlyFromAmong("parquet", "csv");
+        var split = command.Option<string?>(
+            "--split SPLIT",
+            "Export only train, validation or test. Default: all rows."
+        );
+        var splitColumn = command.Option<string?>(
+            "--split-column NAME",
+            "Add a column of this name that holds each row's split."
+        );
+
+        return command.Runs(async session =>
+        {
+            var reference = DatasetReference.Parse(session.Get(dataset));
+            var path = session.Get(file);
+            var options = new DatasetExportOptions
+            {
+                Format = FormatOf(session.Get(format), path),
+                Split = session.Get(split),
+                SplitColumn = session.Get(splitColumn),
+            };
+            RequireFolder(path);
+
+            var datasets = session.Client.Datasets;
+            var manifest = await datasets.GetVersionAsync(
+                reference.Name,
+                reference.Version,
+                session.Stopping
+            );
+            var bytes = await datasets.ExportAsync(
+                reference.Name,
+                manifest.Id.Version,
+                path,
+                options,
+                session.Stopping
+            );
+
+            var rows = CountRows(manifest, options.Split);
+            session.Result(
+                new
+                {
+                    dataset = manifest.Id,
+                    file = path,
+                    rows,
+                    bytes,
+                },
+                $"{path}: {TextFormat.Count(rows)} rows of {manifest.Id}, {TextFormat.Bytes(bytes)}"
+            );
+        });
+    }
+
+    private static DatasetExportFormat FormatOf(string? format, string path) =>
+        (format ?? Path.GetExtension(path).TrimStart('.').ToLowerInvariant()) switch
+        {
+            "parquet" or "pq" => DatasetExportFormat.Parquet,
+            "csv" => DatasetExportFormat.Csv,
+            _ => throw new InvalidInputException(
+                $"FILE: expected a name that ends in .parquet or .csv, got '{path}'. Rename it, or give --format."
+            ),
+        };
+
+    private static void RequireFolder(string path)
+    {
+        if (
+            Directory.Exists(path)
+            || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path)))
+        )
+            throw new InvalidInputException(
+                $"FILE: expected a file in an existing folder, got '{path}'."
+            );
+    }
+
+    private static long CountRows(DatasetManifest manifest, string? split) =>
+        Core.Datasets.DatasetSplits.TryParse(split, out var number)
+            ? manifest
+                .Statistics.Single(known =>
+                    known.Split == Core.Datasets.DatasetSplits.Names[number]
+                )
+                .Rows
+            : manifest.Rows;
+}

@@ -1,0 +1,11 @@
+namespace OrleansMl.Contracts.Datasets;
+
+/// <summary>Marks a commit that rearranges rows that were imported earlier, for example to add the rows of an unblocked version.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.DatasetRevision")]
+public sealed record DatasetRevision
+{
+    /// <summary>Verdicts on earlier versions that take effect atomically with the new version.</summary>
+    [Id(0)]
+    public required IReadOnlyList<DatasetVerdict> Verdicts { get; init; }
+}

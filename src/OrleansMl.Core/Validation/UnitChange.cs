@@ -1,0 +1,161 @@
+namespace OrleansMl.Core.Validation;
+
+/// <summary>Distinguishes a change of unit from drift. Seasons move a column gradually; a new unit rescales all its values at once.</summary>
+internal static class UnitChange
+{
+    private const int LeastDistinct = 4;
+    private const int RecentRows = 100;
+    private const double LargeFactor = 7;
+    private const double LargeGap = 4;
+    private const double FactorTolerance = 0.03;
+
+    // In degrees of either scale.
+    private const double LargestMonthlyChange = 25;
+
+    // The evidence, in nats, that converted values must give; there are 30 conversions to try.
+    private const double LeastEvidence = 12;
+
+    private static readonly double[] Quantiles = [0.1, 0.25, 0.5, 0.75, 0.9];
+
+    // Factors slightly off a conversion show how often values match by coincidence.
+    private static readonly double[] Detunings = [0.953, 0.971, 0.987, 1.013, 1.029, 1.047];
+
+    /// <summary>Returns the conversion that explains the new values, or null. Both arrays are in row order and have no missing values.</summary>
+    public static UnitConversion? Find(double[] now, double[] before) =>
+        FindByValues(now, before) ?? FindByScale(Logs(now), Logs(before));
+
+    /// <summary>Returns the temperature conversion that closes a jump from the latest earlier values to the new ones, which must follow them in time.</summary>
+    public static UnitConversion? FindTemperature(double[] now, double[] before)
+    {
+        var (level, recent) = (now.Average(), before.TakeLast(RecentRows).Average());
+        return UnitConversion
+            .Common.Where(each =>
+                each.Offset != 0
+                && Math.Abs(each.Revert(level) - recent) < Math.Abs(level - recent) / 2
+                && Math.Abs(level - recent) > LargestMonthlyChange
+            )
+            .Cast<UnitConversion?>()
+            .FirstOrDefault();
+    }
+
+    private static double[] Logs(double[] values) =>
+        [.. values.Where(value => value != 0).Select(value => Math.Log(Math.Abs(value)))];
+
+    /// <summary>Compares the logarithms of magnitudes, in which a factor is a shift.</summary>
+    private static UnitConversion? FindByScale(double[] now, double[] before)
+    {
+        if (Math.Min(now.Distinct().Count(), before.Distinct().Count()) < LeastDistinct)
+            return null;
+
+        var (level, shift) = (now.Average(), now.Average() - before.Average());
+        double[] periods =
+        [
+            .. TimeOrder.SplitIntoPeriods(before).Select(period => period.Average()),
+        ];
+        var gap = Math.Max(level - periods.Max(), periods.Min() - level);
+        // A trend has already brought the most recent rows near the new level.
+        if (Math.Abs(level - before.TakeLast(RecentRows).Average()) < Math.Abs(shift) / 2)
+            return null;
+
+        var (here, there) = (QuantilesOf(now), QuantilesOf(before));
+        var (width, widthBefore) = (here[^1] - here[0], there[^1] - there[0]);
+        var nearest = UnitConversion
+            .Common.Where(each => each.Offset == 0)
+            .MinBy(each => Math.Abs(Math.Log(each.Factor) - shift));
+        var error = Math.Abs(Math.Log(nearest.Factor) - shift);
+        if (
+            Math.Abs(shift) >= Math.Log(LargeFactor)
+            && gap >= Math.Log(LargeGap)
+            && width >= widthBefore / 3
+        )
+            return error < 0.2 ? nearest : new UnitConversion(Math.Exp(shift));
+
+        // A small factor must stand out from the earlier variation, keep the shape, and be that of a common conversion.
+        var noise = widthBefore / Math.Sqrt(Math.Min(now.Length, before.Length));
+        var keepsShape = here.Zip(there)
+            .All(pair =>
+                Math.Abs(pair.First - pair.Second - shift) < Math.Abs(shift) / 4 + (2 * noise)
+            );
+        if (gap < 2 * (periods.Max() - periods.Min()) || !keepsShape)
+            return null;
+        return error < FactorTolerance + noise ? nearest : null;
+    }
+
+    /// <summary>Uses columns that take recurring values, such as route lengths or sensor steps: the new values are unknown, but convert back to known ones.</summary>
+    private static UnitConversion? FindByValues(double[] now, double[] before)
+    {
+        double[] known = [.. before.Distinct().Order()];
+        double[] values = [.. now.Where(value => value != 0).Distinct()];
+        if (
+            known.Length < LeastDistinct
+            || values.Count(value => IsNear(known, value, 0)) > 0.3 * values.Length
+        )
+            return null;
+
+        var rounding = RoundingOf(values);
+        var best = UnitConversion
+            .Common.Select(each =>
+                (Conversion: each, Evidence: Evidence(each, values, rounding, known))
+            )
+            .MaxBy(each => each.Evidence);
+        return best.Evidence >= LeastEvidence ? best.Conversion : null;
+    }
+
+    /// <summary>Returns the log-likelihood ratio of the values' matches against coincidence.</summary>
+    private static double Evidence(
+        UnitConversion conversion,
+        double[] values,
+        double rounding,
+        double[] known
+    )
+    {
+        // Converters round their factors, too: 1.61 for 1.609344.
+        double Tolerance(double value) => (rounding / conversion.Factor) + (5e-4 * Math.Abs(value));
+
+        double[] inRange =
+        [
+            .. values
+                .Select(conversion.Revert)
+                .Where(value =>
+                    value + Tolerance(value) >= known[0] && value - Tolerance(value) <= known[^1]
+                ),
+        ];
+        int Matches(double detuning) =>
+            inRange.Count(value => IsNear(known, value * detuning, Tolerance(value)));
+
+        if (inRange.Length < Math.Max(LeastDistinct, values.Length / 5))
+            return 0;
+        var matched = (Matches(1) + 0.5) / (inRange.Length + 1);
+        var coincidence =
+            (Detunings.Sum(Matches) + 1.0) / ((Detunings.Length * inRange.Length) + 2);
+        if (matched < Math.Max(0.6, 1.5 * coincidence))
+            return 0;
+
+        return inRange.Length
+            * (
+                (matched * Math.Log(matched / coincidence))
+                + ((1 - matched) * Math.Log((1 - matched) / (1 - coincidence)))
+            );
+    }
+
+    /// <summary>Returns half a unit of the last decimal place that the values use.</summary>
+    private static double RoundingOf(double[] values)
+    {
+        for (var decimals = 0; decimals <= 6; decimals++)
+        {
+            if (Array.TrueForAll(values, value => Math.Round(value, decimals) == value))
+                return 0.5 * Math.Pow(10, -decimals);
+        }
+        return 0;
+    }
+
+    private static bool IsNear(double[] sorted, double value, double tolerance) =>
+        RowSample.UpTo(sorted, value + tolerance)
+        > RowSample.UpTo(sorted, Math.BitDecrement(value - tolerance));
+
+    private static double[] QuantilesOf(double[] values)
+    {
+        double[] sorted = [.. values.Order()];
+        return [.. Quantiles.Select(quantile => sorted[(int)(quantile * sorted.Length)])];
+    }
+}

@@ -1,0 +1,150 @@
+using OrleansMl.Contracts.Datasets;
+
+namespace OrleansMl.Core.Validation;
+
+/// <summary>
+/// Applies the expectations that a document states. They hold whatever the earlier rows looked like. Without <c>strict</c>, violations that
+/// are rare enough to be sampling noise are warnings.
+/// </summary>
+internal sealed class WrittenChecks(
+    DataExpectations expected,
+    IReadOnlyList<CheckedColumn> columns,
+    RowCounts rows,
+    long referenceRows
+)
+{
+    private const int MostNamed = 5;
+
+    // A small reference makes no fraction significant; beyond this one it does not have to be.
+    private const double MostTolerated = 0.2;
+
+    private const double ToleratedMissing = 0.01;
+
+    /// <summary>Checks the row count and the conditions.</summary>
+    public IEnumerable<DataAnomaly> CheckRows()
+    {
+        if (rows.Rows < expected.LeastRows)
+            yield return new DataAnomaly
+            {
+                Kind = AnomalyKind.FewRows,
+                Text = $"expected at least {expected.LeastRows:#,0} rows, got {rows.Rows:#,0}",
+                Figure = rows.Rows,
+                Limit = expected.LeastRows,
+                Blocks = true,
+            };
+
+        foreach (var (condition, broken) in expected.Conditions.Zip(rows.Broken))
+        {
+            if (broken.Count > 0)
+                yield return Report(
+                    AnomalyKind.Condition,
+                    null,
+                    $"{broken.Count:#,0} rows break '{condition}'",
+                    broken
+                );
+        }
+    }
+
+    /// <summary>Checks a column that the new rows have.</summary>
+    public IEnumerable<DataAnomaly> CheckColumn(int index, ColumnStatistics? statistics)
+    {
+        var (column, found) = (columns[index], rows.Violations[index]);
+        var name = column.Column.Name;
+
+        if (column.Expected.FindMismatch(column.Column) is { } mismatch)
+            yield return Report(AnomalyKind.Kind, name, mismatch, new RowExamples());
+        if (CheckMissing(index, column, statistics) is { } missing)
+            yield return missing;
+
+        if (found.OutOfRange.Count > 0)
+            yield return Report(
+                AnomalyKind.Range,
+                name,
+                $"'{name}' has {found.OutOfRange.Count:#,0} of {rows.Rows:#,0} values outside the expected range ({DescribeRange(column.Expected)})",
+                found.OutOfRange
+            ) with
+            {
+                Blocks = Blocks(column, found.OutOfRange.Count),
+            };
+
+        if (found.Unlisted.Count > 0)
+        {
+            var values = found
+                .UnlistedValues.OrderByDescending(value => value.Value)
+                .Take(MostNamed)
+                .Select(value => $"'{value.Key}' {value.Value:#,0} times");
+            yield return Report(
+                AnomalyKind.UnknownValues,
+                name,
+                $"'{name}' has values that are not expected: {string.Join(", ", values)}",
+                found.Unlisted
+            ) with
+            {
+                Blocks = Blocks(column, found.Unlisted.Count),
+            };
+        }
+
+        if (found.Duplicates.Count > 0)
+            yield return Report(
+                AnomalyKind.Repeated,
+                name,
+                $"'{name}' is expected to be unique, but has {found.Duplicates.Count:#,0} duplicate values",
+                found.Duplicates
+            );
+    }
+
+    private DataAnomaly? CheckMissing(int index, CheckedColumn column, ColumnStatistics? statistics)
+    {
+        var missing = statistics?.Missing ?? rows.Rows;
+        var share = (double)missing / rows.Rows;
+        if (column.Expected.Missing is not { } limit || share <= limit)
+            return null;
+
+        var name = column.Column.Name;
+        return Report(
+            AnomalyKind.MissingValues,
+            name,
+            $"'{name}' has no value in {missing:#,0} of {rows.Rows:#,0} rows ({share * 100:0.##} %), expected at most {limit * 100:0.##} %",
+            rows.Missing[index]
+        ) with
+        {
+            Figure = share,
+            Limit = limit,
+            Blocks =
+                column.Expected.Strict
+                || (share > limit + ToleratedMissing && Blocks(column, missing, limit)),
+        };
+    }
+
+    private bool Blocks(CheckedColumn column, long violations, double allowed = 0) =>
+        column.Expected.Strict
+        || violations >= (allowed + MostTolerated) * rows.Rows
+        || Chance.Of(violations, rows.Rows, (long)(allowed * referenceRows), referenceRows)
+            * columns.Count
+            < Chance.Alarm;
+
+    private static string DescribeRange(ColumnExpectation bounds) =>
+        (bounds.Least, bounds.Most) switch
+        {
+            (null, var most) => $"at most {most}",
+            (var least, null) => $"at least {least}",
+            var (least, most) => $"{least} to {most}",
+        };
+
+    private static DataAnomaly Report(
+        AnomalyKind kind,
+        string? column,
+        string text,
+        RowExamples violations
+    ) =>
+        new()
+        {
+            Kind = kind,
+            Column = column,
+            Text = text,
+            Figure = violations.Count,
+            Limit = 0,
+            Examples = violations.Examples,
+            Blocks = true,
+        };
+}

@@ -1,0 +1,95 @@
+using System.Runtime.CompilerServices;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Export;
+
+namespace OrleansMl.Data.Datasets.Export;
+
+/// <summary>Reads one batch at a time and encodes it off the thread pool. The next batch is read only when the caller asks for more.</summary>
+internal sealed class DatasetExporter(ILocalArtifacts artifacts) : IDatasetExporter
+{
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ExportAsync(
+        DatasetManifest dataset,
+        DatasetExportOptions options,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var selection = new ExportSelection(dataset, options);
+        await using var output = new ChunkStream();
+        using IExportWriter writer =
+            options.Format is DatasetExportFormat.Csv
+                ? new CsvExportWriter(
+                    output,
+                    selection.Schema,
+                    await FindDateFormatsAsync(dataset, cancellationToken)
+                )
+                : new ParquetExportWriter(output, selection.Schema);
+
+        await foreach (var batch in ReadAsync(dataset, dataset.Schema, cancellationToken))
+        {
+            await OffPoolAsync(
+                () =>
+                {
+                    var (rows, columns) = selection.Select(batch);
+                    writer.Write(rows, columns);
+                },
+                cancellationToken
+            );
+            yield return output.Take();
+        }
+
+        await OffPoolAsync(writer.Complete, cancellationToken);
+        yield return output.Take();
+    }
+
+    private async Task<CsvDateFormats> FindDateFormatsAsync(
+        DatasetManifest dataset,
+        CancellationToken cancellationToken
+    )
+    {
+        var formats = new CsvDateFormats();
+        DatasetColumn[] dates = [.. dataset.Schema.Where(column => column.Kind is ColumnKind.Date)];
+        if (dates.Length == 0)
+            return formats;
+
+        await foreach (var batch in ReadAsync(dataset, dates, cancellationToken))
+        {
+            for (var i = 0; i < dates.Length; i++)
+                formats.Add(dates[i].Name, batch.Columns[i].Integers!);
+        }
+        return formats;
+    }
+
+    private async IAsyncEnumerable<DatasetBatch> ReadAsync(
+        DatasetManifest dataset,
+        IReadOnlyList<DatasetColumn> columns,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        foreach (var shard in dataset.Shards)
+        {
+            using var lease = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
+            using var batches = ShardReader
+                .Read(lease.Path, columns, 0, shard.Rows)
+                .GetEnumerator();
+            while (
+                await Task.Factory.StartNew(
+                    batches.MoveNext,
+                    cancellationToken,
+                    TaskCreationOptions.LongRunning,
+                    TaskScheduler.Default
+                )
+            )
+                yield return batches.Current;
+        }
+    }
+
+    private static Task OffPoolAsync(Action action, CancellationToken cancellationToken) =>
+        Task.Factory.StartNew(
+            action,
+            cancellationToken,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
+}

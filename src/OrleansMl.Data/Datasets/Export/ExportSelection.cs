@@ -1,0 +1,59 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Export;
+
+namespace OrleansMl.Data.Datasets.Export;
+
+/// <summary>Selects the rows and columns that an export's options ask for.</summary>
+internal sealed class ExportSelection
+{
+    private readonly IReadOnlyList<DatasetColumn> _stored;
+    private readonly byte? _split;
+
+    /// <exception cref="InvalidInputException">The options do not fit the dataset.</exception>
+    public ExportSelection(DatasetManifest dataset, DatasetExportOptions options)
+    {
+        _stored = Schema = dataset.Schema;
+        _split = options.Split is { } name ? FindSplit(dataset, name) : null;
+
+        if (
+            options.Format is DatasetExportFormat.Csv
+            && Schema.FirstOrDefault(column => !ColumnText.IsScalar(column.Kind)) is { } tensor
+        )
+            throw new InvalidInputException(
+                $"{dataset.Id} cannot be exported as CSV: column '{tensor.Name}' is of type {DatasetSchemas.Describe(tensor)}, and a CSV cell holds one value. Export it as Parquet."
+            );
+
+        if (options.SplitColumn is not { } added)
+            return;
+        if (string.IsNullOrWhiteSpace(added) || Schema.Any(column => column.Name == added))
+            throw new InvalidInputException(
+                $"split-column: expected a name that no column of {dataset.Id} has, got '{added}'."
+            );
+        Schema = [.. Schema, new DatasetColumn { Name = added, Kind = ColumnKind.Text }];
+    }
+
+    /// <summary>The columns of the exported file.</summary>
+    public IReadOnlyList<DatasetColumn> Schema { get; }
+
+    /// <summary>Returns the exported part of a batch that has all stored columns.</summary>
+    public (int Rows, IReadOnlyList<ColumnBatch> Columns) Select(DatasetBatch batch)
+    {
+        if (_split is { } split)
+            batch = BatchRows.Where(batch, _stored, row => batch.Splits[row] == split);
+        if (Schema.Count == _stored.Count)
+            return (batch.Rows, batch.Columns);
+
+        var names = Array.ConvertAll(batch.Splits, string? (each) => DatasetSplits.Names[each]);
+        return (batch.Rows, [.. batch.Columns, new ColumnBatch { Texts = names }]);
+    }
+
+    private static byte FindSplit(DatasetManifest dataset, string name) =>
+        DatasetSplits.TryParse(name, out var split)
+        && dataset.Statistics.Any(known => known.Split == DatasetSplits.Names[split])
+            ? split
+            : throw new InvalidInputException(
+                $"split: expected a split of {dataset.Id} that has rows ({string.Join(", ", dataset.Statistics.Select(known => known.Split))}), got '{name}'."
+            );
+}

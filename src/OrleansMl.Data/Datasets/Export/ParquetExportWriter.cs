@@ -1,0 +1,109 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Data.Datasets.Parquet;
+using ParquetSharp;
+using ParquetSharp.IO;
+using ParquetSharp.Schema;
+
+namespace OrleansMl.Data.Datasets.Export;
+
+/// <summary>Writes Parquet with the column types of shards, except that a vector is a list of floats, which other tools understand.</summary>
+internal sealed class ParquetExportWriter : IExportWriter
+{
+    // Large enough to compress well and to keep the footer small; it bounds the memory of an export.
+    private const long RowGroupBytes = 8L << 20;
+
+    private readonly IReadOnlyList<DatasetColumn> _schema;
+    private readonly ManagedOutputStream _output;
+    private readonly ParquetFileWriter _writer;
+    private readonly ColumnEncoder _encoder = new();
+    private readonly List<IReadOnlyList<ColumnBatch>> _pending = [];
+    private int _rows;
+    private long _bytes;
+
+    public ParquetExportWriter(Stream output, IReadOnlyList<DatasetColumn> schema)
+    {
+        _schema = schema;
+        _output = new ManagedOutputStream(output, leaveOpen: true);
+
+        using var root = new GroupNode("schema", Repetition.Required, [.. schema.Select(ToNode)]);
+        using var builder = new WriterPropertiesBuilder();
+        using var properties = builder.Compression(Compression.Snappy).Build();
+        _writer = new ParquetFileWriter(_output, root, properties, ColumnMetadata.Write(schema));
+    }
+
+    public void Write(int rows, IReadOnlyList<ColumnBatch> columns)
+    {
+        _pending.Add(columns);
+        _rows += rows;
+        _bytes +=
+            rows * _schema.Sum(column => (long)sizeof(long) + ShardSchema.FixedLength(column));
+        _bytes += columns.Sum(column => column.Texts?.Sum(text => 2L * text?.Length) ?? 0);
+        if (_bytes >= RowGroupBytes)
+            WriteRowGroup();
+    }
+
+    public void Complete()
+    {
+        if (_rows > 0)
+            WriteRowGroup();
+        _writer.Close();
+    }
+
+    public void Dispose()
+    {
+        _writer.Dispose();
+        _output.Dispose();
+    }
+
+    private void WriteRowGroup()
+    {
+        using var group = _writer.AppendRowGroup();
+        for (var i = 0; i < _schema.Count; i++)
+        {
+            using var writer = group.NextColumn();
+            foreach (var values in _pending.Select(columns => columns[i]))
+                WriteColumn(writer, _schema[i], values);
+        }
+
+        _pending.Clear();
+        (_rows, _bytes) = (0, 0);
+    }
+
+    private void WriteColumn(ColumnWriter writer, DatasetColumn column, ColumnBatch values)
+    {
+        Array? any = values.Numbers ?? values.Integers ?? values.Booleans ?? (Array?)values.Texts;
+        var width = ShardSchema.Width(column);
+        var rows = (any ?? values.Pixels ?? (Array)values.Vectors!).Length / width;
+        if (rows == 0)
+            return;
+        if (values.Vectors is not { } elements)
+        {
+            _encoder.Write(writer, column, values, rows);
+            return;
+        }
+
+        // Definition level 1: the element exists. Repetition level 0: it starts a new row.
+        var present = new short[elements.Length];
+        present.AsSpan().Fill(1);
+        short[] repetitions = [.. present];
+        for (var row = 0; row < rows; row++)
+            repetitions[row * width] = 0;
+        ((ColumnWriter<float>)writer).WriteBatch(elements.Length, present, repetitions, elements);
+    }
+
+    private static Node ToNode(DatasetColumn column)
+    {
+        if (column.Kind is not ColumnKind.Vector)
+            return ShardSchema.ToNode(column);
+
+        using var element = new PrimitiveNode(
+            "element",
+            Repetition.Required,
+            LogicalType.None(),
+            PhysicalType.Float
+        );
+        using var list = new GroupNode("list", Repetition.Repeated, [element]);
+        return new GroupNode(column.Name, Repetition.Required, [list], LogicalType.List());
+    }
+}

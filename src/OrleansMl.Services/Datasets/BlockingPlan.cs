@@ -1,0 +1,248 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Services.Validation;
+
+namespace OrleansMl.Services.Datasets;
+
+/// <summary>Determines which shards the newest version must have after some verdicts. It changes nothing.</summary>
+/// <param name="grain">The dataset's grain.</param>
+/// <param name="validation">Compares rows.</param>
+/// <param name="dataset">The dataset now.</param>
+/// <param name="earlier">Its verdicts when the command began.</param>
+internal sealed class BlockingPlan(
+    IDatasetGrain grain,
+    DataValidation validation,
+    DatasetSnapshot dataset,
+    IReadOnlyList<DatasetVerdict> earlier
+)
+{
+    private readonly HashSet<int> _blocked =
+    [
+        .. dataset.Verdicts.Where(verdict => verdict.IsBlocked).Select(verdict => verdict.Version),
+    ];
+    private readonly List<string> _changes = [];
+    private readonly List<string> _notes = [];
+    private List<RevisionShard> _shards = [.. RevisionShard.Of(dataset.Latest)];
+
+    /// <summary>The shards, in the order of their imports.</summary>
+    public IReadOnlyList<RevisionShard> Shards => _shards;
+
+    /// <summary>Whether the verdicts alone would not make a version of these shards the newest.</summary>
+    public bool NeedsVersion { get; private set; }
+
+    /// <summary>The description of the new version.</summary>
+    public string Source =>
+        $"{dataset.Latest?.Id.ToString() ?? dataset.Name} {string.Join(" and ", _changes)}";
+
+    /// <summary>Sentences on what happens to the rows.</summary>
+    public IReadOnlyList<string> Notes => _notes;
+
+    public async Task CreateAsync(
+        IReadOnlyList<DatasetVerdict> verdicts,
+        CancellationToken cancellationToken
+    )
+    {
+        _blocked.UnionWith(
+            verdicts.Where(verdict => verdict.IsBlocked).Select(verdict => verdict.Version)
+        );
+        _blocked.ExceptWith(
+            verdicts.Where(verdict => !verdict.IsBlocked).Select(verdict => verdict.Version)
+        );
+
+        var hasEvents = false;
+        foreach (var verdict in verdicts)
+        {
+            var before = earlier.FirstOrDefault(other => other.Version == verdict.Version);
+            // An unblock by hand is always followed through: it also restores rows that release 0.2.0 left out.
+            if (verdict is { IsBlocked: false, By: "" } && before is not { IsBlocked: true })
+                continue;
+
+            var version =
+                await GetAsync(verdict.Version, cancellationToken)
+                ?? throw new NotFoundException(
+                    $"There is no dataset version {Id(verdict.Version)}."
+                );
+            RequireOwnRows(version, verdict);
+            if (IsOfEvents(version))
+            {
+                RequireLast(version);
+                hasEvents = true;
+            }
+            else if (verdict.IsBlocked)
+                await RemoveAsync(version, cancellationToken);
+            else
+                await RestoreAsync(version, before, cancellationToken);
+        }
+
+        if (hasEvents)
+            return;
+        var newest = await GetAsync(
+            dataset.Versions.LastOrDefault(version => !_blocked.Contains(version)),
+            cancellationToken
+        );
+        NeedsVersion |= !RevisionShard
+            .Of(newest)
+            .Select(part => part.Import)
+            .ToHashSet()
+            .SetEquals(_shards.Select(part => part.Import));
+        if (NeedsVersion && _shards.Count == 0)
+            throw new ConflictException(
+                $"No rows would be left, but {newest!.Id} still holds the blocked rows. Delete that version first."
+            );
+    }
+
+    private async Task RemoveAsync(DatasetManifest version, CancellationToken cancellationToken)
+    {
+        var number = version.Id.Version;
+        var rows = _shards.Where(part => part.Import == number).Sum(part => part.Shard.Rows);
+        if (rows == 0)
+            return;
+
+        _shards.RemoveAll(part => part.Import == number);
+        _changes.Add($"without the rows of {version.Id}");
+        _notes.Add($"Its {rows:#,0} rows were taken out.");
+        if (version.Parent is not null)
+            return;
+
+        // The version had replaced the dataset's rows, so the replaced ones return.
+        var replaced = await GetAsync(
+            dataset.Versions.LastOrDefault(other => other < number && !_blocked.Contains(other)),
+            cancellationToken
+        );
+        _shards.InsertRange(
+            0,
+            RevisionShard.Of(replaced).Where(part => !_blocked.Contains(part.Import))
+        );
+    }
+
+    private async Task RestoreAsync(
+        DatasetManifest version,
+        DatasetVerdict? before,
+        CancellationToken cancellationToken
+    )
+    {
+        var number = version.Id.Version;
+        List<RevisionShard> own =
+        [
+            .. RevisionShard.Of(version).Where(part => part.Import == number),
+        ];
+        if (own.Count == 0)
+            return;
+        if (await FindReasonToSkipAsync(version, own, cancellationToken) is { } reason)
+        {
+            _notes.Add(reason);
+            return;
+        }
+
+        if (version.Parent is null)
+            _shards.RemoveAll(part => part.Import < number);
+        // The rows are new to flows and to incremental training from the version that brings them in.
+        var restored = own.Select(part =>
+            part with
+            {
+                Shard = part.Shard with { SinceVersion = 0, ImportedIn = number },
+            }
+        );
+        _shards = [.. _shards.Concat(restored).OrderBy(part => part.Import)];
+
+        // Flows run once for each version, so one that they have seen or passed cannot announce the rows.
+        var wasRejectedAfterImport =
+            before is { IsBlocked: true, By: "" }
+            && !version.Anomalies.Any(anomaly => anomaly.Blocks);
+        NeedsVersion |= wasRejectedAfterImport || number != dataset.Versions[^1];
+
+        _changes.Add($"with the rows of {version.Id}");
+        _notes.Add(
+            $"Its {own.Sum(part => part.Shard.Rows):#,0} rows {(version.Parent is null ? "replace the earlier ones" : "were added")}."
+        );
+        foreach (
+            var other in version
+                .Shards.Select(shard => shard.GetImportVersion())
+                .Distinct()
+                .Where(_blocked.Contains)
+        )
+            _notes.Add($"The rows of {Id(other)} stay out while that version is blocked.");
+    }
+
+    private async Task<string?> FindReasonToSkipAsync(
+        DatasetManifest version,
+        List<RevisionShard> own,
+        CancellationToken cancellationToken
+    )
+    {
+        var number = version.Id.Version;
+        if (_shards.Exists(part => part.Import == number))
+            return "Its rows are already in the dataset.";
+        if (
+            _shards is [{ Import: var first }, ..]
+            && first > number
+            && await GetAsync(first, cancellationToken) is not { Parent: not null }
+        )
+            return $"Its rows were not added, because {Id(first)} replaced all rows of the dataset later.";
+        if (version.Parent is null)
+            return null;
+
+        foreach (
+            var later in _shards.Where(part => part.Import > number).GroupBy(part => part.Import)
+        )
+        {
+            var files = (await GetAsync(later.Key, cancellationToken))?.Origin;
+            var sharesFile = (files?.Files ?? []).Intersect(version.Origin?.Files ?? []).Any();
+            var sharesName = (files?.Sources ?? [])
+                .IntersectBy(
+                    (version.Origin?.Sources ?? []).Select(file => file.Name),
+                    file => file.Name
+                )
+                .Any();
+            if (!sharesFile && !sharesName)
+                continue;
+
+            var schema = DatasetRevisions.MergeSchemas(later.First().Source, [version]);
+            var overlap = await validation.FindOverlapAsync(
+                schema,
+                [.. own.Select(part => part.Shard)],
+                [.. later.Select(part => part.Shard)],
+                file: null,
+                cancellationToken
+            );
+            if (overlap.Shared == overlap.Rows)
+                return $"Its rows are already in the dataset: {Id(later.Key)} imported them again.";
+            if (sharesFile || overlap.IsRepetition)
+                throw new ConflictException(
+                    $"{version.Id} was not unblocked: {Id(later.Key)} imported {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows again, which would then occur twice. Block {Id(later.Key)} first, or append only the missing rows."
+                );
+        }
+        return null;
+    }
+
+    private static void RequireOwnRows(DatasetManifest version, DatasetVerdict verdict)
+    {
+        if (
+            verdict.By.Length > 0
+            && version.Shards.All(shard => shard.GetImportVersion() != version.Id.Version)
+        )
+            throw new ConflictException(
+                $"{version.Id} imported no rows of its own: it is {version.Source}. Block or unblock the version that imported the rows."
+            );
+    }
+
+    // Such versions merge their events into the previous shard, and the events of a blocked one are read from the topic again.
+    private static bool IsOfEvents(DatasetManifest version) =>
+        version.Events is { } events
+        && version.Source.EndsWith($"topic {events.Topic}", StringComparison.Ordinal);
+
+    private void RequireLast(DatasetManifest version)
+    {
+        if (dataset.Versions.Any(other => other > version.Id.Version && !_blocked.Contains(other)))
+            throw new ConflictException(
+                $"{version.Id} holds {version.Source}, which later versions hold too, so its rows cannot be blocked or unblocked separately."
+            );
+    }
+
+    private Task<DatasetManifest?> GetAsync(int version, CancellationToken cancellationToken) =>
+        version == dataset.LatestVersion
+            ? Task.FromResult(dataset.Latest)
+            : grain.GetVersionAsync(version, cancellationToken);
+
+    private DatasetVersionId Id(int version) => new(dataset.Name, version);
+}
