@@ -162,7 +162,12 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             Warnings =
                 job.IsTrial || plan.Online is not null
                     ? null
-                    : [.. LeakageChecks.Run(_reader, job, plan, evaluations, observer.Stop)],
+                    :
+                    [
+                        .. LeakageChecks
+                            .Run(_reader, job, plan, evaluations, observer.Stop)
+                            .Select(copies.Revise),
+                    ],
             Notes =
             [
                 .. plan.Notes,

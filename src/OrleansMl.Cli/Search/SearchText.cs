@@ -1,4 +1,5 @@
 using OrleansMl.Cli.Training;
+using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Search;
 
@@ -8,8 +9,6 @@ namespace OrleansMl.Cli.Search;
 internal static class SearchText
 {
     private const int Shown = 10;
-
-    private static readonly Dictionary<string, double> Nothing = [];
 
     /// <summary>One line on how far it is.</summary>
     public static string Line(WorkSnapshot work)
@@ -30,7 +29,7 @@ internal static class SearchText
             );
     }
 
-    /// <summary>The best trials beside constant answers, what became of them, and what to do next.</summary>
+    /// <summary>Prints the leaderboard with the final model, the baseline, notes and warnings.</summary>
     public static void Show(CliSession session, WorkSnapshot work)
     {
         session.Line(
@@ -38,34 +37,37 @@ internal static class SearchText
         );
         if (Leaderboard.Of(work) is not { State: var state } board)
             return;
+
         var rows = new List<IReadOnlyList<string>>();
         if (state.Version is { } version)
             Add(
                 $"{version}",
-                (state.Chosen.Count > 1 ? $"ensemble of {state.Chosen.Count}" : "best trial")
-                    // If time was short, its score is not comparable with those of the trials.
-                    + (
-                        state.Folds > 1 && state.Spread.Values.All(spread => spread == 0)
-                            ? ", scored on one fold"
-                            : ""
-                    ),
-                state.Scores,
-                state.Spread
+                DescribeModel(state),
+                metric => EvaluationText.Score(state.Scores, state.ConfidenceIntervals, metric)
             );
         if (state.Test is { } test)
-            Add("", $"on {TextFormat.Count(test.Examples)} test rows", test.Metrics, Nothing);
+            Add(
+                "",
+                $"on {TextFormat.Count(test.Examples)} test rows",
+                metric => EvaluationText.Score(test.Metrics, test.ConfidenceIntervals, metric)
+            );
         foreach (var trial in board.Ranked.Take(Shown))
             Add(
                 $"{trial.Number}",
                 trial.Space,
-                trial.Metrics,
-                trial.Spread,
+                metric => Leaderboard.Score(trial.Metrics, trial.Spread, metric),
                 TextFormat.Seconds(trial.Seconds),
                 board.RemarkOn(trial)
             );
         if (board.Ranked is [var first, ..])
-            Add("-", "constant baseline", first.Baseline, Nothing);
+            Add(
+                "-",
+                "constant baseline",
+                metric => EvaluationText.Score(first.Baseline, null, metric)
+            );
         session.Table(["trial", "what", .. board.Metrics, "took", "in the model"], rows);
+        EvaluationText.ShowMethod(session, state.IntervalMethod);
+
         if (board.Level is { } level)
             session.Line(level);
         foreach (var failed in state.Trials.Where(trial => trial.Error is not null).Take(3))
@@ -77,17 +79,17 @@ internal static class SearchText
         void Add(
             string trial,
             string what,
-            IReadOnlyDictionary<string, double> metrics,
-            IReadOnlyDictionary<string, double> spread,
+            Func<string, string> score,
             string took = "",
             string remark = ""
-        ) =>
-            rows.Add([
-                trial,
-                what,
-                .. board.Metrics.Select(metric => Leaderboard.Score(metrics, spread, metric)),
-                took,
-                remark,
-            ]);
+        ) => rows.Add([trial, what, .. board.Metrics.Select(score), took, remark]);
+    }
+
+    private static string DescribeModel(SearchState state)
+    {
+        var model = state.Chosen.Count > 1 ? $"ensemble of {state.Chosen.Count}" : "best trial";
+        // If time was short, its score is not comparable with those of the trials.
+        var hasOneFold = state.Folds > 1 && state.Spread.Values.All(spread => spread == 0);
+        return hasOneFold ? $"{model}, scored on one fold" : model;
     }
 }

@@ -18,7 +18,7 @@ public sealed record SearchState
     public string? DetectedTime { get; init; }
 
     /// <summary>The version's scores on the test split, which no trial saw; null if the dataset has none.</summary>
-    public Training.Evaluation? Test { get; init; }
+    public Evaluation? Test { get; init; }
 
     /// <summary>The model that the best is registered under.</summary>
     public required string Model { get; init; }

@@ -12,7 +12,13 @@ public static class TrainingWarningCodes
     /// <summary>The model scores far better on its training rows than on held-out rows.</summary>
     public const string Overfitting = "overfitting";
 
+    /// <summary>The target is autocorrelated along a date column, but the rows were not split by time.</summary>
+    public const string TemporalLeakage = "temporal_leakage";
+
+    /// <summary>An entity's rows have similar targets and occur on both sides of the split.</summary>
+    public const string GroupLeakage = "group_leakage";
+
     /// <summary>Every code. Promotion rules may name only these.</summary>
     public static IReadOnlyList<string> All { get; } =
-    [TargetLeakage, TrainTestOverlap, Overfitting];
+    [TargetLeakage, TrainTestOverlap, Overfitting, TemporalLeakage, GroupLeakage];
 }

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Engines.Torch.Datasets;
@@ -26,6 +27,16 @@ internal sealed class HoldoutCopies(TrainingPlan plan)
             [
                 $"Left out of training because their inputs duplicate a held-out row: {Removed:N0} rows. To train on them, remove the duplicates, or import the dataset with --group COLUMN so that they stay in one split.",
             ];
+
+    /// <summary>Rewords the warning on overlapping splits if the copies were removed, because the scores are then not inflated.</summary>
+    public TrainingWarning Revise(TrainingWarning warning) =>
+        Removed > 0 && warning.Code == TrainingWarningCodes.TrainTestOverlap
+            ? warning with
+            {
+                Message =
+                    $"Held-out rows also occur in training. Their {Removed:N0} copies were left out of training, so the scores are not inflated, but the model saw fewer rows. Remove the duplicates before importing, or import with --group COLUMN.",
+            }
+            : warning;
 
     /// <summary>Returns the tables without the copies. The members of an ensemble all lose the same rows.</summary>
     public TrainingTables RemoveFrom(TrainingTables tables)

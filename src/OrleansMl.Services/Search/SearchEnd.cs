@@ -108,6 +108,8 @@ public sealed class SearchEnd(
             Test = run.Evaluations.FirstOrDefault(e => e.Split == "test"),
             Scores = judged.Metrics,
             Spread = judged.Spread,
+            ConfidenceIntervals = judged.ConfidenceIntervals,
+            IntervalMethod = judged.IntervalMethod,
             Baseline = judged.Baseline,
             Notes = [.. state.Notes, .. run.Notes],
             Warnings = run.Warnings,

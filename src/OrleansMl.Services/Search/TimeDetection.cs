@@ -14,7 +14,7 @@ public sealed class TimeDetection(ILocalArtifacts artifacts, IDatasetReader read
     private const int MinTimes = 3;
 
     /// <summary>Returns the date column along which the target is autocorrelated; null if there is none or the search needs none.</summary>
-    internal async Task<RowDependence?> FindAsync(
+    internal async Task<DependentColumn?> FindAsync(
         SearchDocument ask,
         DatasetManifest dataset,
         CancellationToken cancellationToken

@@ -55,8 +55,31 @@ public sealed class HonestValidationTests(CasesSilo silo)
 
         Assert.Equal("day", state.DetectedTime);
         Assert.True(state.Scores["r2"] < 0.5, $"R² {state.Scores["r2"]}");
-        Assert.Contains("validated by time", (await OmlAsync("search", "show", "walk")).Out);
+        Assert.DoesNotContain(
+            state.Warnings!,
+            warning => warning.Code == TrainingWarningCodes.TemporalLeakage
+        );
+        var shown = (await OmlAsync("search", "show", "walk")).Out;
+        Assert.Contains("validated by time", shown);
+        Assert.Contains("95% confidence intervals", shown);
         Assert.Contains("time:", (await OmlAsync("search", "best", "walk")).Out);
+    }
+
+    [Fact]
+    public async Task Training_on_a_random_split_of_a_random_walk_warns_with_the_column_and_the_fix()
+    {
+        await OmlAsync("dataset", "import", "walk-shuffled", RandomWalk);
+
+        var run = await TrainAsync(
+            "walk-shuffled",
+            "{ model: walk-shuffled, dataset: walk-shuffled, input_features: all, output_features: [{ name: price, type: number }], model_type: trees }"
+        );
+
+        var warning = Assert.Single(
+            run.Warnings!,
+            warning => warning.Code == TrainingWarningCodes.TemporalLeakage
+        );
+        Assert.Contains("--time day", warning.Message);
     }
 
     [Theory]

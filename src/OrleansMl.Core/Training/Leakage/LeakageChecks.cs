@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Validation;
 
 namespace OrleansMl.Core.Training.Leakage;
 
@@ -38,6 +39,11 @@ public static class LeakageChecks
             .. leaks,
             .. ownLabels,
             .. OverlapCheck.Run(data, sample, overlap),
+            .. SplitWarnings.Of(
+                plan,
+                job.Dataset,
+                columns => data.Read(columns.Select(data.Column))
+            ),
             .. OverfittingCheck.Run(plan.Model, evaluations),
         ];
     }

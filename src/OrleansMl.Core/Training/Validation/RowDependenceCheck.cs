@@ -98,20 +98,24 @@ public sealed partial class RowDependenceCheck
     }
 
     /// <summary>Returns the date column along which a target is most autocorrelated; null if there is none.</summary>
-    public RowDependence? FindTime() => Strongest(_dates, Autocorrelation, MinTimeCorrelation);
+    public DependentColumn? FindTime() => Strongest(_dates, Autocorrelation, MinTimeCorrelation);
 
     /// <summary>Returns the identifier column whose repeated values best predict a target; null if there is none.</summary>
-    public RowDependence? FindGroup() =>
+    public DependentColumn? FindGroup() =>
         Strongest(_entities, EntityCorrelation, MinEntityCorrelation);
 
-    private RowDependence? Strongest(
+    private DependentColumn? Strongest(
         List<string> columns,
         Func<string, HeadPlan, double> measure,
         double minimum
     ) =>
         columns
             .SelectMany(column =>
-                _heads.Select(head => new RowDependence(column, head.Column, measure(column, head)))
+                _heads.Select(head => new DependentColumn(
+                    column,
+                    head.Column,
+                    measure(column, head)
+                ))
             )
             .Where(found => found.Correlation >= minimum)
             .MaxBy(found => found.Correlation);

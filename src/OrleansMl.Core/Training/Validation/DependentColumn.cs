@@ -4,4 +4,4 @@ namespace OrleansMl.Core.Training.Validation;
 /// <param name="Column">The date or entity column.</param>
 /// <param name="Target">The target column.</param>
 /// <param name="Correlation">The correlation between a row's target and those of the rows before it in time or in its entity.</param>
-public sealed record RowDependence(string Column, string Target, double Correlation);
+public sealed record DependentColumn(string Column, string Target, double Correlation);
