@@ -1,5 +1,5 @@
 # Learns without labels: two randomly altered pictures of an image get similar representations, and those of other images differ.
-# A linear model on the answers needs few labels; docs/guides/training/fine-tuning.md goes through it.
+# A linear model on the answers needs few labels; docs/guides/training/self-supervised.md goes through it.
 model: fashion-code
 dataset: fashion # labels, if there are any, are not looked at
 input_features:

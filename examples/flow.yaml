@@ -17,7 +17,7 @@ steps:
     with:
       model: ${values.model}
       dataset: parcels
-      start_from: { model: "${values.model}", if_there: true }
+      start_from: { model: "${values.model}", optional: true }
       input_features: all
       output_features: [{ name: "${values.target}", type: binary }]
       model_type: trees

@@ -24,7 +24,7 @@ public sealed class RegressionOutputTests : IDisposable
     }
 
     [Theory]
-    [InlineData("")]
+    [InlineData("trainer: { optimizer: { type: newton } }")]
     [InlineData(Network)]
     [InlineData(Trees + "\ncross_validation: 2")]
     [InlineData(Ensemble)]
@@ -59,8 +59,8 @@ public sealed class RegressionOutputTests : IDisposable
     {
         // So close together that independent fits cross in many rows, and not listed in order.
         const string Outputs = """
-            { name: hi, column: y, type: number, loss: { type: quantile, share: 0.51 } },
-              { name: lo, column: y, type: number, loss: { type: quantile, share: 0.49 } },
+            { name: hi, column: y, type: number, loss: { type: quantile, quantile: 0.51 } },
+              { name: lo, column: y, type: number, loss: { type: quantile, quantile: 0.49 } },
               { name: mid, column: y, type: number, loss: { type: quantile, share: 0.5 } }
             """;
 

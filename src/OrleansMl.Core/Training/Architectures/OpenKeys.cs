@@ -72,7 +72,7 @@ internal static class OpenKeys
                 && !StepKeys.Any(config.Says)
                 && WorkOf(config, dataset) <= MostSolvedWork
             );
-        return solved ? Solve(config, newton) : Step(config, dataset);
+        return solved ? Solve(config, dataset, newton) : Step(config, dataset);
     }
 
     private static (TrainingConfig, IReadOnlyList<ChosenKey>) WarmStart(
@@ -127,6 +127,7 @@ internal static class OpenKeys
 
     private static (TrainingConfig, IReadOnlyList<ChosenKey>) Solve(
         TrainingConfig config,
+        DatasetManifest dataset,
         bool newton
     )
     {
@@ -134,6 +135,8 @@ internal static class OpenKeys
         var optimizer = newton
             ? config.Trainer.Optimizer
             : new OptimizerConfig { Kind = OptimizerKind.Newton };
+        if (!newton && TargetPrecision.NeedsExactFit(config, dataset))
+            optimizer = optimizer with { Penalty = TargetPrecision.NegligiblePenalty };
         if (!newton)
             chosen.Add(
                 new ChosenKey(

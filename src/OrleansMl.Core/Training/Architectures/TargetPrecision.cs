@@ -1,10 +1,18 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>Decides which regression targets would lose digits in single precision.</summary>
 internal static class TargetPrecision
 {
+    /// <summary>The default L2 penalty where <see cref="NeedsExactFit"/> holds.</summary>
+    public const double NegligiblePenalty = 1e-4;
+
+    /// <summary>From this many rows per input, a linear model does not overfit noticeably without a penalty.</summary>
+    private const int RowsPerInput = 20;
+
     /// <summary>Above this, FP32 skips integers.</summary>
     private const double LargestExactInteger = 1 << 24;
 
@@ -23,6 +31,19 @@ internal static class TargetPrecision
             return size > LargeTargetRatio * deviation;
         return target.Minimum != target.Maximum && size > AnyTargetRatio * deviation;
     }
+
+    /// <summary>
+    /// Returns whether a linear model should do without the default penalty. That penalty shrinks predictions toward the mean by one part in the
+    /// number of rows, which would spoil the last digits of a large target.
+    /// </summary>
+    public static bool NeedsExactFit(TrainingConfig config, DatasetManifest dataset) =>
+        dataset.Statistics.FirstOrDefault(split => split.Split == "train") is { } train
+        && train.Rows >= RowsPerInput * config.Inputs.Count
+        && config.Inputs.All(input => input.Type is FeatureType.Number or FeatureType.Binary)
+        && config.Outputs.All(output =>
+            output.Type is FeatureType.Number
+            && train.Columns.Any(column => column.Column == output.Column && NeedsDouble(column))
+        );
 
     /// <summary>
     /// Gives all quantile outputs of a column the offset of the first one that has any, so that quantiles can be compared before it is added. Their offsets

@@ -100,7 +100,7 @@ internal static class StartRules
             reading.ReportKey(
                 "start_from",
                 "rates",
-                "every part of the network is frozen, and nothing would be learnt; give one a rate above 0, or thaw_after."
+                "every part of the network is frozen, so nothing would be trained; give one a rate above 0, or set unfreeze_after."
             );
         if (config is { Consolidation: > 0 } or { Distillation: > 0 } && weights.Heads.Count == 0)
             reading.ReportKey(

@@ -21,8 +21,9 @@ public sealed record NumberLoss : LossConfig
 
     /// <inheritdoc/>
     [Key(
-        "Share of the values that are to lie below the answer: 0.9 for what is hardly ever exceeded.",
-        Name = "share",
+        "The quantile to predict: with 0.9, nine of ten true values lie below the prediction.",
+        Name = "quantile",
+        Alias = "share",
         For = "quantile"
     )]
     [Range(0.001, 0.999)]

@@ -14,7 +14,7 @@ internal static class ModelKindRules
     [
         "start_from.take",
         "start_from.rates",
-        "start_from.thaw_after",
+        "start_from.unfreeze_after",
         "consolidation",
         "distillation",
     ];
