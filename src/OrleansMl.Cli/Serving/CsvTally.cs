@@ -1,41 +1,74 @@
+using System.Text;
+using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Serving.Rows;
+
 namespace OrleansMl.Cli.Serving;
 
-/// <summary>Counts rows of a CSV answer, and those whose last cell says that they have none, while the text goes by.</summary>
+/// <summary>Counts the rows of a streamed CSV response, and summarizes the notes in their last cell.</summary>
 internal sealed class CsvTally
 {
     private const string Unanswered = "no answer";
 
+    private readonly StringBuilder _cell = new();
     private bool _isQuoted;
     private bool _isEmpty = true;
-    private int _matched;
+    private char _previous;
 
-    /// <summary>Lines of values, the header's among them.</summary>
+    /// <summary>Lines of values, including the header.</summary>
     public long Lines { get; private set; }
 
-    /// <summary>Rows without an answer.</summary>
+    /// <summary>Rows without a prediction.</summary>
     public long WithoutAnswer { get; private set; }
+
+    /// <summary>The columns in which missing values were imputed.</summary>
+    public IReadOnlyList<ImputedColumn> Imputed { get; private set; } = [];
 
     public void Add(ReadOnlySpan<char> text)
     {
         foreach (var c in text)
         {
-            if (c == '"')
-                _isQuoted = !_isQuoted;
-            else if (c == '\n' && !_isQuoted)
-            {
-                Lines += _isEmpty ? 0 : 1;
-                WithoutAnswer += _matched == Unanswered.Length ? 1 : 0;
-                (_isEmpty, _matched) = (true, 0);
-            }
-            else if (c == ',' && !_isQuoted)
-                (_isEmpty, _matched) = (false, 0);
-            else if (c != '\r' || _isQuoted)
-            {
-                _isEmpty = false;
-                // Below 0: the cell begins otherwise.
-                if (_matched >= 0 && _matched < Unanswered.Length)
-                    _matched = c == Unanswered[_matched] ? _matched + 1 : -1;
-            }
+            Add(c);
+            _previous = c;
         }
+    }
+
+    private void Add(char c)
+    {
+        if (c == '"')
+        {
+            // Two quotes inside a quoted cell stand for one.
+            if (!_isQuoted && _previous == '"')
+                _cell.Append(c);
+            _isQuoted = !_isQuoted;
+        }
+        else if (_isQuoted || c is not (',' or '\r' or '\n'))
+        {
+            _isEmpty = false;
+            _cell.Append(c);
+        }
+        else if (c == ',')
+        {
+            _isEmpty = false;
+            _cell.Clear();
+        }
+        else if (c == '\n')
+        {
+            EndLine();
+        }
+    }
+
+    private void EndLine()
+    {
+        Lines += _isEmpty ? 0 : 1;
+        _isEmpty = true;
+        if (_cell.Length == 0)
+            return;
+
+        var note = _cell.ToString();
+        _cell.Clear();
+        if (note.StartsWith(Unanswered, StringComparison.Ordinal))
+            WithoutAnswer++;
+        else
+            Imputed = Imputations.Add(Imputed, Imputations.Parse(note));
     }
 }

@@ -43,6 +43,9 @@ internal sealed class EvaluationReport
         }
     }
 
+    /// <summary>The output that was scored, if the model has several; null if it has one.</summary>
+    private string? Output { get; init; }
+
     /// <summary>Whether every score that training reported is reached as it was; false where it reported none.</summary>
     public bool MatchesReported =>
         _reported.Count > 0 && _reported.All(metric => Matches(metric.Key, metric.Value));
@@ -78,7 +81,10 @@ internal sealed class EvaluationReport
             session.Environment.TimeProvider.GetElapsedTime(began).TotalSeconds,
             version.Evaluations.FirstOrDefault(e => e.Split == split),
             output.IsOnly ? "" : $"{output.Output.Name}_"
-        );
+        )
+        {
+            Output = output.IsOnly ? null : output.Output.Name,
+        };
     }
 
     /// <summary>Writes it.</summary>
@@ -90,8 +96,10 @@ internal sealed class EvaluationReport
             new
             {
                 model = _version,
+                output = Output,
                 source = $"{_source}",
                 features = _source.Features,
+                imputed = _source.Imputed,
                 examples = _tally.Examples,
                 correct = confusion?.Correct,
                 accuracy,
@@ -144,6 +152,8 @@ internal sealed class EvaluationReport
     private void ShowText(CliSession session)
     {
         session.Line($"{_version} on {_source}");
+        if (Output is not null)
+            session.Line($"output '{Output}'; --target selects another");
         if (_source.Features is { } features)
             session.Line($"{features}");
         if (_tally.Confusion is { } confusion)
@@ -163,6 +173,8 @@ internal sealed class EvaluationReport
         );
         foreach (var note in _tally.Notes())
             session.Line($"note: {note}");
+        if (Imputations.Summarize(_source.Imputed) is { } imputed)
+            session.Line($"note: {imputed}");
         if (_source.Unanswered > 0)
             session.Line(
                 $"note: {_source.Unanswered} rows have no answer, the first: {_source.FirstReason}"

@@ -136,7 +136,7 @@ internal sealed class EvaluationTally(ScoredOutput output, OutputSummary? traine
             case FeatureType.Number:
                 if (_truths.Number(example.Truth) is not { } number)
                     return false;
-                _number.Add([example.Value!.Value], [number]);
+                _number.Add(example.Value!.Value, number);
                 return true;
             case FeatureType.Binary:
                 if (_truths.Truth(example.Truth) is not { } truth)

@@ -1,6 +1,7 @@
 using OrleansMl.Client.Serving;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Jobs;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -15,6 +16,9 @@ internal interface IEvaluationSource
 
     /// <summary>How the examples got their features; null: the model uses no feature view.</summary>
     FeatureJoinSummary? Features => null;
+
+    /// <summary>The columns in which missing values were imputed so far.</summary>
+    IReadOnlyList<ImputedColumn> Imputed => [];
 
     /// <summary>Predicts every example, batch by batch.</summary>
     IAsyncEnumerable<ScoredExample> PredictAsync(

@@ -11,7 +11,7 @@ internal readonly record struct ScoredExample(
     JsonElement Truth,
     string? Label,
     float[] Scores,
-    float? Value
+    double? Value
 )
 {
     /// <summary>The row's value in the group column; null when there is no such column, or no value.</summary>

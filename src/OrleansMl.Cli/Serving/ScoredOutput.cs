@@ -23,7 +23,7 @@ internal sealed record ScoredOutput(
     /// <summary>The column of the data that it was trained on.</summary>
     public string Column => Output.Column ?? Output.Name;
 
-    /// <summary>Finds the output of a column; the first one where there is none.</summary>
+    /// <summary>Finds an output by its column or its name; the first one if none matches.</summary>
     public static ScoredOutput Of(ModelSignature signature, string? target)
     {
         if (signature.Outputs.Count == 0)
@@ -31,7 +31,10 @@ internal sealed record ScoredOutput(
         var output =
             signature.Outputs.FirstOrDefault(o =>
                 target is not null && (o.Column ?? o.Name) == target
-            ) ?? signature.Outputs[0];
+            )
+            // Quantiles share a column, and only their names tell them apart.
+            ?? signature.Outputs.FirstOrDefault(o => o.Name == target && o.Column is not null)
+            ?? signature.Outputs[0];
         var binary = Find($"{output.Name}_probability");
         var category = Find($"{output.Name}_probabilities");
         var isNumber =
@@ -67,7 +70,7 @@ internal sealed record ScoredOutput(
             truth,
             LabelOf(prediction),
             Scores is null ? [] : [.. Numbers(prediction.Outputs[Scores])],
-            Type is FeatureType.Number ? First(prediction.Outputs[Output.Name]).GetSingle() : null
+            Type is FeatureType.Number ? Number(First(prediction.Outputs[Output.Name])) : null
         );
     }
 
@@ -82,6 +85,10 @@ internal sealed record ScoredOutput(
             return label;
         return label is "true" or "1" ? "true" : "false";
     }
+
+    // In the output's own precision, in which the true values are read too.
+    private double Number(JsonElement value) =>
+        Output.Datatype == "FP64" ? value.GetDouble() : value.GetSingle();
 
     private static JsonElement First(JsonElement value) =>
         value.ValueKind == JsonValueKind.Array && value.GetArrayLength() > 0

@@ -7,6 +7,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -27,6 +29,8 @@ internal sealed class TableExamples(
     public string? FirstReason { get; private set; }
 
     public FeatureJoinSummary? Features { get; private set; }
+
+    public IReadOnlyList<ImputedColumn> Imputed { get; private set; } = [];
 
     /// <summary>Returns the rows of a local file.</summary>
     public static TableExamples OfFile(string path, TableOptions? options, string? target) =>
@@ -68,6 +72,13 @@ internal sealed class TableExamples(
         {
             var row = JsonSerializer.Deserialize<JsonElement>(line);
             var truth = Truth(row, output);
+            if (row.TryGetProperty("imputed", out var imputed))
+                Imputed = Imputations.Add(
+                    Imputed,
+                    imputed
+                        .EnumerateObject()
+                        .Select(cell => new CellNote(0, cell.Name, cell.Value.GetString()!))
+                );
             if (row.TryGetProperty("prediction", out var prediction))
             {
                 yield return output.Score(
@@ -85,12 +96,17 @@ internal sealed class TableExamples(
     public override string ToString() => name;
 
     // Under the output's own column the gateway has read the value for it; another one comes as it is written.
-    private JsonElement Truth(JsonElement row, ScoredOutput output) =>
-        (target is null || target == output.Column)
-        && row.GetProperty("truth").TryGetProperty(output.Output.Name, out var truth)
-            ? truth
-        : row.GetProperty("values").TryGetProperty(target ?? output.Column, out var value) ? value
-        : throw new InvalidInputException(
+    private JsonElement Truth(JsonElement row, ScoredOutput output)
+    {
+        var isRead = row.GetProperty("truth").TryGetProperty(output.Output.Name, out var truth);
+        if (isRead && (target is null || target == output.Column))
+            return truth;
+        if (row.GetProperty("values").TryGetProperty(target ?? output.Column, out var value))
+            return value;
+        if (isRead && target == output.Output.Name)
+            return truth;
+        throw new InvalidInputException(
             $"'{name}' has no column '{target ?? output.Column}' with the true values; name it with --target."
         );
+    }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansMl.Client.Serving;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -86,6 +87,8 @@ internal static class TablePredictions
         }
         if (session.Json && output is null)
             return ExitCodes.Done;
+        if (Imputations.Summarize(tally.Imputed) is { } imputed)
+            session.Note(imputed);
         var (rows, without) = (Math.Max(0, tally.Lines - 1), tally.WithoutAnswer);
         var summary =
             $"{TextFormat.Count(rows)} {(rows == 1 ? "row" : "rows")}{(output is null ? "" : $" in {output}")}"
@@ -104,6 +107,7 @@ internal static class TablePredictions
                     rows,
                     withoutAnswer = without,
                     features = answers.Features,
+                    imputed = tally.Imputed,
                 },
                 summary
             );

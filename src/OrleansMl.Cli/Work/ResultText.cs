@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Cli.Work;
 
@@ -63,6 +64,10 @@ internal static class ResultText
             session.Line($"{comparison.Model}: {features}");
         if (comparison.AgainstFeatures is { } others)
             session.Line($"{comparison.Against}: {others}");
+        if (Imputations.Summarize(comparison.Imputed ?? []) is { } imputed)
+            session.Line($"{comparison.Model}: {imputed}");
+        if (Imputations.Summarize(comparison.AgainstImputed ?? []) is { } othersImputed)
+            session.Line($"{comparison.Against}: {othersImputed}");
         if (comparison.Unanswered > 0)
             session.Line(
                 $"{TextFormat.Count(comparison.Unanswered)} rows have an answer of {comparison.Against} alone"

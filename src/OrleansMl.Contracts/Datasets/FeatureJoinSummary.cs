@@ -38,6 +38,10 @@ public sealed record FeatureJoinSummary
     [Id(6)]
     public IReadOnlyList<string> Supplied { get; init; } = [];
 
+    /// <summary>For a single request: the values that replaced missing features, by column. Tables report them with their other imputed columns.</summary>
+    [Id(10)]
+    public IReadOnlyDictionary<string, string>? ImputedValues { get; init; }
+
     /// <summary>Adds up the summaries of two sets of rows, either of which may be null.</summary>
     public static FeatureJoinSummary? Combine(FeatureJoinSummary? first, FeatureJoinSummary? second)
     {
@@ -82,6 +86,10 @@ public sealed record FeatureJoinSummary
         parts.Add(
             $"{Rows(MissingRows)} with missing features{(missing.Count == 0 ? "" : $" ({List(missing)})")}"
         );
+        if (ImputedValues is { Count: > 0 } imputed)
+            parts.Add(
+                $"imputed {List([.. imputed.Select(pair => $"'{pair.Key}' with '{pair.Value}'")])}"
+            );
         return $"Features: {string.Join("; ", parts)}.";
     }
 

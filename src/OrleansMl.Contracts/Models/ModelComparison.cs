@@ -15,6 +15,12 @@ public sealed record ModelComparison
     /// <summary>How the rows got the features of <see cref="Against"/>; null: it uses no feature view.</summary>
     public Datasets.FeatureJoinSummary? AgainstFeatures { get; init; }
 
+    /// <summary>The columns in which missing values were imputed for the model; null: there are none.</summary>
+    public IReadOnlyList<Serving.Jobs.ImputedColumn>? Imputed { get; init; }
+
+    /// <summary>The same for the version that it is compared with.</summary>
+    public IReadOnlyList<Serving.Jobs.ImputedColumn>? AgainstImputed { get; init; }
+
     /// <summary>Whose rows.</summary>
     public required Datasets.DatasetVersionId Dataset { get; init; }
 

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Core.Scoring;
 
@@ -16,6 +17,7 @@ public static class RowNotes
             Features = FeatureJoinSummary.Combine(first.Features, second.Features),
             UnansweredRows = first.UnansweredRows + second.UnansweredRows,
             Unanswered = [.. first.Unanswered.Concat(second.Unanswered).Take(JobNotes.MaxNamed)],
+            Imputed = Imputations.Combine(first.Imputed, second.Imputed),
             UnseenValues = first.UnseenValues + second.UnseenValues,
             Unseen =
             [
@@ -37,6 +39,8 @@ public static class RowNotes
             yield return $"{features}";
         if (notes.UnansweredRows > 0)
             yield return $"{Count(notes.UnansweredRows, "row has", "rows have")} no answer{More(notes.UnansweredRows, notes.Unanswered.Count)}: {string.Join("; ", notes.Unanswered)}.";
+        if (Imputations.Summarize(notes.Imputed) is { } imputed)
+            yield return imputed;
         if (notes.UnseenValues > 0)
             yield return $"{Count(notes.UnseenValues, "value was", "values were")} answered without having been in training{More(notes.UnseenValues, notes.Unseen.Sum(u => u.Rows))}: {string.Join("; ", notes.Unseen)}.";
     }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving.Rows;
@@ -15,6 +16,16 @@ internal sealed record ComparedSide(
 {
     /// <summary>How the rows so far got the version's features; null: it uses no feature view.</summary>
     public FeatureJoinSummary? Features { get; private set; }
+
+    /// <summary>The columns in which missing values were imputed so far; null: there are none.</summary>
+    public IReadOnlyList<ImputedColumn>? Imputed { get; private set; }
+
+    /// <summary>Counts imputed cells.</summary>
+    public void CountImputed(IReadOnlyList<CellNote> cells)
+    {
+        if (cells.Count > 0)
+            Imputed = Imputations.Add(Imputed ?? [], cells);
+    }
 
     /// <summary>Joins a batch with the version's features, and counts the rows that are compared.</summary>
     public async Task<InputBatch> JoinAsync(

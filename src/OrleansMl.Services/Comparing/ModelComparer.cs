@@ -143,6 +143,8 @@ public sealed class ModelComparer(
                 Against = other?.Id,
                 Features = first.Features,
                 AgainstFeatures = second?.Features,
+                Imputed = first.Imputed,
+                AgainstImputed = second?.Imputed,
                 Dataset = dataset.Id,
                 Unanswered = unanswered,
                 Slices = scores,
@@ -233,6 +235,7 @@ public sealed class ModelComparer(
     )
     {
         var answered = await calls.ScoreAsync(side.Model, rows, cancellationToken);
+        side.CountImputed(answered.Imputed);
         return [.. side.Outputs.Select(Judge)];
 
         Dictionary<int, JudgedAnswer> Judge(ComparedOutput output)

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Services.Serving.Rows;
 
 namespace OrleansMl.Services.Scoring;
@@ -13,7 +14,7 @@ internal static class AnswerNotes
     /// <param name="batch">The batch, which may know its rows' lines.</param>
     public static JobNotes? Of(AnsweredRows answered, long before, DatasetBatch batch)
     {
-        if (answered.Refused.Count + answered.Unseen.Count == 0)
+        if (answered.Refused.Count + answered.Unseen.Count + answered.Imputed.Count == 0)
             return null;
         return new JobNotes
         {
@@ -32,6 +33,7 @@ internal static class AnswerNotes
                         Reason = note.Text,
                     }),
             ],
+            Imputed = Imputations.Add([], answered.Imputed),
             UnseenValues = answered.Unseen.Count,
             Unseen =
             [

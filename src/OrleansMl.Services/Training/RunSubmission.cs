@@ -202,6 +202,12 @@ public sealed class RunSubmission(
                 "Configurations with 'input_features: all', 'type: date', 'type: newton' or 'start_from'",
                 cancellationToken
             );
+        if (config.HasNewSpellings)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "The keys 'optional', 'unfreeze_after', 'hash_buckets' and 'quantile'",
+                cancellationToken
+            );
         if (config is { Features.Count: > 0, Rows: LearntRows.New })
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,

@@ -70,7 +70,7 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Codes_stay_texts_a_bad_cell_costs_its_row_and_an_unseen_code_is_named()
+    public async Task Codes_stay_texts_an_empty_cell_is_imputed_and_an_unseen_code_is_named()
     {
         await TrainAsync("codes");
 
@@ -85,9 +85,9 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
 
         await ImportAsync("codes-empty-cell");
         var job = (await BatchAsync("codes-empty-cell")).Done();
-        Assert.Contains("line 4: 'weight' has no value", job.Out);
+        Assert.Contains("imputed in columns that had none in training: 'weight' with", job.Out);
         Assert.Equal(
-            ["B7 left", "204 left", "C2 right", "101 left"],
+            ["B7 left", "204 left", "315 right", "C2 right", "101 left"],
             (await RowsAsync("codes-empty-cell-scored")).Select(row =>
                 $"{Text(row, "code")} {Text(row, "side")}"
             )
@@ -131,7 +131,8 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
         Assert.Equal("code,weight,remark,predicted_side,predicted_side_probability,note", lines[0]);
         // Values as they stood, but for what a spreadsheet would take for a formula.
         Assert.StartsWith("204,10.20,\"'=1+1\",left,0.", lines[1]);
-        Assert.Equal("315,,-2.5E-05,,,\"no answer: line 3, 'weight' has no value\"", lines[2]);
+        Assert.StartsWith("315,,-2.5E-05,right,", lines[2]);
+        Assert.EndsWith("for the missing 'weight'", lines[2]);
         Assert.StartsWith("Z9,+9.5,\"'-x\",", lines[3]);
         Assert.EndsWith(",training never saw 'Z9' in 'code'", lines[3]);
         Assert.Equal(
@@ -139,7 +140,7 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
             lines[4]
         );
         Assert.StartsWith("C2,11,,right,", lines[5]);
-        Assert.Contains("5 rows, 2 without an answer", answered.Error);
+        Assert.Contains("5 rows, 1 without an answer", answered.Error);
 
         var output = silo.Scratch("scored.csv");
         (await silo.Oml("predict", "file-codes", "--file", rows, "--output", output)).Done();

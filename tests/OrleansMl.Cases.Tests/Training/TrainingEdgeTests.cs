@@ -32,11 +32,19 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
 
         using var response = await silo.Http.PostAsJsonAsync(
             "/api/v1/models/edge-pct/predict",
-            new { instances = new[] { new Dictionary<string, int> { ["margin %"] = 9, ["margin"] = 1 } } },
+            new
+            {
+                instances = new[]
+                {
+                    new Dictionary<string, int> { ["margin %"] = 9, ["margin"] = 1 },
+                },
+            },
             Cancel
         );
 
-        var body = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>(Cancel);
+        var body = await response
+            .EnsureSuccessStatusCode()
+            .Content.ReadFromJsonAsync<JsonElement>(Cancel);
         Assert.Equal(91, Output(body, "y").GetDouble(), 0.5);
     }
 
@@ -50,7 +58,10 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
         (await TrainAsync("cls-on.yaml")).Done();
 
         foreach (var (x, kind) in new[] { (8, "a"), (4, "z"), (0, "m") })
-            Assert.Equal(kind, Output(await PredictAsync("edge-cls@2", $"x={x}"), "kind").GetString());
+            Assert.Equal(
+                kind,
+                Output(await PredictAsync("edge-cls@2", $"x={x}"), "kind").GetString()
+            );
     }
 
     [Fact]
@@ -59,12 +70,17 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
         await ImportAsync("q", "q.csv");
         (await TrainAsync("q.yaml")).Done();
 
-        var lines = (await silo.Oml("predict", "edge-q", "--file", Edge("q-new.csv"))).Done().Out.Split("\r\n")[..^1];
+        var lines = (await silo.Oml("predict", "edge-q", "--file", Edge("q-new.csv")))
+            .Done()
+            .Out.Split("\r\n")[..^1];
         var high = await silo.Oml("evaluate", "edge-q", Edge("q.csv"), "--target", "hi", "--json");
 
         Assert.Equal("x,z,predicted_lo,predicted_hi,note", lines[0]);
         Assert.Equal(301, lines.Length);
-        Assert.All(lines[1..].Select(line => line.Split(',')), cells => Assert.True(Number(cells[2]) <= Number(cells[3])));
+        Assert.All(
+            lines[1..].Select(line => line.Split(',')),
+            cells => Assert.True(Number(cells[2]) <= Number(cells[3]))
+        );
         Assert.Equal("hi", high.Done().Json.GetProperty("output").GetString());
     }
 
@@ -78,9 +94,17 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
         var evaluation = await silo.Oml("evaluate", "edge-meter", Edge("meter.csv"), "--json");
 
         foreach (var hours in new[] { 10, 50 })
-            Assert.Equal(1_700_000_000 + hours, Output(await PredictAsync("edge-meter", $"hours={hours}"), "reading").GetDouble(), 0.01);
+            Assert.Equal(
+                1_700_000_000 + hours,
+                Output(await PredictAsync("edge-meter", $"hours={hours}"), "reading").GetDouble(),
+                0.01
+            );
         Assert.Equal(1_700_000_010, Number(file.Done().Out.Split("\r\n")[11].Split(',')[2]), 0.01);
-        Assert.InRange(evaluation.Done().Json.GetProperty("metrics").GetProperty("rmse").GetDouble(), 1e-9, 0.01);
+        Assert.InRange(
+            evaluation.Done().Json.GetProperty("metrics").GetProperty("rmse").GetDouble(),
+            1e-9,
+            0.01
+        );
     }
 
     [Fact]
@@ -120,6 +144,10 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
         return await silo.Oml("train", path, option);
     }
 
-    [GeneratedRegex("^(?:model|dataset|start_from): ", RegexOptions.Multiline, matchTimeoutMilliseconds: 1_000)]
+    [GeneratedRegex(
+        "^(?:model|dataset|start_from): ",
+        RegexOptions.Multiline,
+        matchTimeoutMilliseconds: 1_000
+    )]
     private static partial Regex NameKeys();
 }

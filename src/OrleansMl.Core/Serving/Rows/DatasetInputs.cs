@@ -64,30 +64,11 @@ public sealed class DatasetInputs
         return new DatasetInputs(columns);
     }
 
-    /// <summary>Some rows of a batch as the model's inputs. A value that an input can't take costs its row alone.</summary>
+    /// <summary>Some rows of a batch as the model's inputs. A value that an input can't take costs its row alone; a missing one is imputed if the signature has a value for it.</summary>
     /// <param name="columns">The values of <see cref="Columns"/>.</param>
     /// <param name="rows">Which rows, by their number in the batch.</param>
-    public InputRows Read(IReadOnlyList<ColumnBatch> columns, int[] rows)
-    {
-        ArgumentNullException.ThrowIfNull(columns);
-        ArgumentNullException.ThrowIfNull(rows);
-        var refused = new List<CellNote>();
-        var unseen = new List<CellNote>();
-        var tensors = Tensors(columns, rows, refused, unseen);
-        if (refused.Count == 0)
-            return new InputRows(rows, tensors, [], unseen);
-        // Rare, so that the good rows are simply read again.
-        var first = refused.DistinctBy(note => note.Row).OrderBy(note => note.Row).ToList();
-        var bad = first.Select(note => note.Row).ToHashSet();
-        int[] good = [.. rows.Where(row => !bad.Contains(row))];
-        unseen.Clear();
-        return new InputRows(
-            good,
-            good.Length == 0 ? [] : Tensors(columns, good, refused, unseen),
-            first,
-            unseen
-        );
-    }
+    public InputRows Read(IReadOnlyList<ColumnBatch> columns, int[] rows) =>
+        Read(columns, rows, imputes: true);
 
     /// <summary>Some rows of a batch as the model's inputs, all of them.</summary>
     /// <param name="columns">The values of <see cref="Columns"/>.</param>
@@ -98,23 +79,40 @@ public sealed class DatasetInputs
         ReadOnlySpan<int> rows
     )
     {
-        var read = Read(columns, rows.ToArray());
+        var read = Read(columns, rows.ToArray(), imputes: false);
         return read.Refused is [var note, ..]
             ? throw new InvalidInputException($"Row {note.Row} of its batch: {note.Text}.")
             : read.Tensors;
     }
 
-    private InferenceTensor[] Tensors(
-        IReadOnlyList<ColumnBatch> columns,
-        int[] rows,
-        List<CellNote> refused,
-        List<CellNote> unseen
-    )
+    private InputRows Read(IReadOnlyList<ColumnBatch> columns, int[] rows, bool imputes)
     {
+        ArgumentNullException.ThrowIfNull(columns);
+        ArgumentNullException.ThrowIfNull(rows);
+        var refused = new List<CellNote>();
+        var unseen = new List<CellNote>();
+        var imputed = new List<CellNote>();
         var tensors = new InferenceTensor[_columns.Length];
         for (var i = 0; i < tensors.Length; i++)
-            tensors[i] = _columns[i].Read(columns[i], rows, refused, unseen);
-        return tensors;
+            tensors[i] = _columns[i]
+                .Read(columns[i], rows, refused, unseen, imputes ? imputed : null);
+        if (refused.Count == 0)
+            return new InputRows(rows, tensors, [], unseen)
+            {
+                // Several inputs may read one column.
+                Imputed = [.. imputed.DistinctBy(cell => (cell.Row, cell.Column))],
+            };
+
+        // Rare, so that the good rows are simply read again.
+        var first = refused.DistinctBy(note => note.Row).OrderBy(note => note.Row).ToList();
+        var bad = first.Select(note => note.Row).ToHashSet();
+        int[] good = [.. rows.Where(row => !bad.Contains(row))];
+        return good.Length == 0
+            ? new InputRows([], [], first, [])
+            : Read(columns, good, imputes) with
+            {
+                Refused = first,
+            };
     }
 
     private static string Names(IReadOnlyList<DatasetColumn> schema) =>

@@ -19,6 +19,10 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         Encoding.UTF8.GetBytes(CategoryText.Of(column, true)),
     ];
 
+    private readonly byte[]? _imputed = input.Signature.ImputedValue is { } value
+        ? Encoding.UTF8.GetBytes(value)
+        : null;
+
     public DatasetColumn Column => column;
 
     /// <summary>Whether the column's values can be the input's at all.</summary>
@@ -53,11 +57,17 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
     }
 
     /// <summary>The rows' values as a tensor, whole only when no row was refused.</summary>
+    /// <param name="values">The column.</param>
+    /// <param name="rows">Which rows to read.</param>
+    /// <param name="refused">Receives the cells that the input cannot take.</param>
+    /// <param name="unseen">Receives the categories that training never saw.</param>
+    /// <param name="imputed">Receives the missing cells that were imputed; null: none are imputed.</param>
     public InferenceTensor Read(
         ColumnBatch values,
         ReadOnlySpan<int> rows,
         List<CellNote> refused,
-        List<CellNote> unseen
+        List<CellNote> unseen,
+        List<CellNote>? imputed = null
     ) =>
         new()
         {
@@ -68,7 +78,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             {
                 ColumnKind.Image => Wide((ReadOnlySpan<byte>)values.Pixels, rows),
                 ColumnKind.Vector => Wide((ReadOnlySpan<float>)values.Vectors, rows),
-                _ => Cells(values, rows, refused, unseen),
+                _ => Cells(values, rows, refused, unseen, imputed),
             },
         };
 
@@ -84,7 +94,8 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         ColumnBatch values,
         ReadOnlySpan<int> rows,
         List<CellNote> refused,
-        List<CellNote> unseen
+        List<CellNote> unseen,
+        List<CellNote>? imputed
     )
     {
         var data = new ArrayBufferWriter<byte>(Math.Max(1, rows.Length * Math.Max(input.Size, 16)));
@@ -93,6 +104,11 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         {
             text.ResetWrittenCount();
             var isMissing = IsMissing(values, row);
+            if (isMissing && imputed is not null && TryImpute(data))
+            {
+                imputed.Add(new CellNote(row, column.Name, input.Signature.ImputedValue!));
+                continue;
+            }
             if (!isMissing && column.Kind is ColumnKind.Text)
                 Encoding.UTF8.GetBytes(values.Texts![row], text);
             var target = data.GetSpan(ModelInput.ElementBytes + text.WrittenCount + LongestWord);
@@ -112,6 +128,21 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             data.Advance(written);
         }
         return data.WrittenMemory;
+    }
+
+    private bool TryImpute(ArrayBufferWriter<byte> data)
+    {
+        if (
+            _imputed is null
+            || !input.TryWrite(
+                _imputed,
+                data.GetSpan(ModelInput.ElementBytes + _imputed.Length),
+                out var written
+            )
+        )
+            return false;
+        data.Advance(written);
+        return true;
     }
 
     private int LongestWord => Math.Max(_words[0].Length, _words[1].Length);

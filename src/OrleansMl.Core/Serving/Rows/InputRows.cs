@@ -12,4 +12,8 @@ public sealed record InputRows(
     IReadOnlyList<InferenceTensor> Tensors,
     IReadOnlyList<CellNote> Refused,
     IReadOnlyList<CellNote> Unseen
-);
+)
+{
+    /// <summary>Missing cells that were imputed, each with the value that the model receives.</summary>
+    public IReadOnlyList<CellNote> Imputed { get; init; } = [];
+}

@@ -36,10 +36,10 @@ public sealed class TrueValues
     public bool? Truth(JsonElement value) => Read(value) is { } element ? element[0] != 0 : null;
 
     /// <summary>A number; null: there is none.</summary>
-    public float? Number(JsonElement value) =>
+    public double? Number(JsonElement value) =>
         Read(value) is not { } element ? null
         : _target.Size == sizeof(float) ? BinaryPrimitives.ReadSingleLittleEndian(element)
-        : (float)BinaryPrimitives.ReadDoubleLittleEndian(element);
+        : BinaryPrimitives.ReadDoubleLittleEndian(element);
 
     private byte[]? Read(JsonElement value)
     {

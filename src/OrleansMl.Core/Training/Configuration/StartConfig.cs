@@ -30,11 +30,20 @@ public sealed record StartConfig
         new Dictionary<string, double>();
 
     /// <summary>When frozen parts are trained too.</summary>
-    [Key("Epochs after which frozen parts are trained too.", Name = "unfreeze_after", Alias = "thaw_after", Unset = "never")]
+    [Key(
+        "Epochs after which frozen parts are trained too.",
+        Name = "unfreeze_after",
+        Alias = "thaw_after",
+        Unset = "never"
+    )]
     [Range(1, 10_000)]
     public int? ThawAfter { get; init; }
 
     /// <summary>Whether the first training begins with nothing.</summary>
-    [Key("Train from scratch if the version does not exist yet, instead of failing.", Name = "optional", Alias = "if_there")]
+    [Key(
+        "Train from scratch if the version does not exist yet, instead of failing.",
+        Name = "optional",
+        Alias = "if_there"
+    )]
     public bool IfThere { get; init; }
 }

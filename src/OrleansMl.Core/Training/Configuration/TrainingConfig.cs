@@ -174,6 +174,9 @@ public sealed record TrainingConfig
         || ModelType is not ModelKind.Network
         || CrossValidation is not null;
 
+    /// <summary>Whether it spells a key in a way that release 0.2.0 would reject.</summary>
+    public bool HasNewSpellings { get; init; }
+
     /// <summary>Whether it learns from the inputs alone.</summary>
     internal bool LearnsRepresentation =>
         Outputs.Any(output => output.Type is FeatureType.Representation);

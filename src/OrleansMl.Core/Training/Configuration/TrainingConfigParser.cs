@@ -27,7 +27,17 @@ public static class TrainingConfigParser
             (TrainingConfig read, DocumentReading reading) =>
             {
                 TrainingConfigRules.Check(read, reading);
-                return read with { Source = yaml, Places = reading.Places };
+                return read with
+                {
+                    Source = yaml,
+                    Places = reading.Places,
+                    HasNewSpellings = reading.Spellings.Overlaps([
+                        "optional",
+                        "unfreeze_after",
+                        "hash_buckets",
+                        "quantile",
+                    ]),
+                };
             },
             out config,
             out errors

@@ -40,6 +40,7 @@ internal sealed class JsonRows(ModelSignature signature, TableInputs inputs) : I
             {
                 writer.WritePropertyName("prediction"u8);
                 predictions.Write(writer, answer, answers.Notes(row));
+                WriteImputed(writer, answers.Imputed(row));
             }
             else
                 writer.WriteString("error"u8, refused);
@@ -48,6 +49,16 @@ internal sealed class JsonRows(ModelSignature signature, TableInputs inputs) : I
             target.Write("\n"u8);
             writer.Reset();
         }
+    }
+
+    private static void WriteImputed(Utf8JsonWriter writer, IEnumerable<CellNote> cells)
+    {
+        if (!cells.Any())
+            return;
+        writer.WriteStartObject("imputed"u8);
+        foreach (var cell in cells)
+            writer.WriteString(cell.Column, cell.Text);
+        writer.WriteEndObject();
     }
 
     private static void WriteTruth(Utf8JsonWriter writer, ColumnBatch values, int row)

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Gateway.Serving.Json;
 using OrleansMl.Services.Serving.Rows;
 
@@ -19,6 +20,7 @@ internal sealed record RowAnswers(
 {
     private Dictionary<int, string>? _refused;
     private ILookup<int, string>? _notes;
+    private ILookup<int, CellNote>? _imputed;
 
     /// <summary>Goes through the rows: the row, its place among the answers or -1, and why it has none.</summary>
     public IEnumerable<(int Row, int Answer, string? Refused)> Each()
@@ -34,9 +36,16 @@ internal sealed record RowAnswers(
         }
     }
 
-    /// <summary>What to say of a row that was answered.</summary>
-    public string[] Notes(int row) =>
-        Answered.Unseen.Count == 0
-            ? []
-            : [.. (_notes ??= Answered.Unseen.ToLookup(n => n.Row, PredictionWriter.Unseen))[row]];
+    /// <summary>Returns the notes of a row that was scored; imputed cells come first.</summary>
+    public string[] Notes(int row)
+    {
+        if (Answered.Unseen.Count + Answered.Imputed.Count == 0)
+            return [];
+        _notes ??= Answered.Unseen.ToLookup(note => note.Row, PredictionWriter.Unseen);
+        return [.. Imputed(row).Select(Imputations.Describe), .. _notes[row]];
+    }
+
+    /// <summary>Returns the imputed cells of a row.</summary>
+    public IEnumerable<CellNote> Imputed(int row) =>
+        (_imputed ??= Answered.Imputed.ToLookup(cell => cell.Row))[row];
 }

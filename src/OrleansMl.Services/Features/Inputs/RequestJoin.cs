@@ -22,7 +22,7 @@ internal sealed class RequestJoin(
     /// <summary>Ends the name of a key's tensor when an input of the key's own name cannot hold every key.</summary>
     public const string KeySuffix = " (key)";
 
-    private readonly List<TensorSignature> _filled = [];
+    private readonly List<(TensorSignature Input, bool[] Missing)> _filled = [];
     private ColumnBatch? _times;
     private int _timedRows;
 
@@ -67,13 +67,19 @@ internal sealed class RequestJoin(
             TimeColumn = requirement.Time,
             PointInTimeRows = _timedRows,
             LatestRows = rows - _timedRows,
+            ImputedValues = _filled
+                .Where(filled =>
+                    filled.Input.ImputedValue is not null && filled.Missing.Contains(true)
+                )
+                .DistinctBy(filled => ColumnOf(filled.Input))
+                .ToDictionary(
+                    filled => ColumnOf(filled.Input),
+                    filled => filled.Input.ImputedValue!
+                ),
         };
 
-        (string, Func<int, bool>) Missing(TensorSignature input)
-        {
-            var missing = MissingElements.Of(tensors[input.Name]);
-            return (input.Column ?? input.Name, row => row < missing.Length && missing[row]);
-        }
+        static (string, Func<int, bool>) Missing((TensorSignature Input, bool[] Missing) filled) =>
+            (ColumnOf(filled.Input), row => row < filled.Missing.Length && filled.Missing[row]);
     }
 
     private void Fill(TensorSignature input, ServedView view, ColumnBatch values, int rows)
@@ -84,15 +90,26 @@ internal sealed class RequestJoin(
             new DatasetColumn { Name = feature.Name, Kind = feature.Kind }
         );
         List<CellNote> rejected = [];
-        var tensor = column.Read(values, [.. Enumerable.Range(0, rows)], rejected, []);
+        int[] all = [.. Enumerable.Range(0, rows)];
+        var tensor = column.Read(values, all, rejected, []);
         if (rejected is [var note, ..])
             throw new InvalidInputException($"{view.Published.Id}: {note.Text}.");
 
-        tensors[input.Name] = tensors.TryGetValue(input.Name, out var sent)
-            ? MissingElements.Fill(sent, tensor)
-            : tensor;
-        _filled.Add(input);
+        if (tensors.TryGetValue(input.Name, out var sent))
+            tensor = MissingElements.Fill(sent, tensor);
+        var missing = MissingElements.Of(tensor);
+        _filled.Add((input, missing));
+
+        // An unknown key gets the same value as in a file or a batch job.
+        if (input.ImputedValue is not null && missing.Contains(true))
+            tensor = MissingElements.Fill(
+                tensor,
+                column.Read(values, all, rejected, [], imputed: [])
+            );
+        tensors[input.Name] = tensor;
     }
+
+    private static string ColumnOf(TensorSignature input) => input.Column ?? input.Name;
 
     private ColumnBatch ReadTimes(int rows)
     {
@@ -146,7 +163,7 @@ internal sealed class RequestJoin(
         ?? tensors.GetValueOrDefault(column);
 
     private TensorSignature? InputOf(string column) =>
-        signature.Inputs.FirstOrDefault(input => (input.Column ?? input.Name) == column);
+        signature.Inputs.FirstOrDefault(input => ColumnOf(input) == column);
 
     private static void RequireRows(string column, int count, int rows)
     {

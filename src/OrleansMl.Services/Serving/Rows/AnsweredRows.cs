@@ -17,6 +17,9 @@ public sealed record AnsweredRows(
     IReadOnlyList<CellNote> Unseen
 )
 {
+    /// <summary>Missing cells that were imputed, in rows that were scored.</summary>
+    public IReadOnlyList<CellNote> Imputed { get; init; } = [];
+
     /// <summary>Asks the model. Where it refuses a call for a value that only it knows to be wrong, the rows are parted until the bad ones are found.</summary>
     /// <param name="rows">The rows.</param>
     /// <param name="call">Runs the model.</param>
@@ -33,7 +36,10 @@ public sealed record AnsweredRows(
         InvalidInputException refusal;
         try
         {
-            return new AnsweredRows(rows.Rows, await call(rows.Tensors), rows.Refused, rows.Unseen);
+            return new AnsweredRows(rows.Rows, await call(rows.Tensors), rows.Refused, rows.Unseen)
+            {
+                Imputed = rows.Imputed,
+            };
         }
         catch (InvalidInputException error) when (rows.Rows.Length > 1)
         {
@@ -50,7 +56,10 @@ public sealed record AnsweredRows(
             await call(Take(rows.Tensors, good)),
             [.. rows.Refused, .. bad.Select(b => new CellNote(rows.Rows[b.Key], "", b.Value))],
             [.. rows.Unseen.Where(note => answered.Contains(note.Row))]
-        );
+        )
+        {
+            Imputed = [.. rows.Imputed.Where(note => answered.Contains(note.Row))],
+        };
     }
 
     private static async Task FindAsync(

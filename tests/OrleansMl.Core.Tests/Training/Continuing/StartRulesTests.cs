@@ -126,7 +126,12 @@ public sealed class StartRulesTests
     [Theory]
     [InlineData("optional", "unfreeze_after", "hash_buckets", "quantile")]
     [InlineData("if_there", "thaw_after", "places", "share")]
-    public void Standard_and_earlier_spellings_mean_the_same(string optional, string unfreeze, string buckets, string quantile)
+    public void Standard_and_earlier_spellings_mean_the_same(
+        string optional,
+        string unfreeze,
+        string buckets,
+        string quantile
+    )
     {
         var yaml = $$"""
             model: m

@@ -7,7 +7,9 @@ public sealed record TextPreprocessing : PreprocessingConfig
 {
     /// <summary>Numbers of a text.</summary>
     [Key(
-        "Number of buckets that words are hashed into. More buckets mean fewer collisions and more memory per row.", Name = "hash_buckets", Alias = "places"
+        "Number of buckets that words are hashed into. More buckets mean fewer collisions and more memory per row.",
+        Name = "hash_buckets",
+        Alias = "places"
     )]
     [Range(8, 16_384)]
     public int Places { get; init; } = 256;
