@@ -5,8 +5,8 @@ dataset: carriers
 topic: carrier-figures
 keys: [carrier]
 time: until
-known: published
+available_at: published
 features:
   - late_share
-  - { name: late_share_year, value: late_share, take: mean, over: 365d }
+  - { name: late_share_year, value: late_share, aggregation: mean, window: 365d }
   - { name: is_large, value: parcels > 10, type: boolean }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 
@@ -11,6 +12,12 @@ namespace OrleansMl.Core.Datasets;
 public sealed class JsonColumns
 {
     private const int MostShown = 40;
+
+    // Examples are plain text that each page encodes itself; a producer's escapes would hide letters.
+    private static readonly JsonSerializerOptions Readable = new()
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
 
     private readonly HashSet<int> _unusable = [];
     private readonly Dictionary<string, UnreadableValues> _unreadable = [];
@@ -106,7 +113,7 @@ public sealed class JsonColumns
                 {
                     Column = column.Name,
                     Count = 0,
-                    Example = Shorten(value!.Value.GetRawText()),
+                    Example = Shorten(JsonSerializer.Serialize(value, Readable)),
                 };
             _unreadable[column.Name] = known with { Count = known.Count + 1 };
             FirstUnread ??= $"{column.Name} {known.Example}";

@@ -50,7 +50,11 @@ internal sealed class LookedUpView(
                 + $".{own}"
                 + string.Concat(notes.Select(note => $" {note.Text}"));
 
-            string Share(long rows) => $"{Math.Round(100.0 * rows / all, 1)} %";
+            // A few rows must not be rounded to none or to all.
+            string Share(long rows) =>
+                rows == 0 || rows == all
+                    ? $"{100 * rows / all} %"
+                    : $"{Math.Clamp(Math.Round(100.0 * rows / all, 1), 0.1, 99.9)} %";
         }
     }
 

@@ -32,6 +32,40 @@ public abstract class FeatureCases(CasesSilo silo)
             )
         ).Done();
 
+    /// <summary>Imports a case's table and saves its view, both under another name than the case uses.</summary>
+    protected async Task SaveCaseAsync(string name, string table, string view, string caseName)
+    {
+        (await silo.Oml("dataset", "import", name, CasesSilo.File(table))).Done();
+        await SaveAsync(name, await ReadCaseAsync(view, caseName, name));
+    }
+
+    protected static async Task<string> ReadCaseAsync(string file, string caseName, string name) =>
+        (await File.ReadAllTextAsync(CasesSilo.File(file), Token)).Replace(
+            caseName,
+            name,
+            StringComparison.Ordinal
+        );
+
+    /// <summary>Reads a key's features as JSON values with spaces between them.</summary>
+    protected async Task<string> ReadAsync(string view, params string[] arguments)
+    {
+        var read = (await silo.Oml(["feature", "read", view, .. arguments, "--json"])).Done().Json;
+        var features = read.GetProperty("rows")[0].EnumerateObject();
+        return string.Join(' ', features.Select(feature => feature.Value.GetRawText()));
+    }
+
+    protected static async Task<T> UntilAsync<T>(Func<Task<T>> look, Func<T, bool> isThere)
+    {
+        for (var i = 0; ; i++)
+        {
+            var seen = await look();
+            if (isThere(seen))
+                return seen;
+            Assert.True(i < 300, $"still {seen}");
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, Token);
+        }
+    }
+
     protected async Task<string> WriteAsync(string name, string text)
     {
         var path = silo.Scratch(name);

@@ -98,16 +98,4 @@ public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
         (await Silo.Oml("feature", "rm", "steps")).Done();
         (await Silo.Oml("dataset", "rm", "steps", "--all-versions")).Done();
     }
-
-    private static async Task<T> UntilAsync<T>(Func<Task<T>> look, Func<T, bool> isThere)
-    {
-        for (var i = 0; ; i++)
-        {
-            var seen = await look();
-            if (isThere(seen))
-                return seen;
-            Assert.True(i < 300, $"still {seen}");
-            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, Token);
-        }
-    }
 }
