@@ -9,7 +9,7 @@ internal static class FeatureResultText
     {
         var result = JsonSerializer.Deserialize<JsonElement>(json);
         var views = string.Join(", ", result.GetProperty("published").EnumerateArray());
-        var outcome = views.Length == 0 ? "no new data to publish" : $"published {views}";
+        var outcome = views.Length == 0 ? "already up to date" : $"published {views}";
         session.Line($"{outcome}; snapshot {result.GetProperty("snapshot")}");
         ShowNotes(session, result);
     }
