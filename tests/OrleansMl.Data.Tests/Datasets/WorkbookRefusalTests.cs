@@ -55,6 +55,47 @@ public sealed class WorkbookRefusalTests : IDisposable
     }
 
     [Theory]
+    [InlineData(false, "0", false)]
+    [InlineData(true, "7", true)]
+    public async Task A_result_of_zero_is_kept_unless_its_whole_column_awaits_calculation(
+        bool awaitsCalculation,
+        string otherResult,
+        bool hasNote
+    )
+    {
+        var file = Write("name", "a", "b");
+        using (var document = SpreadsheetDocument.Open(file.Path, isEditable: true))
+        {
+            var book = document.WorkbookPart!;
+            book.Workbook!.CalculationProperties = new()
+            {
+                FullCalculationOnLoad = awaitsCalculation,
+            };
+            var rows = book.WorksheetParts.Single().Worksheet!.Descendants<Row>().ToList();
+            rows[0].Append(new Cell { DataType = CellValues.String, CellValue = new("total") });
+            rows[1].Append(new Cell { CellFormula = new("1-1"), CellValue = new("0") });
+            rows[2]
+                .Append(new Cell { CellFormula = new(otherResult), CellValue = new(otherResult) });
+        }
+
+        var result = await _import.RunAsync(file);
+
+        Assert.Equal(["0", otherResult], _import.Rows(result).Select(row => $"{row[1]}"));
+        Assert.Equal(hasNote, result.Reading.Any(line => line.Contains("recalculation")));
+    }
+
+    [Fact]
+    public async Task A_workbook_with_only_hidden_data_names_its_sheets()
+    {
+        var file = Write("a", "b");
+        using (var document = SpreadsheetDocument.Open(file.Path, isEditable: true))
+            document.WorkbookPart!.Workbook!.Descendants<Sheet>().Single().State =
+                SheetStateValues.Hidden;
+
+        Assert.Contains("choose one of 'Parts' (hidden)", await _import.RefusalAsync(file));
+    }
+
+    [Theory]
     [InlineData("EncryptedPackage", "got an Office document with a password; open it")]
     [InlineData("Workbook", "got an Excel workbook of the old form (.xls); open it")]
     public async Task Documents_of_the_old_container_are_named(string stream, string message)

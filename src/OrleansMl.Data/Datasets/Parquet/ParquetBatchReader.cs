@@ -14,7 +14,7 @@ internal sealed class ParquetBatchReader : IDisposable
     private readonly ParquetCells[] _cells;
     private readonly short[] _levels;
     private RowGroupReader? _group;
-    private ColumnReader[] _readers = [];
+    private ColumnReader?[] _readers = [];
     private int _nextGroup;
     private long _left;
 
@@ -65,7 +65,10 @@ internal sealed class ParquetBatchReader : IDisposable
                     throw new InvalidInputException(
                         $"{_file.Name}: expected a whole Parquet file, got a row group of {_left} rows."
                     );
-                _readers = [.. _columns.Select(c => _group.Column(c.Ordinal))];
+                _readers =
+                [
+                    .. _columns.Select(c => c.Range is null ? _group.Column(c.Ordinal) : null),
+                ];
             }
             var rows = (int)Math.Min(_left, _buffer.Capacity);
             for (var c = 0; c < _columns.Count; c++)
@@ -85,7 +88,7 @@ internal sealed class ParquetBatchReader : IDisposable
     private void Close()
     {
         foreach (var reader in _readers)
-            reader.Dispose();
+            reader?.Dispose();
         _readers = [];
         _group?.Dispose();
         _group = null;
@@ -97,6 +100,10 @@ internal sealed class ParquetBatchReader : IDisposable
         var vectors = _buffer.Columns[index].Vectors;
         switch (_readers[index])
         {
+            case null:
+                for (var row = 0; row < rows; row++)
+                    _cells[index].Store(column.Range!.ValueAt(RowsRead + row), row);
+                break;
             case ColumnReader<int> reader when vectors is not null:
                 ReadVectors(reader, column, rows, v => v, vectors);
                 break;
@@ -159,7 +166,7 @@ internal sealed class ParquetBatchReader : IDisposable
                 break;
             default:
                 Read(
-                    (ColumnReader<ByteArray>)_readers[index],
+                    (ColumnReader<ByteArray>)_readers[index]!,
                     index,
                     rows,
                     (cells, v, row) =>

@@ -50,6 +50,9 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
             case ParquetCoding.Time:
                 StoreText(TimeOfDay(Microseconds(value, type.Unit)), row);
                 break;
+            case ParquetCoding.Duration when values.Integers is null:
+                Store((double)((decimal)value * type.Unit / ArrowDurations.Second), row);
+                break;
             case ParquetCoding.Decimal:
                 StoreDecimal(value, row);
                 break;

@@ -18,6 +18,9 @@ internal enum ParquetCoding
     /// <summary>A time since midnight, in <see cref="ParquetType.Unit"/>.</summary>
     Time,
 
+    /// <summary>A length of time, in <see cref="ParquetType.Unit"/>.</summary>
+    Duration,
+
     /// <summary>Whole numbers of 10^-<see cref="ParquetType.Scale"/>.</summary>
     Decimal,
 

@@ -15,6 +15,9 @@ internal sealed record ParquetColumn(
     short MaxDefinitionLevel
 )
 {
+    /// <summary>The source of the values of a column that the file does not store.</summary>
+    public PandasRangeIndex? Range { get; init; }
+
     /// <summary>The same column as another kind; null where its values are none of that.</summary>
     public ParquetColumn? As(ColumnKind kind)
     {
@@ -23,6 +26,7 @@ internal sealed record ParquetColumn(
             found == kind
             || Type.IsEmpty && ColumnText.IsScalar(kind)
             || (found, kind) == (ColumnKind.Integer, ColumnKind.Number)
+            || (Type.Coding, kind) == (ParquetCoding.Duration, ColumnKind.Integer)
             || (kind == ColumnKind.Text && ColumnText.IsScalar(found));
         return fits
             ? this with

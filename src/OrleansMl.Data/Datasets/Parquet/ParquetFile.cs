@@ -26,7 +26,7 @@ internal sealed class ParquetFile : IDisposable
             using var properties = ReaderProperties.GetDefaultReaderProperties();
             properties.EnableBufferedStream();
             Reader = reader = new ParquetFileReader(file.Path, properties);
-            Columns = Find();
+            Columns = WithMetadata(file.Path, Find());
         }
         catch (Exception e) when (IsFromFile(e))
         {
@@ -98,6 +98,31 @@ internal sealed class ParquetFile : IDisposable
                 _leftOut[column.Key] = reason;
         }
         return found;
+    }
+
+    private List<ParquetColumn> WithMetadata(string path, List<ParquetColumn> columns)
+    {
+        var metadata = Reader.FileMetaData.KeyValueMetadata;
+        if (metadata.ContainsKey(ArrowDurations.SchemaKey))
+            columns = ArrowDurations.Apply(path, columns);
+
+        // set_index(name, drop=False) keeps a column with the index's name.
+        if (
+            PandasRangeIndex.Find(metadata) is not { } index
+            || _leftOut.ContainsKey(index.Name)
+            || columns.Exists(column => column.Column.Name == index.Name)
+        )
+            return columns;
+
+        if (index.Length != Reader.FileMetaData.NumRows)
+            _leftOut[index.Name] =
+                $"it is a pandas index of {index.Length} values, and the file has {Reader.FileMetaData.NumRows} rows";
+        else if (columns.Count >= _options.MaxColumns)
+            _leftOut[index.Name] =
+                $"it is a pandas index, and the file already has {_options.MaxColumns} columns";
+        else
+            columns.Add(index.ToColumn());
+        return columns;
     }
 
     // Says why not, where it doesn't.

@@ -15,6 +15,7 @@ internal sealed class ParquetPlan
     private readonly Dictionary<string, string> _leftOut = [];
     private readonly Dictionary<string, ParquetColumn> _columns = [];
     private readonly Dictionary<string, string> _becameText = [];
+    private readonly List<string> _durations = [];
 
     /// <summary>Looks at the files' columns.</summary>
     /// <param name="request">What to import.</param>
@@ -51,7 +52,8 @@ internal sealed class ParquetPlan
     public IEnumerable<string> Notes =>
         _leftOut
             .Select(l => $"'{l.Key}' is left out: {l.Value}")
-            .Concat(_becameText.Select(t => $"'{t.Key}' is text, since {t.Value}"));
+            .Concat(_becameText.Select(t => $"'{t.Key}' is text, since {t.Value}"))
+            .Concat(_durations.Distinct());
 
     /// <summary>The columns of a file in the schema's order.</summary>
     public ParquetColumn[] Match(ParquetFile file)
@@ -96,6 +98,11 @@ internal sealed class ParquetPlan
             LeaveOut(file, name, "it is the row numbers that pandas stored");
             return;
         }
+        if (column.Range is not null && _request.AppendTo is not null && !IsNeeded(name))
+        {
+            LeaveOut(file, name, "it is a pandas index, and the dataset has no such column");
+            return;
+        }
         if (_request.ColumnKinds.TryGetValue(name, out var asked))
             column =
                 column.As(asked)
@@ -104,6 +111,8 @@ internal sealed class ParquetPlan
                 );
         else if (KnownKind(name) is { } known)
             column = column.As(known) ?? column;
+        if (column.Type.Coding is ParquetCoding.Duration)
+            _durations.Add(ArrowDurations.Describe(column));
         // In one file a column may be empty, or lack the decimals that it has in another.
         if (
             !_columns.TryGetValue(name, out var before)

@@ -78,8 +78,8 @@ internal sealed class SheetFormats
                     day |= !code.AsSpan(i).ContainsAny("hHsS");
                     time |= !day;
                     break;
-                case 'E':
-                    // 0.00E+00
+                case '0' or '#' or '?' when !day && !time:
+                    // Letters after a digit placeholder are an exponent or a unit: 0.00e+00, 0.0 m.
                     return SheetFormat.Number;
                 default:
                     break;

@@ -41,6 +41,9 @@ internal sealed class SheetReader(
     /// <summary>Which cells of one column are merged: told behind the last row.</summary>
     public List<MergedRows> Merged { get; } = [];
 
+    /// <summary>The results of the formulas that were read so far.</summary>
+    public FormulaResults Formulas { get; } = new();
+
     /// <summary>Goes to the next row; false at the end.</summary>
     public bool Read()
     {
@@ -55,6 +58,12 @@ internal sealed class SheetReader(
     }
 
     public void Dispose() => markup.Dispose();
+
+    /// <summary>The error for a formula cell without a real result.</summary>
+    public InvalidInputException NeverComputed(int column, int row) =>
+        new(
+            $"{place}, cell {NameOf(column)}{row}: expected a value, got a formula that was never computed; open the workbook in a spreadsheet program, recalculate and save it, and import it again."
+        );
 
     private bool TryRead()
     {
@@ -133,10 +142,13 @@ internal sealed class SheetReader(
                     break;
             }
         }
-        if (value is null && isFormula)
-            throw new InvalidInputException(
-                $"{place}, cell {NameOf(column)}{Row}: expected a value, got a formula that was never computed; open the workbook in a spreadsheet program, save it, and import it again."
-            );
+        if (isFormula)
+        {
+            // Only a formula of type string can have an empty result.
+            if (value is null || (value.Length == 0 && type != "str"))
+                throw NeverComputed(column, Row);
+            Formulas.Add(column, Row, value);
+        }
         return value is null ? default : Typed(type, value, style);
     }
 

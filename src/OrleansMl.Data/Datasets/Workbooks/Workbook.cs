@@ -8,7 +8,7 @@ using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets.Workbooks;
 
-/// <summary>One sheet of an Excel workbook (.xlsx): found by its name, or the first with a table; read as often as asked.</summary>
+/// <summary>One sheet of an Excel workbook (.xlsx): found by its name, or the first visible one with a table; read as often as asked.</summary>
 internal sealed class Workbook : IForeignTable
 {
     // Markup of the workbook itself: names of sheets, formats of cells.
@@ -34,7 +34,7 @@ internal sealed class Workbook : IForeignTable
 
     /// <summary>Opens a workbook and looks through its sheets up to the wanted one.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="sheet">The sheet's name; null: the first with a table.</param>
+    /// <param name="sheet">The sheet's name; null: the first visible one with a table.</param>
     /// <param name="options">The limits.</param>
     /// <exception cref="InvalidInputException">It is damaged or too large, or has no such sheet.</exception>
     public Workbook(DatasetSourceFile file, string? sheet, DataOptions options)
@@ -64,11 +64,7 @@ internal sealed class Workbook : IForeignTable
                 found.Width,
                 [.. found.Merged.OrderBy(m => m.First)]
             );
-            if (sheets.Count > 1)
-                Notes =
-                [
-                    $"sheet '{_sheet}' of {string.Join(", ", sheets.Select(s => $"'{s.Name}'"))} (sheet=… reads another)",
-                ];
+            Notes = [.. NotesOf(book, sheets, found)];
         }
         catch (Exception e) when (IsFromFile(e))
         {
@@ -81,7 +77,7 @@ internal sealed class Workbook : IForeignTable
 
     public IReadOnlyList<string>? Names => null;
 
-    /// <summary>Which sheet is read, where there are several.</summary>
+    /// <summary>Which sheet is read if there are several, and whether formula results may be out of date.</summary>
     public IEnumerable<string> Notes { get; } = [];
 
     public RecordText Read()
@@ -122,31 +118,49 @@ internal sealed class Workbook : IForeignTable
             );
     }
 
-    private static List<(string Name, string Part)> Sheets(WorkbookPart book) =>
+    private static List<Entry> Sheets(WorkbookPart book) =>
         [
             .. (book.Workbook?.Sheets?.Elements<Sheet>() ?? [])
                 .Where(s => s.Name?.Value is not null && s.Id?.Value is not null)
                 .Where(s =>
                     book.TryGetPartById(s.Id!.Value!, out var part) && part is WorksheetPart
                 )
-                .Select(s => (s.Name!.Value!, s.Id!.Value!)),
+                .Select(s => new Entry(
+                    s.Name!.Value!,
+                    s.Id!.Value!,
+                    s.State?.InnerText is "hidden" or "veryHidden"
+                )),
         ];
 
-    private Found Find(WorkbookPart book, List<(string Name, string Part)> sheets, string? asked)
+    private static string Describe(List<Entry> sheets) =>
+        string.Join(", ", sheets.Select(s => s.IsHidden ? $"'{s.Name}' (hidden)" : $"'{s.Name}'"));
+
+    private static bool NeedsCalculation(WorkbookPart book) =>
+        book.Workbook?.CalculationProperties?.FullCalculationOnLoad?.Value == true;
+
+    private static IEnumerable<string> NotesOf(WorkbookPart book, List<Entry> sheets, Found found)
+    {
+        if (sheets.Count > 1)
+            yield return $"sheet '{found.Name}' of {Describe(sheets)} (sheet=… reads another)";
+        if (found.HasFormulas && NeedsCalculation(book))
+            yield return "the workbook is marked for recalculation, so its stored formula results may be placeholders or out of date";
+    }
+
+    private Found Find(WorkbookPart book, List<Entry> sheets, string? asked)
     {
         if (asked is not null)
         {
             var named = sheets.Find(s =>
                 s.Name.Equals(asked.Trim(), StringComparison.OrdinalIgnoreCase)
             );
-            return named.Name is not null
+            return named is not null
                 ? Look(book, named)
                 : throw new InvalidInputException(
-                    $"{_file.Name}: has no sheet '{asked}'; it has {string.Join(", ", sheets.Select(s => $"'{s.Name}'"))}."
+                    $"{_file.Name}: has no sheet '{asked}'; it has {Describe(sheets)}."
                 );
         }
         Found? first = null;
-        foreach (var sheet in sheets)
+        foreach (var sheet in sheets.Where(sheet => !sheet.IsHidden))
         {
             var found = Look(book, sheet);
             if (found.IsTable)
@@ -156,11 +170,13 @@ internal sealed class Workbook : IForeignTable
         }
         return first
             ?? throw new InvalidInputException(
-                $"{_file.Name}: expected a table, got a workbook whose sheets are empty."
+                sheets.Exists(sheet => sheet.IsHidden)
+                    ? $"{_file.Name}: expected a table, got a workbook whose visible sheets are empty; choose one of {Describe(sheets)} with sheet=…."
+                    : $"{_file.Name}: expected a table, got a workbook whose sheets are empty."
             );
     }
 
-    private Found Look(WorkbookPart book, (string Name, string Part) sheet)
+    private Found Look(WorkbookPart book, Entry sheet)
     {
         using var rows = Rows((WorksheetPart)book.GetPartById(sheet.Part), sheet.Name, []);
         var (width, full) = (0, 0);
@@ -170,7 +186,17 @@ internal sealed class Workbook : IForeignTable
             if (rows.Cells.Count(c => c.Text is not null) > 1)
                 full++;
         }
-        return new Found(sheet.Name, sheet.Part, width, full > 1, rows.Merged);
+
+        if (NeedsCalculation(book) && rows.Formulas.Placeholder is var (column, row))
+            throw rows.NeverComputed(column, row);
+        return new Found(
+            sheet.Name,
+            sheet.Part,
+            width,
+            full > 1,
+            rows.Merged,
+            rows.Formulas.HasFormulas
+        );
     }
 
     private SheetReader Rows(WorksheetPart part, string sheet, IReadOnlyList<MergedRows> merged) =>
@@ -190,11 +216,14 @@ internal sealed class Workbook : IForeignTable
             Settings
         );
 
+    private sealed record Entry(string Name, string Part, bool IsHidden);
+
     private sealed record Found(
         string Name,
         string Part,
         int Width,
         bool IsTable,
-        List<MergedRows> Merged
+        List<MergedRows> Merged,
+        bool HasFormulas
     );
 }
