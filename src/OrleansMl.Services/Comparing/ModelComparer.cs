@@ -54,22 +54,8 @@ public sealed class ModelComparer(
         );
         using var first = sides[0];
         using var second = sides.ElementAtOrDefault(1);
-        var single = dataset
-            .Schema.Where(column => column.Kind is not (ColumnKind.Image or ColumnKind.Vector))
-            .ToList();
-        using var program =
-            document.Slices.Count == 0
-                ? null
-                : expressions.Prepare(
-                    single,
-                    [
-                        .. document.Slices.Select(slice => new RowExpression(
-                            slice.Key,
-                            slice.Value,
-                            ColumnKind.Text
-                        )),
-                    ]
-                );
+        var single = SliceColumns(dataset);
+        using var program = PrepareSlices(document, dataset);
         var outputs = sides[0].Outputs;
         OutputTally[] tallies =
         [
@@ -168,6 +154,25 @@ public sealed class ModelComparer(
         sides.ForEach(side => side.Dispose());
         return [.. sides.SelectMany(side => side.Inputs.FeatureSources ?? [])];
     }
+
+    /// <summary>Type-checks and compiles a comparison's slices; returns null if it has none.</summary>
+    /// <exception cref="InvalidInputException">A slice's expression is invalid.</exception>
+    internal IRowProgram? PrepareSlices(EvaluateDocument document, DatasetManifest dataset) =>
+        document.Slices.Count == 0
+            ? null
+            : expressions.Prepare(
+                SliceColumns(dataset),
+                [
+                    .. document.Slices.Select(slice => new RowExpression(
+                        slice.Key,
+                        slice.Value,
+                        ColumnKind.Text
+                    )),
+                ]
+            );
+
+    private static List<DatasetColumn> SliceColumns(DatasetManifest dataset) =>
+        [.. dataset.Schema.Where(column => FeatureColumns.Holds(column.Kind))];
 
     /// <summary>A version that is never right speaks another language than the data: anything would beat it.</summary>
     private static void RequireFit(
