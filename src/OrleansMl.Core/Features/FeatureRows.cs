@@ -50,10 +50,7 @@ public sealed class FeatureRows : IDisposable
             expressions.Add(where);
         }
         if (expressions.Count > 0)
-            _program = sql.Prepare(
-                [.. plan.Columns.Where(column => FeatureColumns.Holds(column.Kind))],
-                expressions
-            );
+            _program = sql.Prepare(plan.Columns, expressions);
     }
 
     /// <summary>Takes an event with its key; both are gone when it returns.</summary>
@@ -76,10 +73,7 @@ public sealed class FeatureRows : IDisposable
         IReadOnlyList<ColumnBatch>? computed;
         try
         {
-            computed = _program?.Run(
-                [.. columns.Where((_, i) => FeatureColumns.Holds(_plan.Columns[i].Kind))],
-                rows
-            );
+            computed = _program?.Run(columns, rows);
         }
         // A table can be fixed and imported again. An event stays in its topic, and must not block all later ones.
         catch (Contracts.InvalidInputException error) when (_plan.HasTopic)
@@ -90,8 +84,12 @@ public sealed class FeatureRows : IDisposable
                 return;
             }
             var half = rows / 2;
-            Read([.. columns.Select(column => Slice(column, 0..half))], half, take);
-            Read([.. columns.Select(column => Slice(column, half..rows))], rows - half, take);
+            Read([.. columns.Select((column, i) => Slice(column, i, 0..half))], half, take);
+            Read(
+                [.. columns.Select((column, i) => Slice(column, i, half..rows))],
+                rows - half,
+                take
+            );
             return;
         }
         Write(columns, computed, rows, take);
@@ -143,15 +141,19 @@ public sealed class FeatureRows : IDisposable
         bool IsMissing(int column, int row) => columns[column].Missing?[row] == true;
     }
 
-    private static ColumnBatch Slice(ColumnBatch column, Range rows) =>
-        new()
+    private ColumnBatch Slice(ColumnBatch column, int place, Range rows)
+    {
+        var width = _plan.Columns[place].Shape.Aggregate(1, (product, length) => product * length);
+        return new()
         {
             Numbers = column.Numbers?[rows],
             Integers = column.Integers?[rows],
             Booleans = column.Booleans?[rows],
             Texts = column.Texts?[rows],
+            Vectors = column.Vectors?[(rows.Start.Value * width)..(rows.End.Value * width)],
             Missing = column.Missing?[rows],
         };
+    }
 
     private int PlaceOf(DatasetColumn column) => _plan.Columns.ToList().IndexOf(column);
 }

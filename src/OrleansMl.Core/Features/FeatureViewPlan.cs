@@ -46,6 +46,13 @@ public sealed record FeatureViewPlan
     public bool IsColumn(RowExpression value) =>
         Columns.Any(column => column.Name == value.Sql && column.Kind == value.Kind);
 
+    /// <summary>Whether a feature is a vector column, whose text is a JSON array.</summary>
+    public bool IsArray(int feature) =>
+        Reader.Features[feature] is { Kind: ColumnKind.Text } planned
+        && Columns.Any(column =>
+            column.Kind is ColumnKind.Vector && column.Name == Values[planned.Value].Sql
+        );
+
     /// <summary>Plans a view over a table.</summary>
     /// <param name="view">The view.</param>
     /// <param name="table">The table's name, for errors.</param>
@@ -79,7 +86,11 @@ public sealed record FeatureViewPlan
                             && !view.EventId.Contains(column.Name)
                             && column.Name != known?.Name
                             && column.Name != FeatureColumns.Published
-                            && FeatureColumns.Holds(column.Kind)
+                            // A topic's events would all have to carry the vector, so there it must be listed.
+                            && (
+                                FeatureColumns.Holds(column.Kind)
+                                || (column.Kind is ColumnKind.Vector && view.Topic is null)
+                            )
                         )
                         .Select(column => new FeatureDocument { Name = column.Name }),
                 ];
@@ -111,6 +122,11 @@ public sealed record FeatureViewPlan
         }
         var identity = EventIdentity.Of(view, table, schema, values);
         var isSql = view.Where is not null || values.Exists(v => !schema.Any(c => c.Name == v.Sql));
+        var mentioned = values
+            .Select(value => value.Sql)
+            .Append(view.Where ?? "")
+            .SelectMany(sql => ColumnMentions.In(sql, schema))
+            .ToHashSet();
         return new FeatureViewPlan
         {
             Keys = keys,
@@ -127,13 +143,13 @@ public sealed record FeatureViewPlan
                     || column == time
                     || column == known
                     || identity.Columns.Contains(column)
-                    || values.Exists(value => value.Sql == column.Name)
+                    || mentioned.Contains(column)
                 ),
             ],
             Values = values,
             Where = view.Where is null
                 ? null
-                : new RowExpression("where", view.Where, ColumnKind.Boolean),
+                : new RowExpression("where", view.Where, ColumnKind.Boolean) { IsFilter = true },
             Reader = new FeatureReader(planned, Microseconds(view.Valid))
             {
                 IsStatic = time is null,
@@ -152,10 +168,13 @@ public sealed record FeatureViewPlan
             return feature.Value.All(c => char.IsLetterOrDigit(c) || c == '_')
                 ? throw FeatureColumns.Missing(table, schema, feature.Value)
                 : new RowExpression(feature.Name, feature.Value, FeatureTypes.KindOf(feature));
+        // SQL reads a vector as a JSON array, which is stored like any other text.
+        if (column.Kind is ColumnKind.Vector && feature.Take is FeatureTake.Last)
+            return new RowExpression(feature.Name, column.Name, ColumnKind.Text);
         return FeatureColumns.Holds(column.Kind)
             ? new RowExpression(feature.Name, column.Name, column.Kind)
             : throw new InvalidInputException(
-                $"'{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}, and can't be missing where nothing is known; leave it out of features."
+                $"'{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}, and a view can serve only single values and the latest vector; remove the feature or its aggregation."
             );
     }
 

@@ -2,19 +2,19 @@ using System.Text.Json;
 
 namespace OrleansMl.Gateway.Features;
 
-/// <summary>An ask as clients of Feast's feature server send it.</summary>
+/// <summary>A request in the format of Feast's feature server.</summary>
 internal sealed record FeastBody
 {
-    /// <summary>Such as <c>driver_stats:conv_rate</c>.</summary>
+    /// <summary>Feature references such as <c>driver_stats:conv_rate</c>.</summary>
     public IReadOnlyList<string> Features { get; init; } = [];
 
-    /// <summary>A group of features; not offered.</summary>
+    /// <summary>A model, for the features that it was trained on, or else a feature view.</summary>
     public string? FeatureService { get; init; }
 
-    /// <summary>Each key's values, one an entity.</summary>
+    /// <summary>Each key's values, one per row.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<JsonElement>> Entities { get; init; } =
         new Dictionary<string, IReadOnlyList<JsonElement>>();
 
-    /// <summary>Whether names begin with their view's: <c>driver_stats__conv_rate</c>.</summary>
+    /// <summary>Whether feature names begin with the view's name: <c>driver_stats__conv_rate</c>.</summary>
     public bool FullFeatureNames { get; init; }
 }

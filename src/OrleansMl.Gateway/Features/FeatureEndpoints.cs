@@ -63,11 +63,11 @@ internal static class FeatureEndpoints
             .TakesBody(typeof(FeatureReadBody))
             .Produces<FeatureReadAnswer>();
         routes
-            .MapPost("/get-online-features", ReadFeastAsync)
+            .MapPost("/get-online-features", FeastEndpoint.ReadAsync)
             .InArea("Features")
             .Needs(Permission.Read | Permission.Predict)
             .WithName("getOnlineFeatures")
-            .WithSummary("Read features as Feast's feature server answers them")
+            .WithSummary("Read features with the request and response of Feast's feature server")
             .TakesBody(typeof(FeastBody));
     }
 
@@ -133,81 +133,6 @@ internal static class FeatureEndpoints
         await context.Response.BodyWriter.WriteAsync(json.Written, context.RequestAborted);
     }
 
-    private static async Task<object> ReadFeastAsync(FeatureStore store, HttpContext context)
-    {
-        RequestBodies.RequireJson(context.Request);
-        using var bytes = await RequestBodies.ReadAsync(
-            context,
-            context.Options.MaxBodyBytes,
-            nameof(GatewayOptions.MaxBodyBytes)
-        );
-        // Its clients send more than is offered here.
-        var body =
-            JsonSerializer.Deserialize<FeastBody>(bytes.Span, FeastJson)
-            ?? throw RequestException.Invalid("The body is null: expected a JSON object.");
-        if (body.FeatureService is not null)
-            throw RequestException.Invalid(
-                "feature_service: there are no such groups here; name the features, such as 'driver_stats:conv_rate', or a whole view, 'driver_stats'."
-            );
-        var rows = body.Entities.Count == 0 ? 0 : body.Entities.Max(key => key.Value.Count);
-        FeatureStore.RequireRows(rows);
-        if (body.Entities.FirstOrDefault(key => key.Value.Count != rows) is { Key: { } uneven })
-            throw RequestException.Invalid(
-                $"entities: expected {rows} values of '{uneven}' as of the others, got {body.Entities[uneven].Count}."
-            );
-        var reading = await store.FindAsync(body.Features, context.RequestAborted);
-        var at = store.MomentOf(null);
-        var sink = new FeastSink(reading, rows);
-        for (; sink.Row < rows; sink.Row++)
-            reading.Read(
-                body.Entities.ToDictionary(key => key.Key, key => Text(key.Value[sink.Row])),
-                at,
-                sink,
-                sink.Tell
-            );
-        return new
-        {
-            metadata = new
-            {
-                feature_names = (string[])
-                    [
-                        .. body.Entities.Keys,
-                        .. reading.Features.Select(feature =>
-                            body.FullFeatureNames
-                                ? $"{feature.View}__{feature.Feature.Name}"
-                                : feature.Feature.Name
-                        ),
-                    ],
-            },
-            results = (object[])
-                [
-                    .. body.Entities.Values.Select(values =>
-                        Column(
-                            [.. values.Select(value => (object?)value)],
-                            [.. values.Select(_ => "PRESENT")],
-                            [.. values.Select(_ => FeastSink.Never)]
-                        )
-                    ),
-                    .. sink.Values.Select(
-                        (values, i) => Column(values, sink.Statuses[i], sink.Times[i])
-                    ),
-                ],
-        };
-
-        static object Column(object?[] values, string[] statuses, string[] times) =>
-            new
-            {
-                values,
-                statuses,
-                event_timestamps = times,
-            };
-    }
-
-    private static readonly JsonSerializerOptions FeastJson = new()
-    {
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-    };
-
     private static Dictionary<string, string?> Texts(IReadOnlyDictionary<string, JsonElement> row)
     {
         var texts = new Dictionary<string, string?>(row.Count);
@@ -216,7 +141,8 @@ internal static class FeatureEndpoints
         return texts;
     }
 
-    private static string? Text(JsonElement value) =>
+    /// <summary>A key's value as text.</summary>
+    internal static string? Text(JsonElement value) =>
         value.ValueKind switch
         {
             JsonValueKind.Null => null,

@@ -81,6 +81,11 @@ internal sealed class JsonFeatureSink(FeatureReading reading, PooledBufferWriter
 
     public void Text(int place, ReadOnlySpan<byte> utf8)
     {
+        if (reading.AreArrays[place])
+        {
+            Word(place, utf8);
+            return;
+        }
         var text = Name(place, (utf8.Length * MostOfByte) + 2, out var at);
         text[at++] = (byte)'"';
         JavaScriptEncoder.Default.EncodeUtf8(utf8, text[at..], out _, out var length);
@@ -91,7 +96,7 @@ internal sealed class JsonFeatureSink(FeatureReading reading, PooledBufferWriter
 
     private void Word(int place, ReadOnlySpan<byte> word)
     {
-        var text = Name(place, ValueSize, out var at);
+        var text = Name(place, word.Length, out var at);
         word.CopyTo(text[at..]);
         target.Advance(at + word.Length);
     }

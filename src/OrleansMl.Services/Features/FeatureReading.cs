@@ -21,6 +21,7 @@ public sealed class FeatureReading
                 )
             ),
         ];
+        AreArrays = [.. _parts.SelectMany(part => part.Asked.Select(part.View.View.IsArray))];
         Keys = [.. _parts.SelectMany(part => part.View.View.Keys).Distinct()];
     }
 
@@ -29,6 +30,9 @@ public sealed class FeatureReading
 
     /// <summary>The features with their views, in the order in which they were asked for.</summary>
     public IReadOnlyList<(string View, FeatureDescription Feature)> Features { get; }
+
+    /// <summary>For each of <see cref="Features"/>, whether its text is a JSON array.</summary>
+    public IReadOnlyList<bool> AreArrays { get; }
 
     /// <summary>The keys by which they are found.</summary>
     public IReadOnlyList<string> Keys { get; }

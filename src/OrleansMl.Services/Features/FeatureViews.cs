@@ -76,7 +76,15 @@ public sealed class FeatureViews(
                 FeatureColumns.Find($"{rows.Id}", rows.Schema, key);
         }
         var ownEventTime = view.FindOwnEventTime(rows, time);
-        var names = ask.Columns.Count > 0 ? ask.Columns : [.. view.Features.Select(f => f.Name)];
+        var names =
+            ask.Columns.Count > 0
+                ? ask.Columns
+                : [.. view.Features.Where((_, i) => !view.IsArray(i)).Select(f => f.Name)];
+        // A vector column cannot hold a missing value, which a row with an unknown key would need.
+        if (names.Count == 0 || names.Any(name => view.IsArray(view.PlaceOf(name))))
+            throw new InvalidInputException(
+                $"The array features of {view.Id} can be read online, but not joined to rows; choose other features, or an element such as json_extract(NAME, '$[0]')."
+            );
         return
         [
             .. names.Select(name =>
@@ -292,7 +300,18 @@ public sealed class FeatureViews(
             return new MetView(id, view)
             {
                 Keys = view.Keys,
-                Features = [.. plan.Reader.Features.Select(f => Describe(view, f.Name, f.Kind))],
+                Features =
+                [
+                    .. plan.Reader.Features.Select(
+                        (f, i) =>
+                            plan.IsArray(i)
+                                ? Describe(view, f.Name, f.Kind) with
+                                {
+                                    Text = "an array for online reads; left out of training sets",
+                                }
+                                : Describe(view, f.Name, f.Kind)
+                    ),
+                ],
                 Table = table,
                 Plan = plan,
             };

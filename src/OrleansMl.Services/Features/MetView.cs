@@ -62,6 +62,16 @@ internal sealed record MetView(string Id, FeatureViewDocument Document)
             ? Of?.FindOwnEventTime(rows, time)
             : OwnEvents.FindTimeColumn(Id, Plan, Table!, rows, time);
 
+    /// <summary>Whether a feature is a stored vector, whose text is a JSON array.</summary>
+    public bool IsArray(int place) =>
+        Of is null
+            ? Plan?.IsArray(place) == true
+            : Of
+                .Features.Where(
+                    (feature, i) => feature.Name == Expressions[place].Sql && Of.IsArray(i)
+                )
+                .Any();
+
     /// <summary>A feature's place.</summary>
     /// <exception cref="InvalidInputException">There is none of this name.</exception>
     public int PlaceOf(string feature)

@@ -20,7 +20,7 @@ internal sealed class SqliteRowProgram : IRowProgram
 
     private readonly SqliteConnection _database = new("Data Source=:memory:");
     private readonly sqlite3_stmt _statement;
-    private readonly (int Index, ColumnKind Kind)[] _inputs;
+    private readonly (int Index, DatasetColumn Column)[] _inputs;
     private readonly RowExpression[] _expressions;
     private RowExpression? _failed;
 
@@ -41,7 +41,7 @@ internal sealed class SqliteRowProgram : IRowProgram
             [
                 .. expressions.Select(each => Write(each.Source, each.Sql, writer)),
             ];
-            _inputs = [.. writer.Columns.Select(index => (index, columns[index].Kind))];
+            _inputs = [.. writer.Columns.Select(index => (index, columns[index]))];
             _statement = CreateTable(outputs);
         }
         catch
@@ -69,7 +69,7 @@ internal sealed class SqliteRowProgram : IRowProgram
         {
             for (var i = 0; i < _inputs.Length; i++)
             {
-                if (Bind(i + 1, _inputs[i].Kind, columns[_inputs[i].Index], row) != raw.SQLITE_OK)
+                if (Bind(i + 1, _inputs[i].Column, columns[_inputs[i].Index], row) != raw.SQLITE_OK)
                     throw RowError();
             }
 
@@ -81,6 +81,13 @@ internal sealed class SqliteRowProgram : IRowProgram
             raw.sqlite3_reset(_statement);
         }
         return results;
+    }
+
+    private static string JsonArray(DatasetColumn column, ColumnBatch values, int row)
+    {
+        var width = column.Shape.Aggregate(1, (product, length) => product * length);
+        var elements = new ArraySegment<float>(values.Vectors!, row * width, width);
+        return $"[{string.Join(',', elements.Select(each => float.IsFinite(each) ? FloatText.Of(each) : "null"))}]";
     }
 
     private string Write(RowExpression source, TypedSql expression, SqliteWriter writer)
@@ -101,6 +108,15 @@ internal sealed class SqliteRowProgram : IRowProgram
 
     private sqlite3_stmt CreateTable(List<string> outputs)
     {
+        var filter = Array.FindIndex(_expressions, expression => expression.IsFilter);
+        if (filter >= 0)
+            outputs =
+            [
+                .. outputs.Select(
+                    (sql, i) => i == filter ? sql : $"CASE WHEN e{filter} THEN {sql} END"
+                ),
+            ];
+
         var inputs = string.Concat(_inputs.Select((_, i) => $", c{i}"));
         var generated = string.Concat(outputs.Select((sql, i) => $", e{i} AS ({sql})"));
         Require(
@@ -122,9 +138,14 @@ internal sealed class SqliteRowProgram : IRowProgram
         return statement;
     }
 
-    private int Bind(int parameter, ColumnKind kind, ColumnBatch values, int row) =>
-        kind switch
+    private int Bind(int parameter, DatasetColumn column, ColumnBatch values, int row) =>
+        column.Kind switch
         {
+            ColumnKind.Vector => raw.sqlite3_bind_text(
+                _statement,
+                parameter,
+                JsonArray(column, values, row)
+            ),
             ColumnKind.Text when values.Texts![row] is { } text => raw.sqlite3_bind_text(
                 _statement,
                 parameter,

@@ -181,6 +181,22 @@ public sealed class SqliteRowExpressionsTests
     }
 
     [Fact]
+    public void A_row_that_the_filter_excludes_cannot_fail_another_expression()
+    {
+        using var program = new SqliteRowExpressions().Prepare(
+            Columns[2..3],
+            [
+                new("zip", "CAST(city AS INTEGER)", ColumnKind.Number),
+                new("where", "city <> 'Oslo'", ColumnKind.Boolean) { IsFilter = true },
+            ]
+        );
+
+        var results = program.Run([new() { Texts = ["Oslo", "0150", null] }], 3);
+
+        Assert.Equal([double.NaN, 150, double.NaN], results[0].Numbers!);
+    }
+
+    [Fact]
     public void Any_sequence_of_tokens_is_computed_or_rejected_as_invalid_input()
     {
         string[] tokens =

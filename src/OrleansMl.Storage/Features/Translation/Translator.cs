@@ -181,7 +181,7 @@ internal sealed class Translator(IReadOnlyList<DatasetColumn> columns)
             ColumnKind.Number => SqlType.Double,
             ColumnKind.Integer => SqlType.Integer,
             ColumnKind.Boolean => SqlType.Boolean,
-            ColumnKind.Text => SqlType.Text,
+            ColumnKind.Text or ColumnKind.Vector => SqlType.Text,
             ColumnKind.Date => SqlType.DateOrTimestamp,
             var other => throw new SqlExpressionException(
                 $"the column '{name}' holds {FeatureColumns.Describe(other)}, which SQL cannot read"
