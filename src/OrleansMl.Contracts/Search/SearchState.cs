@@ -90,4 +90,7 @@ public sealed record SearchState
 
     /// <summary>The findings of the leakage and sanity checks of the final model; null until it is trained.</summary>
     public IReadOnlyList<Training.TrainingWarning>? Warnings { get; init; }
+
+    /// <summary>Whether trials are validated on rows later than their training rows.</summary>
+    public bool IsValidatedByTime { get; init; }
 }

@@ -60,7 +60,7 @@ public sealed class Leaderboard
                 Math.Abs(trial.Metrics[metric] - done[0].Metrics[metric]) <= error
             );
             return level > 1
-                ? $"The first {level} lie within what {State.Folds} parts of the rows can tell ({metric} ± {Text(error)})."
+                ? $"The first {level} are within the noise of {State.Folds} folds ({metric} ± {Text(error)})."
                 : null;
         }
     }

@@ -69,6 +69,7 @@ public static class SearchSubject
             Folds = config.CrossValidation is { } parts ? parts.Tried ?? parts.Folds : 1,
             Rows = DefaultSpaces.LearntRows(dataset),
             Parallel = ask.Parallel ?? slots,
+            IsValidatedByTime = (config.CrossValidation?.Time ?? dataset.Splits.Time) is not null,
             HasNumbers = config.Outputs[0].Type is FeatureType.Number,
         };
     }

@@ -20,6 +20,9 @@ public sealed class SearchEnd(
     /// <summary>Trials that may become part of the model.</summary>
     private const int Candidates = 12;
 
+    /// <summary>How many folds by time score the final model if the trials used only one.</summary>
+    private const int FinalPeriods = 3;
+
     private const string Answers = "answers.";
 
     /// <summary>What it takes to train models as long as they took before, and once more on all rows.</summary>
@@ -56,16 +59,16 @@ public sealed class SearchEnd(
         var members = chosen
             .Select(choice => (SpaceOf(choice.Trial), choice.Trial, choice.Weight))
             .ToList();
-        // If time is short, the final model is scored on the first of the same folds.
-        var folds = SearchSubject.ConfigOf(spaces[0].Space).CrossValidation!;
-        var parts =
-            SecondsOf(chosen.Select(choice => choice.Trial)) > left.TotalSeconds && state.Folds > 1
-                ? SearchFolds.Write(folds with { Tried = 1 })
-                : null;
+        var folds = FinalFolds(
+            state,
+            ask,
+            spaces[0],
+            left.TotalSeconds / SecondsOf(chosen.Select(choice => choice.Trial))
+        );
         return state with
         {
             Chosen = chosen.ToDictionary(choice => choice.Trial.Number, choice => choice.Weight),
-            Configuration = FoundConfiguration.Write(members, parts),
+            Configuration = FoundConfiguration.Write(members, folds),
         };
 
         NamedSpace SpaceOf(SearchTrial trial) => spaces.Single(space => space.Name == trial.Space);
@@ -114,6 +117,28 @@ public sealed class SearchEnd(
             Notes = [.. state.Notes, .. run.Notes],
             Warnings = run.Warnings,
         };
+    }
+
+    /// <summary>Returns the final model's cross-validation as YAML; null if it is that of the trials.</summary>
+    /// <param name="state">The search.</param>
+    /// <param name="ask">Its document.</param>
+    /// <param name="space">Any of its spaces.</param>
+    /// <param name="headroom">The remaining time, as a multiple of what the trials' folds and the final training take.</param>
+    private static string? FinalFolds(
+        SearchState state,
+        SearchDocument ask,
+        NamedSpace space,
+        double headroom
+    )
+    {
+        var folds = SearchSubject.ConfigOf(space.Space).CrossValidation!;
+        if (state.Folds > 1)
+            return headroom < 1 ? SearchFolds.Write(folds with { Tried = 1 }) : null;
+
+        // Scores vary between periods, and the latest one chose the model. Earlier periods make the estimate steadier.
+        return state.IsValidatedByTime && ask.Training is null && headroom >= 2
+            ? SearchFolds.Write(folds with { Tried = Math.Min(FinalPeriods, folds.Folds) })
+            : null;
     }
 
     /// <summary>The least that training it again takes: on a part of all rows, and on all.</summary>

@@ -48,7 +48,7 @@ public sealed class LeakageChecksTests : IDisposable
             type
         );
 
-        Assert.Equal(leaks.Keys, warnings.Select(warning => warning.Column));
+        Assert.Equal(leaks.Keys, warnings.Select(warning => warning.Column).Distinct());
     }
 
     [Fact]
@@ -66,7 +66,8 @@ public sealed class LeakageChecksTests : IDisposable
 
         var warnings = await CheckAsync(lines, "binary");
 
-        Assert.Equal(["patient", "chart"], warnings.Select(warning => warning.Column));
+        Assert.Equal(["patient", "chart"], warnings.Select(warning => warning.Column).Distinct());
+        Assert.Contains(warnings, warning => warning.Code == TrainingWarningCodes.GroupLeakage);
         Assert.All(warnings, warning => Assert.Contains("--group", warning.Message));
         Assert.Empty(await CheckAsync(lines, "binary", new SplitPolicy { Group = "patient" }));
     }
