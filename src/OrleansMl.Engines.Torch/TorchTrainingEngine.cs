@@ -144,7 +144,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 Progress = trainer.Progress,
                 TrainingSeconds = trainer.Seconds,
             };
-        var evaluations = trainer.Evaluate();
+        var evaluations = trainer.Evaluate().WithKeys(KeyColumns.Of(plan, job.Dataset));
         var files = new ModelFiles(job.ScratchDirectory);
         trainer.Write(files);
         return new TrainingOutcome
@@ -167,6 +167,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                         .. LeakageChecks
                             .Run(_reader, job, plan, evaluations, observer.Stop)
                             .Select(copies.Revise),
+                        .. ThresholdTuning.Warnings(trainer.Model),
                     ],
             Notes =
             [

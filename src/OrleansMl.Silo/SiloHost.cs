@@ -182,7 +182,10 @@ internal static class SiloHost
                 options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Train) ? 2 : 0;
             }
         );
-        services.AddWork<EvaluateWork>(EvaluateWork.Kind, options => options.Slots = Serving);
+        services.AddWork<EvaluateWork>(
+            EvaluateWork.Kind,
+            options => (options.Slots, options.Version) = (Serving, 2)
+        );
         services.AddWork<PromoteWork>(PromoteWork.Kind, options => options.Slots = Serving);
         services.AddOrleansMlFeatures(options =>
             options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Train) ? 1 : 0

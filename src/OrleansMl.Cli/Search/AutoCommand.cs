@@ -50,7 +50,7 @@ internal static class AutoCommand
         );
         var metric = command.Option<string[]>(
             "--optimize METRIC",
-            "What is to be good, such as accuracy, roc_auc or mae. Default: log_loss, of numbers rmse."
+            "What is to be good, such as roc_auc, pr_auc or mae. Default: log_loss, of numbers rmse."
         );
         var seed = command.Option(
             "--seed",
@@ -71,11 +71,17 @@ internal static class AutoCommand
             "--features VIEW",
             "A feature view to join to the rows point-in-time; repeatable or comma-separated."
         );
+        var threshold = ThresholdOption.AddTo(command);
+        var positive = command.Option<string?>(
+            "--positive-class LABEL",
+            "Of two classes, the one that the threshold, precision, recall and pr_auc refer to. Default: true, yes or 1, else the rarer one."
+        );
         var table = TableFlags.AddTo(command);
         return command.Runs(async session =>
         {
             var began = session.Environment.TimeProvider.GetTimestamp();
             var seconds = SecondsOf(session.Get(budget));
+            var goal = ThresholdOption.Parse(session.Get(threshold));
             var import = new AutoImport(
                 session,
                 session.Get(name),
@@ -101,6 +107,8 @@ internal static class AutoCommand
                         ["seed"] = session.Get(seed),
                         ["model"] = session.Get(model),
                         ["optimize"] = session.Get(metric),
+                        ["threshold"] = goal,
+                        ["positive_class"] = session.Get(positive),
                         ["time"] = session.Get(time),
                         ["group"] = session.Get(group),
                         ["except"] = ColumnsOf(session.Get(except) ?? [], dataset),

@@ -70,6 +70,7 @@ internal static class SearchText
 
         if (board.Level is { } level)
             session.Line(level);
+        EvaluationText.ShowIntervals(session, state);
         foreach (var failed in state.Trials.Where(trial => trial.Error is not null).Take(3))
             session.Line($"trial {failed.Number} ({failed.Space}): {failed.Error}");
         foreach (var note in state.Notes)

@@ -65,7 +65,11 @@ internal sealed class EvaluationReport
         // The version is pinned: an alias that moves meanwhile must not mix two models' answers.
         var client = session.Client.Model(version.Id.Name, $"{version.Id.Version}");
         var began = session.Environment.TimeProvider.GetTimestamp();
-        var tally = new EvaluationTally(output, TrainedOutputs.Find(version, output.Output.Name));
+        var tally = new EvaluationTally(
+            output,
+            TrainedOutputs.Find(version, output.Output.Name),
+            new ExampleKeys(version.Evaluations.ElementAtOrDefault(0))
+        );
         await foreach (
             var example in source.PredictAsync(client, signature, output, session.Stopping)
         )

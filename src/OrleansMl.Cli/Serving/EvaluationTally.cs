@@ -11,7 +11,8 @@ namespace OrleansMl.Cli.Serving;
 /// <summary>Scores answers with the metrics of training.</summary>
 /// <param name="output">The output that is scored.</param>
 /// <param name="trained">What training stored about it; null for an imported model or one from an earlier release.</param>
-internal sealed class EvaluationTally(ScoredOutput output, OutputSummary? trained)
+/// <param name="keys">Collects the groups and times of the scored rows.</param>
+internal sealed class EvaluationTally(ScoredOutput output, OutputSummary? trained, ExampleKeys keys)
 {
     private static readonly string[] Truths = ["false", "true"];
 
@@ -24,7 +25,6 @@ internal sealed class EvaluationTally(ScoredOutput output, OutputSummary? traine
     /// <summary>Whether each label was right: gives accuracy its interval where there are no probabilities.</summary>
     private readonly BinaryMetrics _hits = new();
     private readonly NumberMetrics _number = new(OutputBaseline.Of(trained), trained?.Quantile);
-    private readonly RowKeys _keys = new();
     private readonly CategoryMetrics? _category =
         output.Type is FeatureType.Category && output.Labels.Count > 1 && output.Scores is not null
             ? new CategoryMetrics(output.Labels.Count)
@@ -68,7 +68,7 @@ internal sealed class EvaluationTally(ScoredOutput output, OutputSummary? traine
     public void Add(ScoredExample example)
     {
         if (TryAdd(example))
-            _keys.Add(example.Group, example.Time);
+            keys.Add(example);
         else
             WithoutTruth++;
     }
@@ -101,7 +101,7 @@ internal sealed class EvaluationTally(ScoredOutput output, OutputSummary? traine
         string? Method
     ) ComputeIntervals(IReadOnlyDictionary<string, double> metrics)
     {
-        var estimator = new MetricIntervals(_keys.ToDependence());
+        var estimator = new MetricIntervals(keys.ToDependence());
         var intervals = (Metrics ?? _hits).ComputeIntervals(estimator, metrics);
         return (intervals, intervals.Count > 0 ? estimator.Method : null);
     }

@@ -14,9 +14,6 @@ internal readonly record struct ScoredExample(
     double? Value
 )
 {
-    /// <summary>The row's value in the group column; null when there is no such column, or no value.</summary>
-    public string? Group { get; init; }
-
-    /// <summary>The row's value in the time column, as a number that keeps the order; null when there is no such column, or no value.</summary>
-    public double? Time { get; init; }
+    /// <summary>An object with the row's values by column, as they were written; null for examples that are not rows of a table.</summary>
+    public JsonElement? Values { get; init; }
 }

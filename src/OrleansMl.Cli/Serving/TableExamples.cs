@@ -84,7 +84,10 @@ internal sealed class TableExamples(
                 yield return output.Score(
                     truth,
                     prediction.Deserialize<Prediction>(ContractsJson.Options)!
-                );
+                ) with
+                {
+                    Values = row.GetProperty("values"),
+                };
                 continue;
             }
             Unanswered++;

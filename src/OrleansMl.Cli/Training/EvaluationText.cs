@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Cli.Training;
@@ -54,6 +55,24 @@ internal static class EvaluationText
             session,
             evaluations.LastOrDefault(e => e.IntervalMethod is not null)?.IntervalMethod
         );
+    }
+
+    /// <summary>Prints the main scores of a search's final model, with their intervals.</summary>
+    public static void ShowIntervals(CliSession session, SearchState search)
+    {
+        if (search.ConfidenceIntervals.Count == 0)
+            return;
+
+        session.Table(
+            TextFormat.OrderMetrics(search.ConfidenceIntervals.Keys).Take(MostMetrics),
+            ("metric", metric => metric),
+            (
+                $"{search.Version}",
+                metric => Score(search.Scores, search.ConfidenceIntervals, metric)
+            ),
+            ("baseline", metric => Score(search.Baseline, null, metric))
+        );
+        ShowMethod(session, search.IntervalMethod);
     }
 
     /// <summary>Formats a metric with its interval, such as <c>0.8388 [0.7912, 0.8801]</c>. Returns an empty string for a missing metric.</summary>

@@ -81,4 +81,12 @@ public sealed record Evaluation
         get => field ?? ReadOnlyDictionary<string, OutputSummary>.Empty;
         init;
     }
+
+    /// <summary>The column whose values tie rows into groups. Later evaluations of the version allow for it too. Null: there is none.</summary>
+    [Id(14)]
+    public string? GroupColumn { get; init; }
+
+    /// <summary>The column with each row's time. Later evaluations of the version allow for it too. Null: there is none.</summary>
+    [Id(15)]
+    public string? TimeColumn { get; init; }
 }

@@ -18,7 +18,17 @@ public static class TrainingWarningCodes
     /// <summary>An entity's rows have similar targets and occur on both sides of the split.</summary>
     public const string GroupLeakage = "group_leakage";
 
+    /// <summary>A tuned decision threshold misses its target, predicts one class only, or rests on too few rows.</summary>
+    public const string DecisionThreshold = "decision_threshold";
+
     /// <summary>Every code. Promotion rules may name only these.</summary>
     public static IReadOnlyList<string> All { get; } =
-    [TargetLeakage, TrainTestOverlap, Overfitting, TemporalLeakage, GroupLeakage];
+    [
+        TargetLeakage,
+        TrainTestOverlap,
+        Overfitting,
+        TemporalLeakage,
+        GroupLeakage,
+        DecisionThreshold,
+    ];
 }

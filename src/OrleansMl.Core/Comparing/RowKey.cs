@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Comparing;
@@ -7,15 +8,17 @@ namespace OrleansMl.Core.Comparing;
 /// <summary>A row's values in its dataset's group and time columns; null where it has none.</summary>
 internal readonly record struct RowKey(string? Group, double? Time)
 {
-    /// <summary>Reads a row's key. Returns null when the dataset has neither column.</summary>
+    /// <summary>Reads a row's key from the dataset's columns, or else from those of the version's training. Returns null when there are none.</summary>
     public static RowKey? Of(
-        SplitPolicy splits,
+        DatasetManifest dataset,
+        ModelVersionSnapshot version,
         IReadOnlyDictionary<string, ColumnBatch> columns,
         int row
     )
     {
-        var groups = splits.Group is null ? null : columns.GetValueOrDefault(splits.Group);
-        var times = splits.Time is null ? null : columns.GetValueOrDefault(splits.Time);
+        var training = version.Evaluations.ElementAtOrDefault(0);
+        var groups = columns.GetValueOrDefault(dataset.Splits.Group ?? training?.GroupColumn ?? "");
+        var times = columns.GetValueOrDefault(dataset.Splits.Time ?? training?.TimeColumn ?? "");
         if (groups is null && times is null)
             return null;
 

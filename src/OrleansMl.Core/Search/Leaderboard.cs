@@ -15,6 +15,7 @@ public sealed class Leaderboard
     [
         MetricNames.Accuracy,
         MetricNames.RocAuc,
+        MetricNames.PrAuc,
         MetricNames.R2,
     ];
 

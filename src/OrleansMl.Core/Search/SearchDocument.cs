@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Search;
 
@@ -64,6 +65,22 @@ public sealed record SearchDocument
     )]
     [Form(typeof(ShortListRule), typeof(FeatureAsk), 1, TrainingSetDocument.MaxViews)]
     public IReadOnlyList<FeatureAsk> Features { get; init; } = [];
+
+    /// <summary>The decision threshold, without a configuration.</summary>
+    [Key(
+        "The decision threshold of a target with two classes, if there is no training configuration: fixed, or tuned on out-of-fold predictions.",
+        Unset = "0.5"
+    )]
+    [Form(typeof(ThresholdRule))]
+    public ThresholdConfig? Threshold { get; init; }
+
+    /// <summary>The positive class, without a configuration.</summary>
+    [Key(
+        "The positive class of a category target with two classes, if there is no training configuration.",
+        Unset = "true, yes or 1; otherwise the rarer class"
+    )]
+    [Text("a label", 1_000)]
+    public string? PositiveClass { get; init; }
 
     /// <summary>Model that the best is registered under.</summary>
     [Key(

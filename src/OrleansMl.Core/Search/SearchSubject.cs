@@ -50,7 +50,7 @@ public static class SearchSubject
         var spaces = SpacesOf(ask, dataset, model);
         // What can't be trained is said before anything waits for it.
         var config = ConfigOf(spaces[0].Space);
-        _ = TrainingPlanner.Plan(config, dataset);
+        SearchThreshold.Check(ask, TrainingPlanner.Plan(config, dataset).Model);
         var known = MetricNames.For([.. config.Outputs.Select(o => (o.Name, o.Type))]);
         foreach (var metric in ask.Optimize.Where(metric => !known.Contains(metric)))
             throw new InvalidInputException(

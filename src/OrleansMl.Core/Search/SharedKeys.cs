@@ -87,11 +87,11 @@ internal sealed class SharedKeys
         return $"{{ {string.Join(", ", keys)} }}";
     }
 
-    private static string Write((string Column, string Name, FeatureType Type) output)
+    private string Write((string Column, string Name, FeatureType Type) output)
     {
         var column =
             output.Column == output.Name ? "" : $", column: {SearchFolds.Quote(output.Column)}";
-        return $"{{ name: {output.Name}{column}, type: {$"{output.Type}".ToLowerInvariant()} }}";
+        return $"{{ name: {output.Name}{column}, type: {$"{output.Type}".ToLowerInvariant()}{SearchThreshold.KeysFor(_ask, output.Type)} }}";
     }
 
     private static string Write(IEnumerable<string> columns) =>

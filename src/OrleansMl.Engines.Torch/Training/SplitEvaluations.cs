@@ -16,11 +16,20 @@ internal static class SplitEvaluations
             ? evaluation
             : metrics.WithIntervals(
                 evaluation,
-                DependenceOf(table, Enumerable.Range(0, table.Rows))
+                DependenceOf(table, [.. Enumerable.Range(0, table.Rows)])
             );
     }
 
     /// <summary>Returns the groups and times of some rows of a table.</summary>
-    public static RowDependence DependenceOf(SplitTable table, IEnumerable<int> rows) =>
-        RowDependence.None;
+    public static RowDependence DependenceOf(SplitTable table, int[] rows) =>
+        new() { Groups = Read(table.Groups, rows), Times = Read(table.Times, rows) };
+
+    /// <summary>Records the group and time columns, so that later evaluations of the version find them.</summary>
+    public static List<Evaluation> WithKeys(
+        this IEnumerable<Evaluation> evaluations,
+        KeyColumns keys
+    ) => [.. evaluations.Select(e => e with { GroupColumn = keys.Group, TimeColumn = keys.Time })];
+
+    private static double[]? Read(RowStore<double>? keys, int[] rows) =>
+        keys is null ? null : Array.ConvertAll(rows, row => keys[row][0]);
 }

@@ -95,7 +95,9 @@ public sealed class ModelComparer(
                         answers.Add(
                             await AskAsync(side, columns, inputs.Read(rows), cancellationToken)
                         );
-                    unanswered += rows.Count(row => !Add(tallies, answers, parts, row));
+                    unanswered += rows.Count(row =>
+                        !Add(tallies, answers, parts, row, RowKey.Of(dataset, model, columns, row))
+                    );
                     await report(done += rows.Length);
                 }
             }
@@ -196,7 +198,8 @@ public sealed class ModelComparer(
         OutputTally[] tallies,
         List<Dictionary<int, JudgedAnswer>[]> answers,
         IReadOnlyList<ColumnBatch>? parts,
-        int row
+        int row,
+        RowKey? key
     )
     {
         var isAnswered = true;
@@ -207,7 +210,8 @@ public sealed class ModelComparer(
             if (!answers[0][i].TryGetValue(row, out var answer))
                 isAnswered &= beside is null;
             else if (answers.Count == 1 || beside is not null)
-                tallies[i].Add(answer, beside, slice => parts![slice].Texts![row]);
+                tallies[i]
+                    .Add(answer with { Key = key }, beside, slice => parts![slice].Texts![row]);
         }
         return isAnswered;
     }

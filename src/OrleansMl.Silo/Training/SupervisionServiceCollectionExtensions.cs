@@ -73,6 +73,7 @@ internal static class SupervisionServiceCollectionExtensions
             {
                 options.Slots = _ => trials.Spare;
                 options.QueueLimit = 10_000;
+                options.Version = 2;
             }
         );
         services.AddSingleton(provider => new WorkerSupervisor(

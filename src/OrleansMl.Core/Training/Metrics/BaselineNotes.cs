@@ -48,9 +48,7 @@ public static class BaselineNotes
         var statistics = dataset.Statistics.FirstOrDefault(s => s.Split == "train")?.Columns ?? [];
         return
         [
-            .. model
-                .Heads.SelectMany(head => ClassNotes(head, judge, model.Heads.Count))
-                .OfType<string>(),
+            .. model.Heads.SelectMany(head => ClassNotes(head, judge, model.Heads.Count)),
             .. model
                 .Heads.Where(head => judge.BeatsBaseline.TryGetValue(head.Name, out var b) && !b)
                 .Select(head =>
@@ -89,7 +87,7 @@ public static class BaselineNotes
         }
     }
 
-    private static IEnumerable<string?> ClassNotes(HeadPlan head, Evaluation judge, int heads)
+    private static IEnumerable<string> ClassNotes(HeadPlan head, Evaluation judge, int heads)
     {
         if (
             judge.Outputs.TryGetValue(head.Name, out var summary)
@@ -105,10 +103,7 @@ public static class BaselineNotes
                 ? $"{imbalance} To trade precision for recall, set the output's threshold, for example threshold: f1."
                 : imbalance;
         if (head.Threshold is { } threshold)
-        {
             yield return ThresholdTuning.Describe(head.Name, threshold);
-            yield return threshold.Warning;
-        }
 
         // A good ranking hides probabilities that are far off. Class weights shift them on purpose.
         var logLoss = MetricNames.Prefix(head.Name, heads) + MetricNames.LogLoss;

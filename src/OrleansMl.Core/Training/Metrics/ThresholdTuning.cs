@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using static OrleansMl.Core.Training.Metrics.RankedScores;
@@ -71,6 +72,20 @@ public static class ThresholdTuning
                 ),
             ],
         };
+    }
+
+    /// <summary>Returns a warning for each tuned threshold that does not do what was asked.</summary>
+    public static IEnumerable<TrainingWarning> Warnings(ModelPlan model)
+    {
+        ArgumentNullException.ThrowIfNull(model);
+        return model
+            .Heads.Where(head => head.Threshold?.Warning is not null)
+            .Select(head => new TrainingWarning
+            {
+                Code = TrainingWarningCodes.DecisionThreshold,
+                Column = head.Column,
+                Message = head.Threshold!.Warning!,
+            });
     }
 
     /// <summary>States an output's threshold and where it comes from, in a sentence.</summary>

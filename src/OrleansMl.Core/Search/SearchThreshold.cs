@@ -1,0 +1,54 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+
+namespace OrleansMl.Core.Search;
+
+/// <summary>Passes a search's decision threshold and positive class on to the outputs of its default spaces.</summary>
+internal static class SearchThreshold
+{
+    /// <summary>Returns the keys that an output gains, each with a comma before it.</summary>
+    public static string KeysFor(SearchDocument search, FeatureType type)
+    {
+        var keys = "";
+        if (search.Threshold is { } threshold && type is FeatureType.Binary or FeatureType.Category)
+            keys += $", threshold: {Write(threshold)}";
+        if (search.PositiveClass is { } positive && type is FeatureType.Category)
+            keys += $", positive_class: {SearchFolds.Quote(positive)}";
+        return keys;
+    }
+
+    /// <summary>Rejects keys that would have no effect, and metrics that need two classes.</summary>
+    /// <exception cref="InvalidInputException">The search has one.</exception>
+    public static void Check(SearchDocument search, ModelPlan model)
+    {
+        if (search.Training is not null && search is not { Threshold: null, PositiveClass: null })
+            throw new InvalidInputException(
+                "search: threshold and positive_class apply only without training. In a training configuration, set them on the output."
+            );
+        if (
+            search.Threshold is not null
+            && model.Heads.All(head => head is { Threshold: null, ThresholdGoal: null })
+        )
+            throw new InvalidInputException(
+                $"search: threshold: expected a target with two classes, which '{model.Heads[0].Column}' is not; remove the threshold."
+            );
+        if (search.PositiveClass is not null && model.Heads.All(head => head.PositiveClass is null))
+            throw new InvalidInputException(
+                "search: positive_class: expected a category target with two classes. The positive class of a boolean or 0/1 target is always true."
+            );
+        if (ThresholdPlanner.FindUndefined(model, search.Optimize) is { } problem)
+            throw new InvalidInputException($"search: optimize: {problem}");
+    }
+
+    private static string Write(ThresholdConfig threshold) =>
+        threshold switch
+        {
+            { Value: { } value } => $"{value}",
+            { Maximize: { } metric } => metric,
+            { Recall: { } recall } => $"{{ recall: {recall} }}",
+            { Precision: { } precision } => $"{{ precision: {precision} }}",
+            _ =>
+                $"{{ false_positive_cost: {threshold.FalsePositiveCost ?? 1}, false_negative_cost: {threshold.FalseNegativeCost ?? 1} }}",
+        };
+}
