@@ -1,4 +1,5 @@
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Export.Ir;

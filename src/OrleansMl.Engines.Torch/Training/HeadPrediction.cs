@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
 using TorchSharp;

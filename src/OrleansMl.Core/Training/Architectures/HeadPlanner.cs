@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures.Layers;
+using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 

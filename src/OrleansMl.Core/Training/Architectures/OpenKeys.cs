@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Trees;
 

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
-namespace OrleansMl.Core.Training.Architectures;
+namespace OrleansMl.Core.Training.Architectures.Regression;
 
 /// <summary>Decides which regression targets would lose digits in single precision.</summary>
 internal static class TargetPrecision

@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Training.Architectures;
+namespace OrleansMl.Core.Training.Architectures.Regression;
 
 /// <summary>
 /// Finds outputs that predict quantiles of one column. They are fitted independently and may cross, so each row's predictions are sorted.
