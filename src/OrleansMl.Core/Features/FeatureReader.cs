@@ -82,23 +82,33 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
         KeyTimelines? timelines
     )
     {
-        var at = moment.At;
-        var window = new Window(FeatureTake.Last, 0, default, null, gap, moment.IsExclusive);
-        var end = events.Find(at) + 1;
-        if (window.MinimumAge > 0)
-            end = Math.Min(end, events.HappenedBy(at - window.MinimumAge));
-
-        // Nearly always the first event that is tried; corrected and late events are skipped.
-        var near = Math.Max(0, end - ShortScan);
-        var index = WindowScan.FindLast(events, at, near, end);
-        if (index < 0)
-            index = (int)Evaluate(events, window, at, 0, near, timelines);
+        var index = events.Find(moment.At);
+        if (index >= 0 && (gap > 0 || moment.IsExclusive || events.ReplacedAt(index) <= moment.At))
+            index = FindLastInWindow(events, moment, gap, index + 1, timelines);
         if (index < 0)
             return (FeatureStatus.Unseen, index, 0);
 
         var time = events.TimeOf(index);
-        var isExpired = at - gap - time > validFor;
+        var isExpired = moment.At - gap - time > validFor;
         return (isExpired ? FeatureStatus.Outdated : FeatureStatus.Known, index, time);
+    }
+
+    /// <summary>Finds the newest event before <paramref name="end"/> that is old enough and current; -1: there is none.</summary>
+    private static int FindLastInWindow(
+        in FeatureBlock events,
+        FeatureMoment moment,
+        long gap,
+        int end,
+        KeyTimelines? timelines
+    )
+    {
+        var window = new Window(FeatureTake.Last, 0, default, null, gap, moment.IsExclusive);
+        end = Math.Min(end, events.HappenedBy(moment.At - window.MinimumAge));
+
+        // Nearly always the first event that is tried; corrected and late events are skipped.
+        var near = Math.Max(0, end - ShortScan);
+        var index = WindowScan.FindLast(events, moment.At, near, end);
+        return index >= 0 ? index : (int)Evaluate(events, window, moment.At, 0, near, timelines);
     }
 
     private static long Evaluate(
