@@ -54,8 +54,9 @@ public sealed class ContinuedTrainingTests : IDisposable
         var before = test.Parts.Single(part => part is { From: 1, Until: 1 });
         var then = start.Outcome.Evaluations.Single(e => e.Split == "test");
         Assert.Equal(then.Examples, before.Examples);
-        foreach (var (metric, value) in then.Metrics)
-            Assert.Equal(value, before.Before[metric], 0.0001);
+        // The metrics of a positive class exist only while there are two classes.
+        foreach (var metric in new[] { "loss", "log_loss", "accuracy", "macro_f1" })
+            Assert.Equal(then.Metrics[metric], before.Before[metric], 0.0001);
         Assert.Equal(0, test.Metrics["forgetting"]);
         // It never gave the class that it didn't know.
         Assert.Equal(0, test.RecallBefore["elder"]);

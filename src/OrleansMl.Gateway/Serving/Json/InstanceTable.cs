@@ -94,7 +94,7 @@ internal sealed class InstanceTable
                     : Find(ref cursor.Reader, place, index, byInputName);
             if (_given[input] == index + 1)
                 throw new InvalidInputException(
-                    $"{InstanceReader.Instances}[{index}]: '{_columns[input].Name}' is given twice."
+                    $"{InstanceReader.Instances}[{index}]: '{NameOf(input)}' is given twice."
                 );
             _given[input] = index + 1;
             given++;
@@ -158,13 +158,18 @@ internal sealed class InstanceTable
             {
                 var reason = TensorElements.NoMissing(_inputs[i].Signature.Datatype);
                 throw new InvalidInputException(
-                    $"{InstanceReader.Instances}[{index}]: '{_columns[i].Name}' is missing; expected {Names()}. {char.ToUpperInvariant(reason[0])}{reason[1..]}."
+                    $"{InstanceReader.Instances}[{index}]: '{NameOf(i)}' is missing; expected {Names()}. {char.ToUpperInvariant(reason[0])}{reason[1..]}."
                 );
             }
         }
     }
 
+    // Where an input's name is another input's column, only column names say which one is meant.
+    private string NameOf(int input) =>
+        (_inputs.HasAmbiguousNames ? _inputs[input].Signature.Column : null)
+        ?? _columns[input].Name;
+
     private string Names() =>
-        string.Join(", ", _columns.Take(MaxNamed).Select(column => $"'{column.Name}'"))
+        string.Join(", ", _columns.Take(MaxNamed).Select((_, input) => $"'{NameOf(input)}'"))
         + (_columns.Length > MaxNamed ? $" and {_columns.Length - MaxNamed} more" : "");
 }
