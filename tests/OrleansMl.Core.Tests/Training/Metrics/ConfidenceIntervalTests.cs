@@ -83,7 +83,8 @@ public sealed class ConfidenceIntervalTests
         var timed = Coverage(OfNumbers, () => TwoPeriods(times));
         var naive = Coverage(OfNumbers, () => TwoPeriods(RowDependence.None));
 
-        Assert.All(timed, metric => Assert.InRange(metric.Value, 0.92, 1));
+        // Eight periods cannot show all of a drift this slow, so the coverage stays a little below 95%.
+        Assert.All(timed, metric => Assert.InRange(metric.Value, 0.87, 0.99));
         Assert.All(naive, metric => Assert.InRange(metric.Value, 0, 0.5));
 
         // The size of the errors drifts from day to day, with a memory of about ten days.

@@ -72,9 +72,9 @@ public sealed class MetricIntervals
     }
 
     /// <summary>
-    /// Widens a variance so that the interval covers the score of a later period of the same length, like the prediction interval of a
-    /// random-effects meta-analysis. The evaluated periods differ by more than their sampling noise when the data drifts. Drift persists, so
-    /// that excess does not average out, and it counts twice, as the noise does: once for these rows and once for the later ones.
+    /// Widens a variance so that the interval covers the score of a later period of the same length. That period has sampling noise of its own.
+    /// Its true score also differs as much as the evaluated periods do beyond their noise, which does not average out because drift persists.
+    /// This is the prediction interval of a random-effects meta-analysis.
     /// </summary>
     private static Variance WithLaterPeriod(
         Variance variance,
@@ -89,7 +89,7 @@ public sealed class MetricIntervals
         var mean = periods.Average(period => period.Size);
         var spread = periods.Sum(period => Math.Pow(period.Size - mean, 2)) / (periods.Count - 1);
         var noise = periods.Average(period => period.AbsoluteVariance);
-        var between = 2 * Math.Max(0, spread - noise);
+        var between = Math.Max(0, spread - noise) * (1 + (1.0 / periods.Count));
         if (periods[0].Cases is null && mean > 0)
             between /= mean * mean;
         return variance.Plus(new Variance(between, periods.Count - 1));
