@@ -34,6 +34,9 @@ public sealed partial class SearchWork(
     /// <summary>And at most.</summary>
     private const double MostEndShare = 0.45;
 
+    /// <summary>How long past its budget a search waits for its first score. On a busy machine, a late model is better than none.</summary>
+    private static readonly TimeSpan FirstTrialGrace = TimeSpan.FromMinutes(1);
+
     /// <summary>Timers end after 49 days; a budget may be longer.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
 
@@ -77,7 +80,9 @@ public sealed partial class SearchWork(
                 state = Start(state);
                 if (running.Count == 0)
                     break;
-                var left = ask.Budget - Spent() - EndOf(state);
+                var left = state.Trials.Any(trial => trial.Folds > 0)
+                    ? ask.Budget - Spent() - EndOf(state)
+                    : ask.Budget + FirstTrialGrace - Spent();
                 var next = await Task.WhenAny([
                     .. running.Values,
                     Task.Delay(
@@ -110,6 +115,11 @@ public sealed partial class SearchWork(
             await trials.CancelAsync(running.Keys);
             if (state.Configuration.Length == 0)
             {
+                if (Spent() > ask.Budget)
+                    state = state with
+                    {
+                        Notes = [.. state.Notes, "The search exceeded its budget to finish its first trial. Give it a larger budget to compare more models."],
+                    };
                 state = await end.ChooseAsync(state, ask, spaces, plan, ask.Budget - Spent(), stop);
                 await work.ReportAsync(
                     new WorkProgress { Done = state.Trials.Count, Unit = "trials" },
