@@ -66,7 +66,6 @@ internal static class SearchText
                 metric => EvaluationText.Score(first.Baseline, null, metric)
             );
         session.Table(["trial", "what", .. board.Metrics, "took", "in the model"], rows);
-        EvaluationText.ShowMethod(session, state.IntervalMethod);
 
         if (board.Level is { } level)
             session.Line(level);

@@ -118,7 +118,11 @@ public sealed partial class SearchWork(
                 if (Spent() > ask.Budget)
                     state = state with
                     {
-                        Notes = [.. state.Notes, "The search exceeded its budget to finish its first trial. Give it a larger budget to compare more models."],
+                        Notes =
+                        [
+                            .. state.Notes,
+                            "The search exceeded its budget to finish its first trial. Give it a larger budget to compare more models.",
+                        ],
                     };
                 state = await end.ChooseAsync(state, ask, spaces, plan, ask.Budget - Spent(), stop);
                 await work.ReportAsync(
