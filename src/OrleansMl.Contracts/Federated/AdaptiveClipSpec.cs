@@ -2,26 +2,28 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>Moves the clipping norm towards a quantile of the updates' norms.</summary>
+/// <summary>Adaptive clipping: moves the clipping norm towards a quantile of the update norms.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AdaptiveClipSpec")]
 public sealed record AdaptiveClipSpec
 {
-    /// <summary>The share of updates that shall stay whole, over 0, below 1.</summary>
+    /// <summary>The target fraction of unclipped updates, above 0 and below 1.</summary>
     [Id(0)]
-    [Key("The share of updates that shall stay whole.")]
+    [Key("The target fraction of unclipped updates.")]
     [Range(0, 1, Above = true, Below = true)]
     public double Quantile { get; init; } = 0.5;
 
-    /// <summary>How fast it moves: the exponent's factor.</summary>
+    /// <summary>The adaptation rate: the factor in the exponent of the geometric update.</summary>
     [Id(1)]
-    [Key("How fast clip moves.")]
+    [Key("The rate at which clip adapts.")]
     [Range(0, 10, Above = true)]
     public double Rate { get; init; } = 0.2;
 
-    /// <summary>Deviation of the noise of the count of whole updates; 0: a twentieth of the cohort.</summary>
+    /// <summary>The standard deviation of the noise added to the count of unclipped updates; 0 means 1/20 of the cohort size.</summary>
     [Id(2)]
-    [Key("Deviation of the noise of the count of whole updates; 0: a twentieth of the cohort.")]
+    [Key(
+        "Standard deviation of the noise added to the count of unclipped updates; 0: 1/20 of the cohort size."
+    )]
     [Range(0, 1_000_000)]
     public double CountNoise { get; init; }
 }

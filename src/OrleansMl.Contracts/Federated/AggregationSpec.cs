@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>How many updates become one.</summary>
+/// <summary>The rule that aggregates a round's updates into one.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AggregationSpec")]
 public sealed record AggregationSpec
@@ -9,7 +9,7 @@ public sealed record AggregationSpec
     [Id(0)]
     public string Rule { get; init; } = "mean";
 
-    /// <summary>The rule's own keys, as they are written in YAML.</summary>
+    /// <summary>The rule's parameters, by their YAML keys.</summary>
     [Id(1)]
     public IReadOnlyDictionary<string, double> Parameters { get; init; } =
         new Dictionary<string, double>();

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>One of several models of a job after a round.</summary>
+/// <summary>One model of a multi-model job after a round.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ClusterModel")]
 public sealed record ClusterModel
@@ -12,11 +12,11 @@ public sealed record ClusterModel
     [Id(0)]
     public ArtifactId? Onnx { get; init; }
 
-    /// <summary>Its weights; null when no version is due.</summary>
+    /// <summary>The model's weights; null when no version is due.</summary>
     [Id(1)]
     public ArtifactId? Weights { get; init; }
 
-    /// <summary>Its scores on the central dataset.</summary>
+    /// <summary>The model's metrics on the central dataset.</summary>
     [Id(2)]
     public IReadOnlyList<Evaluation> Evaluations { get; init; } = [];
 }

@@ -3,12 +3,12 @@ namespace OrleansMl.Contracts.Federated;
 /// <summary>How a round's devices are chosen.</summary>
 public enum CohortSelection
 {
-    /// <summary>Whoever checks in first.</summary>
+    /// <summary>Devices are selected in the order in which they check in.</summary>
     Arrival = 0,
 
-    /// <summary>So many, drawn from all eligible devices when the round opens.</summary>
+    /// <summary>A fixed number of devices is sampled from all eligible devices when the round opens.</summary>
     Sample = 1,
 
-    /// <summary>Each eligible device by its own draw: what privacy amplification needs.</summary>
+    /// <summary>Each eligible device is sampled independently, as privacy amplification requires.</summary>
     Poisson = 2,
 }

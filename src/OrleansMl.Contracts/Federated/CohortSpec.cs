@@ -2,14 +2,17 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>Who takes part in a round.</summary>
+/// <summary>The selection of the devices that take part in a round.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.CohortSpec")]
 public sealed record CohortSpec
 {
-    /// <summary>Label to the values of which a device must have one, for every label; empty: every device.</summary>
+    /// <summary>The allowed values of each label. A device must match one value of every label; empty allows all devices.</summary>
     [Id(0)]
-    [Key("Values of which a device must have one, for every label.", Unset = "every device")]
+    [Key(
+        "Allowed values of each label. A device must match one value of every label.",
+        Unset = "every device"
+    )]
     [Count(1, 50, Keys = "labels", MostEach = 1_000)]
     [Text("a label's value", 200)]
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Labels { get; init; } =
@@ -17,51 +20,56 @@ public sealed record CohortSpec
 
     /// <summary>How devices are chosen.</summary>
     [Id(1)]
-    [Key("Who comes first, so many drawn, or each device by a draw of its own.")]
+    [Key(
+        "Selects devices in order of arrival, as a fixed-size sample, or by independent (Poisson) sampling."
+    )]
     public CohortSelection Selection { get; init; }
 
-    /// <summary>Updates wanted, 1 or more.</summary>
+    /// <summary>The target number of updates, 1 or more.</summary>
     [Id(2)]
-    [Key("Updates wanted.")]
+    [Key("The target number of updates.")]
     [Range(1, 10_000_000)]
     public int Size { get; init; } = 10;
 
-    /// <summary>Each device's chance to be drawn, over 0 to 1; for <see cref="CohortSelection.Poisson"/> alone.</summary>
+    /// <summary>The sampling probability of each device, above 0 and at most 1; only for <see cref="CohortSelection.Poisson"/>.</summary>
     [Id(3)]
-    [Key("Each device's chance to be drawn; for selection: poisson.", Unset = "none")]
+    [Key("The sampling probability of each device; for selection: poisson.", Unset = "none")]
     [Range(0, 1, Above = true)]
     public double Rate { get; init; }
 
-    /// <summary>Devices accepted for each update wanted, 1 or more.</summary>
+    /// <summary>The number of devices admitted per target update, 1 or more.</summary>
     [Id(4)]
-    [Key("Devices accepted for each update wanted.", Unset = "1.3, or 1 where devices are drawn")]
+    [Key(
+        "The number of devices admitted per target update.",
+        Unset = "1.3, or 1 if devices are sampled"
+    )]
     [Range(1, 100)]
     public double Overprovision { get; init; } = 1.3;
 
-    /// <summary>Updates with which a round succeeds, 1 to <see cref="Size"/>.</summary>
+    /// <summary>The minimum number of updates for a round to succeed, 1 to <see cref="Size"/>.</summary>
     [Id(5)]
     [Key(
-        "Updates with which a round succeeds; with fewer the model stays as it is.",
+        "The minimum number of updates for a round to succeed; with fewer, the model is unchanged.",
         Unset = "four fifths of the size, at least 2"
     )]
     [Range(1, 10_000_000)]
     public int Quorum { get; init; } = 8;
 
-    /// <summary>From a round's opening to its end at the latest.</summary>
+    /// <summary>The maximum duration of a round.</summary>
     [Id(6)]
-    [Key("From a round's opening to its end at the latest.", Name = "deadline_seconds")]
+    [Key("The maximum duration of a round.", Name = "deadline_seconds")]
     [Range(1, 2_592_000)]
     public TimeSpan Deadline { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>Between two rounds.</summary>
+    /// <summary>The delay between two rounds.</summary>
     [Id(7)]
-    [Key("Between two rounds.", Name = "pause_seconds")]
+    [Key("The delay between two rounds.", Name = "pause_seconds")]
     [Range(0, 2_592_000)]
     public TimeSpan Pause { get; init; }
 
-    /// <summary>Rounds that a device sits out after one that it took part in.</summary>
+    /// <summary>The number of rounds that a device skips after taking part in one.</summary>
     [Id(8)]
-    [Key("Rounds that a device sits out after it took part.")]
+    [Key("The number of rounds that a device skips after taking part in one.")]
     [Range(0, 1_000)]
     public int SitOutRounds { get; init; }
 }

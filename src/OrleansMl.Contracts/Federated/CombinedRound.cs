@@ -3,20 +3,20 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>What a round's updates became.</summary>
+/// <summary>The result of aggregating a round's updates.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.CombinedRound")]
 public sealed record CombinedRound
 {
-    /// <summary>Updates in it.</summary>
+    /// <summary>The number of aggregated updates.</summary>
     [Id(0)]
     public required int Updates { get; init; }
 
-    /// <summary>The next weights, safetensors.</summary>
+    /// <summary>The new weights, in safetensors format.</summary>
     [Id(1)]
     public required ArtifactId Base { get; init; }
 
-    /// <summary>What the strategy keeps for the next round, safetensors; null: nothing.</summary>
+    /// <summary>The strategy's state for the next round, in safetensors format; null if it has none.</summary>
     [Id(2)]
     public ArtifactId? ServerState { get; init; }
 
@@ -28,28 +28,31 @@ public sealed record CombinedRound
     [Id(4)]
     public double UpdateNorm { get; init; }
 
-    /// <summary>The norm to which the next round's updates are clipped; 0: they are not.</summary>
+    /// <summary>The clipping norm for the next round's updates; 0 means no clipping.</summary>
     [Id(5)]
     public double ClipNorm { get; init; }
 
-    /// <summary>Scores of the next weights on the central dataset.</summary>
+    /// <summary>The metrics of the new weights on the central dataset.</summary>
     [Id(6)]
     public IReadOnlyList<Evaluation> Evaluations { get; init; } = [];
 
-    /// <summary>Means of what devices told, weighted by their examples, for example <c>loss</c>.</summary>
+    /// <summary>The means of the metrics that devices reported, such as <c>loss</c>, weighted by example count.</summary>
     [Id(7)]
     public IReadOnlyDictionary<string, double> DeviceMetrics { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>What is spent of the privacy budget, this round included.</summary>
+    /// <summary>The privacy budget spent, including this round.</summary>
     [Id(8)]
     public PrivacySpent? Privacy { get; init; }
 
-    /// <summary>The model's own weights where <see cref="Base"/> has more, as with SCAFFOLD; null: the same, or no version is due.</summary>
+    /// <summary>The model weights alone when <see cref="Base"/> holds additional tensors, as with SCAFFOLD; null if both are the same or no version is due.</summary>
     [Id(9)]
     public ArtifactId? Weights { get; init; }
 
-    /// <summary>Each of the job's models, where it has several and a version is due or they were scored; <see cref="Onnx"/> and <see cref="Weights"/> are the first one's, <see cref="Evaluations"/> the best one's.</summary>
+    /// <summary>
+    /// The models of a multi-model job, when a version is due or they were evaluated. <see cref="Onnx"/> and <see cref="Weights"/> belong
+    /// to the first model, <see cref="Evaluations"/> to the best one.
+    /// </summary>
     [Id(10)]
     public IReadOnlyList<ClusterModel> Clusters { get; init; } = [];
 }

@@ -1,15 +1,15 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>What follows a dense layer.</summary>
+/// <summary>The activation function of a dense layer.</summary>
 public enum DenseActivation
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No activation.</summary>
     None = 0,
 
     /// <summary>max(0, x).</summary>
     Relu = 1,
 
-    /// <summary>x·Φ(x), by the error function.</summary>
+    /// <summary>x·Φ(x), computed with the error function.</summary>
     Gelu = 2,
 
     /// <summary>x·σ(x).</summary>

@@ -1,12 +1,12 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>What the training of dense layers makes small.</summary>
+/// <summary>The loss function for training dense layers.</summary>
 public enum DenseLoss
 {
-    /// <summary>Cross-entropy of classes: one output for each.</summary>
+    /// <summary>Categorical cross-entropy, with one output per class.</summary>
     Softmax = 0,
 
-    /// <summary>Cross-entropy of a yes or no: one output.</summary>
+    /// <summary>Binary cross-entropy, with one output.</summary>
     Sigmoid = 1,
 
     /// <summary>Squared error of each output.</summary>

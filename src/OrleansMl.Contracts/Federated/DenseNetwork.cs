@@ -1,27 +1,27 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>Dense layers in a row: y = activation(W·x + b). A device trains them without a framework.</summary>
+/// <summary>A sequence of dense layers, y = activation(W·x + b), which a device can train without an ML framework.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DenseNetwork")]
 public sealed record DenseNetwork
 {
-    /// <summary>Values of an example.</summary>
+    /// <summary>The number of input values per example.</summary>
     [Id(0)]
     public required int Inputs { get; init; }
 
-    /// <summary>Each raw value is multiplied by this first: one for all, or one for each.</summary>
+    /// <summary>The factor by which raw inputs are first multiplied: one value for all inputs, or one per input.</summary>
     [Id(1)]
     public IReadOnlyList<double> Scale { get; init; } = [1];
 
-    /// <summary>Then this is added: one for all, or one for each.</summary>
+    /// <summary>The offset added after scaling: one value for all inputs, or one per input.</summary>
     [Id(2)]
     public IReadOnlyList<double> Shift { get; init; } = [0];
 
-    /// <summary>First to last.</summary>
+    /// <summary>The layers, from first to last.</summary>
     [Id(3)]
     public required IReadOnlyList<DenseLayer> Layers { get; init; }
 
-    /// <summary>What is made small.</summary>
+    /// <summary>The loss function.</summary>
     [Id(4)]
     public DenseLoss Loss { get; init; }
 }

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>How rounds are scored.</summary>
+/// <summary>How rounds are evaluated.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FederatedEvaluationSpec")]
 public sealed record FederatedEvaluationSpec
@@ -15,11 +15,11 @@ public sealed record FederatedEvaluationSpec
     [Id(1)]
     public string Split { get; init; } = "test";
 
-    /// <summary>Rounds from one central score to the next, 1 or more.</summary>
+    /// <summary>The number of rounds between central evaluations, 1 or more.</summary>
     [Id(2)]
     public int Every { get; init; } = 1;
 
-    /// <summary>Rounds from one in which devices score the base before they train to the next; 0: never.</summary>
+    /// <summary>The number of rounds between on-device evaluations of the base weights before training; 0 means never.</summary>
     [Id(3)]
     public int DevicesEvery { get; init; }
 }

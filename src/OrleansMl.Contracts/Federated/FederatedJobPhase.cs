@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>How far a federated job is.</summary>
+/// <summary>The phase of a federated job.</summary>
 public enum FederatedJobPhase
 {
-    /// <summary>Its start is read and checked.</summary>
+    /// <summary>The initial model is being loaded and validated.</summary>
     Preparing = 0,
 
-    /// <summary>Rounds follow each other.</summary>
+    /// <summary>The job is running rounds.</summary>
     Running = 1,
 
-    /// <summary>No round follows until it is resumed.</summary>
+    /// <summary>No round starts until the job is resumed.</summary>
     Paused = 2,
 
-    /// <summary>It is through, or a condition or the privacy budget ended it.</summary>
+    /// <summary>The job completed all rounds, met a stopping condition or exhausted its privacy budget.</summary>
     Succeeded = 3,
 
-    /// <summary>It can't go on; its error says why.</summary>
+    /// <summary>The job cannot continue; its error gives the reason.</summary>
     Failed = 4,
 
-    /// <summary>It was cancelled.</summary>
+    /// <summary>The job was cancelled.</summary>
     Cancelled = 5,
 }

@@ -3,80 +3,80 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>What readers get of a federated job.</summary>
+/// <summary>The current state of a federated job.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FederatedJobSnapshot")]
 public sealed record FederatedJobSnapshot
 {
-    /// <summary>The ask.</summary>
+    /// <summary>The job's spec.</summary>
     [Id(0)]
     public required FederatedSpec Spec { get; init; }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The job's phase.</summary>
     [Id(1)]
     public required FederatedJobPhase Phase { get; init; }
 
-    /// <summary>Counts the changes.</summary>
+    /// <summary>The revision number, incremented on each change.</summary>
     [Id(2)]
     public long Revision { get; init; }
 
-    /// <summary>The newest round's number, from 1; 0: none opened yet.</summary>
+    /// <summary>The number of the latest round, from 1; 0 if none has opened.</summary>
     [Id(3)]
     public int Round { get; init; }
 
-    /// <summary>How far that round is; null before the first.</summary>
+    /// <summary>The phase of the latest round; null before the first round.</summary>
     [Id(4)]
     public RoundPhase? RoundPhase { get; init; }
 
-    /// <summary>Updates that it has taken.</summary>
+    /// <summary>The number of updates accepted in the latest round.</summary>
     [Id(5)]
     public int Accepted { get; init; }
 
-    /// <summary>When it ends at the latest.</summary>
+    /// <summary>The deadline of the latest round.</summary>
     [Id(6)]
     public DateTimeOffset? RoundDeadline { get; init; }
 
-    /// <summary>Failed rounds in a row.</summary>
+    /// <summary>The number of consecutive failed rounds.</summary>
     [Id(7)]
     public int FailedRounds { get; init; }
 
-    /// <summary>The newest round that is over.</summary>
+    /// <summary>The latest finished round.</summary>
     [Id(8)]
     public RoundRecord? LastRound { get; init; }
 
-    /// <summary>The newest weights, safetensors.</summary>
+    /// <summary>The latest weights, in safetensors format.</summary>
     [Id(9)]
     public ArtifactId? Base { get; init; }
 
-    /// <summary>What was spent of the privacy budget.</summary>
+    /// <summary>The privacy budget spent.</summary>
     [Id(10)]
     public PrivacySpent? Privacy { get; init; }
 
-    /// <summary>The newest version that it registered.</summary>
+    /// <summary>The latest model version that the job registered.</summary>
     [Id(11)]
     public ModelVersionId? Version { get; init; }
 
-    /// <summary>It pauses after the open round.</summary>
+    /// <summary>Whether the job will pause after the open round.</summary>
     [Id(12)]
     public bool PauseRequested { get; init; }
 
-    /// <summary>Why it failed; for one that succeeded early, what ended it.</summary>
+    /// <summary>The reason why the job failed, or why it succeeded early.</summary>
     [Id(13)]
     public string? Error { get; init; }
 
-    /// <summary>When it was submitted.</summary>
+    /// <summary>When the job was submitted.</summary>
     [Id(14)]
     public DateTimeOffset SubmittedAt { get; init; }
 
-    /// <summary>When it ended.</summary>
+    /// <summary>When the job ended.</summary>
     [Id(15)]
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>How many devices have come to each step of the newest round, as <see cref="RoundRecord.Steps"/>.</summary>
+    /// <summary>The number of devices that reached each step of the latest round, as in <see cref="RoundRecord.Steps"/>.</summary>
     [Id(16)]
     public IReadOnlyDictionary<string, int> Steps { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>Bytes of weights that devices got, over all rounds.</summary>
+    /// <summary>The bytes of weights that devices downloaded, over all rounds.</summary>
     [Id(17)]
     public long BytesDown { get; init; }
 

@@ -2,33 +2,33 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>A federated job in a list: the catalogue's summary, JSON by <see cref="ContractsJson"/>.</summary>
+/// <summary>The catalogue's summary of a federated job for lists, serialized as JSON with <see cref="ContractsJson"/>.</summary>
 public sealed record FederatedJobSummary
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The job's name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The model whose versions it registers.</summary>
+    /// <summary>The model under which the job registers versions.</summary>
     public required string Model { get; init; }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The job's phase.</summary>
     public required FederatedJobPhase Phase { get; init; }
 
-    /// <summary>The newest round's number; 0: none opened yet.</summary>
+    /// <summary>The number of the latest round; 0 if none has opened.</summary>
     public int Round { get; init; }
 
-    /// <summary>Rounds asked for.</summary>
+    /// <summary>The requested number of rounds.</summary>
     public int Rounds { get; init; }
 
-    /// <summary>The newest version that it registered.</summary>
+    /// <summary>The latest model version that the job registered.</summary>
     public ModelVersionId? Version { get; init; }
 
-    /// <summary>Why it failed; at most 500 characters.</summary>
+    /// <summary>The reason why the job failed; at most 500 characters.</summary>
     public string? Error { get; init; }
 
-    /// <summary>When it was submitted.</summary>
+    /// <summary>When the job was submitted.</summary>
     public DateTimeOffset SubmittedAt { get; init; }
 
-    /// <summary>When it ended.</summary>
+    /// <summary>When the job ended.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 }

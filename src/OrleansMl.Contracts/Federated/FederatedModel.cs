@@ -2,24 +2,24 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The model that a federated job trains, and where its versions go.</summary>
+/// <summary>The model that a federated job trains, and where its versions are registered.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FederatedModel")]
 public sealed record FederatedModel
 {
-    /// <summary>The version whose weights the first round begins with; null: <see cref="Config"/> says how to make one.</summary>
+    /// <summary>The version that provides the initial weights; null if it is trained from <see cref="Config"/>.</summary>
     [Id(0)]
     public ModelVersionId? Start { get; init; }
 
-    /// <summary>A training configuration: a run named <c>JOB-start</c> trains by it what the first round begins with.</summary>
+    /// <summary>A training configuration from which a run named <c>JOB-start</c> trains the initial model.</summary>
     [Id(1)]
     public string? Config { get; init; }
 
-    /// <summary>The model whose next versions the job registers.</summary>
+    /// <summary>The model under which the job registers new versions.</summary>
     [Id(2)]
     public required string RegisterAs { get; init; }
 
-    /// <summary>Rounds between two versions; 0: the last round alone. The last is always registered.</summary>
+    /// <summary>The number of rounds between registered versions; 0 registers only the last round, which is always registered.</summary>
     [Id(3)]
     public int RegisterEvery { get; init; }
 
@@ -27,7 +27,7 @@ public sealed record FederatedModel
     [Id(4)]
     public IReadOnlyList<string> Personal { get; init; } = [];
 
-    /// <summary>Models that are trained side by side, of which each device takes the one that fits its examples best; 1: one for all.</summary>
+    /// <summary>The number of models trained in parallel. Each device picks the one that fits its examples best; 1 means one model for all devices.</summary>
     [Id(5)]
     public int Clusters { get; init; } = 1;
 }

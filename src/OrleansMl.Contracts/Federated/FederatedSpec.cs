@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The ask for a federated job: what was read of its YAML, which is kept beside it. References were resolved when it was submitted.</summary>
+/// <summary>The spec of a federated job: the parsed YAML and its source text. References are resolved at submission.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FederatedSpec")]
 public sealed record FederatedSpec
@@ -9,35 +9,35 @@ public sealed record FederatedSpec
     [Id(0)]
     public required string Config { get; init; }
 
-    /// <summary>The job's name; its grain's key.</summary>
+    /// <summary>The job's name, which is also its grain key.</summary>
     [Id(1)]
     public required string Name { get; init; }
 
-    /// <summary>What is trained.</summary>
+    /// <summary>The model to train.</summary>
     [Id(2)]
     public required FederatedModel Model { get; init; }
 
-    /// <summary>Who takes part in a round.</summary>
+    /// <summary>The selection of devices for each round.</summary>
     [Id(3)]
     public CohortSpec Cohort { get; init; } = new();
 
-    /// <summary>What a device does in a round.</summary>
+    /// <summary>The local training that a device performs in a round.</summary>
     [Id(4)]
     public LocalWork Work { get; init; } = new();
 
-    /// <summary>How the server makes a step of the mean update.</summary>
+    /// <summary>How the server applies the mean update to the weights.</summary>
     [Id(5)]
     public StrategySpec Strategy { get; init; } = new();
 
-    /// <summary>How updates become one.</summary>
+    /// <summary>How updates are aggregated.</summary>
     [Id(6)]
     public AggregationSpec Aggregation { get; init; } = new();
 
-    /// <summary>How devices write their updates.</summary>
+    /// <summary>How devices encode their updates.</summary>
     [Id(7)]
     public UpdateEncodingSpec Update { get; init; } = new();
 
-    /// <summary>Which updates are refused or scaled down.</summary>
+    /// <summary>Which updates are rejected or scaled down.</summary>
     [Id(8)]
     public ScreeningSpec Screening { get; init; } = new();
 
@@ -49,7 +49,7 @@ public sealed record FederatedSpec
     [Id(10)]
     public SecureSpec? Secure { get; init; }
 
-    /// <summary>How rounds are scored; null: not at all.</summary>
+    /// <summary>How rounds are evaluated; null disables evaluation.</summary>
     [Id(11)]
     public FederatedEvaluationSpec? Evaluation { get; init; }
 
@@ -65,11 +65,11 @@ public sealed record FederatedSpec
     [Id(14)]
     public UpdateDurability Durability { get; init; } = UpdateDurability.Group;
 
-    /// <summary>Of the cohorts' draws; 0: drawn by the system for each round.</summary>
+    /// <summary>The seed for cohort sampling; 0 uses a system-generated seed for each round.</summary>
     [Id(15)]
     public long Seed { get; init; }
 
-    /// <summary>Who asked.</summary>
+    /// <summary>The caller who submitted the job.</summary>
     [Id(16)]
     public string SubmittedBy { get; init; } = "";
 }

@@ -3,30 +3,30 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>A federated job by its name: round after round, devices train and the server combines what they send.</summary>
+/// <summary>A federated job, keyed by name. In each round, devices train and the server aggregates their updates.</summary>
 [Alias("oml.IFederatedJobGrain")]
 [ClientAccess(Permission.None)]
 public interface IFederatedJobGrain : IGrainWithStringKey
 {
-    /// <summary>Submits the job; durable when this returns. The same spec again is the same job.</summary>
-    /// <exception cref="InvalidInputException">The spec is wrong, or its model can't be trained so.</exception>
+    /// <summary>Submits the job; durable on return. Resubmitting the same spec yields the same job.</summary>
+    /// <exception cref="InvalidInputException">The spec is invalid, or its model cannot be trained this way.</exception>
     /// <exception cref="NotFoundException">No such model version or dataset version.</exception>
-    /// <exception cref="ConflictException">The name is another job's.</exception>
+    /// <exception cref="ConflictException">Another job has this name.</exception>
     [Alias("Submit")]
     Task<FederatedJobSnapshot> SubmitAsync(FederatedSpec spec, CancellationToken cancellationToken);
 
-    /// <summary>The job, or null when there is none of this name.</summary>
+    /// <summary>Returns the job, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read)]
     [Alias("Get")]
     Task<FederatedJobSnapshot?> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>The job once it has another revision than the one seen, or as it is after some 15 s; null when there is none.</summary>
+    /// <summary>Waits up to about 15 seconds for a revision other than the one seen and returns the job; null if it does not exist.</summary>
     [AlwaysInterleave]
     [ClientAccess(Permission.Read)]
     [Alias("Wait")]
     Task<FederatedJobSnapshot?> WaitAsync(long seen, CancellationToken cancellationToken);
 
-    /// <summary>Rounds that are over, in order, from a number on; at most <paramref name="limit"/>, 1 to 1,000.</summary>
+    /// <summary>Returns finished rounds in order, starting at a round number; at most <paramref name="limit"/>, 1 to 1,000.</summary>
     [ClientAccess(Permission.Read)]
     [Alias("GetHistory")]
     Task<IReadOnlyList<RoundRecord>> GetHistoryAsync(
@@ -35,30 +35,30 @@ public interface IFederatedJobGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Lets the open round end and begins no other.</summary>
+    /// <summary>Pauses the job after the open round ends.</summary>
     /// <exception cref="NotFoundException">No such job.</exception>
-    /// <exception cref="ConflictException">It has ended.</exception>
+    /// <exception cref="ConflictException">The job has ended.</exception>
     [ClientAccess(Permission.Train, Action = "federated.pause", Kind = "federated-job")]
     [Alias("Pause")]
     Task<FederatedJobSnapshot> PauseAsync(CancellationToken cancellationToken);
 
-    /// <summary>Goes on after a pause, or with a job that failed or was cancelled, from its last weights.</summary>
+    /// <summary>Resumes a paused, failed or cancelled job from its latest weights.</summary>
     /// <exception cref="NotFoundException">No such job.</exception>
-    /// <exception cref="ConflictException">It succeeded.</exception>
+    /// <exception cref="ConflictException">The job has succeeded.</exception>
     [ClientAccess(Permission.Train, Action = "federated.resume", Kind = "federated-job")]
     [Alias("Resume")]
     Task<FederatedJobSnapshot> ResumeAsync(CancellationToken cancellationToken);
 
-    /// <summary>Ends the job and drops the open round; its last weights become a version. One that has ended stays as it is.</summary>
+    /// <summary>Cancels the job, discards the open round and registers the latest weights as a version. Has no effect on a job that has ended.</summary>
     /// <exception cref="NotFoundException">No such job.</exception>
     [ClientAccess(Permission.Train, Action = "federated.cancel", Kind = "federated-job")]
     [Alias("Cancel")]
     Task<FederatedJobSnapshot> CancelAsync(CancellationToken cancellationToken);
 
-    /// <summary>Changes the job from the next round on. The model, the strategy's type and what devices share stay, and the privacy budget can't grow.</summary>
-    /// <exception cref="InvalidInputException">The spec is wrong or changes what must stay.</exception>
+    /// <summary>Updates the job from the next round on. The model, strategy type and shared parameters cannot change, and the privacy budget cannot increase.</summary>
+    /// <exception cref="InvalidInputException">The spec is invalid or changes an immutable setting.</exception>
     /// <exception cref="NotFoundException">No such job.</exception>
-    /// <exception cref="ConflictException">The job has another revision than expected, or has ended.</exception>
+    /// <exception cref="ConflictException">The job does not have the expected revision, or has ended.</exception>
     [Alias("Change")]
     Task<FederatedJobSnapshot> ChangeAsync(
         FederatedSpec next,

@@ -3,17 +3,17 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Contracts.Federated;
 
 /// <summary>
-/// Takes definitions of federated jobs, with the checks and errors of <c>POST /api/v1/federated/jobs</c>. Its key is the job's name;
-/// <see cref="IFederatedJobGrain"/> with the same key watches and changes it.
+/// Accepts federated job definitions, with the same validation and errors as <c>POST /api/v1/federated/jobs</c>. The key is the job's
+/// name; use <see cref="IFederatedJobGrain"/> with the same key to watch or change the job.
 /// </summary>
 [Alias("oml.IFederationGrain")]
 [ClientAccess(Permission.None)]
 public interface IFederationGrain : IGrainWithStringKey
 {
-    /// <summary>Submits a job: durable when this returns. The same definition again is the same job.</summary>
-    /// <exception cref="InvalidInputException">The definition is wrong, or has another name than the grain.</exception>
+    /// <summary>Submits a job; durable on return. Resubmitting the same definition yields the same job.</summary>
+    /// <exception cref="InvalidInputException">The definition is invalid, or its name differs from the grain key.</exception>
     /// <exception cref="NotFoundException">There is no such dataset or model.</exception>
-    /// <exception cref="ConflictException">There is a job of this name with another definition.</exception>
+    /// <exception cref="ConflictException">A job with this name and a different definition exists.</exception>
     [Alias("Submit")]
     [ClientAccess(
         Permission.Train,

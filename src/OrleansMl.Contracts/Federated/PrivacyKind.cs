@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>Who adds the noise.</summary>
+/// <summary>Where differential privacy noise is added.</summary>
 public enum PrivacyKind
 {
-    /// <summary>The server, to the sum.</summary>
+    /// <summary>The server adds noise to the sum.</summary>
     Central = 0,
 
-    /// <summary>Each device, to its update.</summary>
+    /// <summary>Each device adds noise to its update.</summary>
     Local = 1,
 }

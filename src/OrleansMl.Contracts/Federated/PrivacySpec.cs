@@ -7,54 +7,60 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.PrivacySpec")]
 public sealed record PrivacySpec
 {
-    /// <summary>Who adds the noise.</summary>
+    /// <summary>Where the noise is added.</summary>
     [Id(0)]
-    [Key("Who adds the noise: the server to the sum, or each device to its update.", OrNone = true)]
+    [Key(
+        "Where noise is added: to the sum on the server, or to the update on each device.",
+        OrNone = true
+    )]
     [Words("none", "central", "local")]
     public PrivacyKind Type { get; init; }
 
-    /// <summary>The budget; the job ends before the round that would pass it.</summary>
+    /// <summary>The privacy budget ε. The job ends before a round that would exceed it.</summary>
     [Id(1)]
-    [Key("The budget; the job ends before the round that would pass it.", For = "central local")]
+    [Key(
+        "The privacy budget. The job ends before a round that would exceed it.",
+        For = "central local"
+    )]
     [Range(0, 1_000, Above = true)]
     public required double Epsilon { get; init; }
 
-    /// <summary>The chance with which the guarantee may fail, over 0, below 1.</summary>
+    /// <summary>The probability that the guarantee fails, above 0 and below 1.</summary>
     [Id(2)]
-    [Key("The chance with which the guarantee may fail.", For = "central local")]
+    [Key("The probability that the guarantee fails.", For = "central local")]
     [Range(0, 1, Above = true, Below = true)]
     public double Delta { get; init; } = 1e-6;
 
-    /// <summary>The noise's deviation as multiple of <see cref="Clip"/>; 0: found for the budget before the start.</summary>
+    /// <summary>The standard deviation of the noise, as a multiple of <see cref="Clip"/>; 0 calibrates it to the budget before the job starts.</summary>
     [Id(3)]
     [Key(
-        "The noise's deviation as multiple of clip; 0: found for the budget before the start.",
+        "Standard deviation of the noise, as a multiple of clip; 0: calibrated to the budget before the job starts.",
         For = "central local"
     )]
     [Range(0, 1_000_000)]
     public double Noise { get; init; }
 
-    /// <summary>The longest update, as Euclidean norm, over 0.</summary>
+    /// <summary>The maximum Euclidean norm of an update, above 0.</summary>
     [Id(4)]
-    [Key("The longest update, as Euclidean norm.", For = "central local")]
+    [Key("The maximum Euclidean norm of an update.", For = "central local")]
     [Range(0, 1_000_000, Above = true)]
     public double Clip { get; init; } = 0.1;
 
-    /// <summary>Moves <see cref="Clip"/> by what came; null: it stays.</summary>
+    /// <summary>Adapts <see cref="Clip"/> to the received updates; null keeps it fixed.</summary>
     [Id(5)]
-    [Key("Moves clip by what came.", For = "central", Unset = "clip stays")]
+    [Key("Adapts clip to the received updates.", For = "central", Unset = "clip is fixed")]
     public AdaptiveClipSpec? Adaptive { get; init; }
 
     /// <summary><c>rdp</c> or <c>pld</c>.</summary>
     [Id(6)]
-    [Key("How the spent budget is counted.", For = "central local")]
+    [Key("The privacy accountant that computes the spent budget.", For = "central local")]
     [Words("rdp", "pld")]
     public string Accountant { get; init; } = "rdp";
 
-    /// <summary>What a device may spend over all jobs; 0: any.</summary>
+    /// <summary>The privacy budget of a device across all jobs; 0 means unlimited.</summary>
     [Id(7)]
     [Key(
-        "What a device may spend over all jobs; needs a drawn selection. 0: any.",
+        "The privacy budget of a device across all jobs; requires a sampled selection. 0: unlimited.",
         For = "central local"
     )]
     [Range(0, 1_000_000)]

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>What a job has spent of its privacy budget.</summary>
+/// <summary>The privacy budget that a job has spent.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PrivacySpent")]
 public sealed record PrivacySpent
@@ -9,11 +9,11 @@ public sealed record PrivacySpent
     [Id(0)]
     public required double Epsilon { get; init; }
 
-    /// <summary>The δ for which it holds.</summary>
+    /// <summary>The δ for which ε holds.</summary>
     [Id(1)]
     public required double Delta { get; init; }
 
-    /// <summary>What it follows from: an accountant counts them anew after a restart.</summary>
+    /// <summary>The charges from which ε is computed; the accountant replays them after a restart.</summary>
     [Id(2)]
     public IReadOnlyList<PrivacyCharge> Charges { get; init; } = [];
 }

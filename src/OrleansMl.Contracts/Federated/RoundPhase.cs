@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>How far a round is.</summary>
+/// <summary>The phase of a round.</summary>
 public enum RoundPhase
 {
-    /// <summary>Devices train, and updates are taken.</summary>
+    /// <summary>Devices are training, and updates are accepted.</summary>
     Open = 0,
 
-    /// <summary>No update is taken any more; sums are closed.</summary>
+    /// <summary>Updates are no longer accepted, and the sums are being finalized.</summary>
     Sealing = 1,
 
-    /// <summary>The next weights are made.</summary>
+    /// <summary>The new weights are being computed.</summary>
     Combining = 2,
 
-    /// <summary>They become a version of the model.</summary>
+    /// <summary>The new weights are being registered as a model version.</summary>
     Registering = 3,
 
-    /// <summary>It is over, and its weights are the next round's base.</summary>
+    /// <summary>The round has finished, and its weights are the next round's base.</summary>
     Done = 4,
 
-    /// <summary>It is over, and changed nothing.</summary>
+    /// <summary>The round has ended without changing the weights.</summary>
     Failed = 5,
 }

@@ -1,33 +1,33 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The steps that a device takes in a round: stable words for apps, in <see cref="RoundRecord.Steps"/>. Who is missing at the next one dropped out.</summary>
+/// <summary>Stable names of a device's steps in a round, used in <see cref="RoundRecord.Steps"/>. A device that does not reach the next step has dropped out.</summary>
 public static class RoundSteps
 {
-    /// <summary>It got the task.</summary>
+    /// <summary>The device received the task.</summary>
     public const string Task = "task";
 
-    /// <summary>It asked for the weights, or went on without asking because it had them.</summary>
+    /// <summary>The device requested the weights, or skipped the request because it already had them.</summary>
     public const string Weights = "weights";
 
-    /// <summary>Secure aggregation: it advertised its keys.</summary>
+    /// <summary>Secure aggregation: the device advertised its keys.</summary>
     public const string Keys = "keys";
 
-    /// <summary>Secure aggregation: it sent its secrets in sealed shares.</summary>
+    /// <summary>Secure aggregation: the device sent its encrypted secret shares.</summary>
     public const string Shares = "shares";
 
-    /// <summary>Its update came whole; it may have been refused.</summary>
+    /// <summary>The device's update was received in full; it may have been rejected.</summary>
     public const string Sent = "sent";
 
-    /// <summary>Its update was accepted.</summary>
+    /// <summary>The device's update was accepted.</summary>
     public const string Update = "update";
 
-    /// <summary>Secure aggregation in the active mode: it signed the set of those whose updates came.</summary>
+    /// <summary>Secure aggregation in active mode: the device signed the set of devices whose updates were received.</summary>
     public const string Consistency = "consistency";
 
-    /// <summary>Secure aggregation: it helped to take the masks away. The step ends as soon as enough did.</summary>
+    /// <summary>Secure aggregation: the device helped to remove the masks. The step ends as soon as enough devices have done so.</summary>
     public const string Unmask = "unmask";
 
-    /// <summary>All of them in their order; a round has those that its job asks for.</summary>
+    /// <summary>All steps in order. A round has only the steps that its job requires.</summary>
     public static IReadOnlyList<string> InOrder { get; } =
     [Task, Weights, Keys, Shares, Sent, Update, Consistency, Unmask];
 }

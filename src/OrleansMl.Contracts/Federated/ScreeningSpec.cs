@@ -2,45 +2,49 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>Which updates are refused or scaled down before they count.</summary>
+/// <summary>Which updates are rejected or scaled down before aggregation.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ScreeningSpec")]
 public sealed record ScreeningSpec
 {
-    /// <summary>The longest update, as Euclidean norm; 0: any.</summary>
+    /// <summary>The maximum Euclidean norm of an update; 0 means unlimited.</summary>
     [Id(0)]
-    [Key("The longest update, as Euclidean norm; 0: any.")]
+    [Key("The maximum Euclidean norm of an update; 0: unlimited.")]
     [Range(0, 1e9)]
     public double MaxNorm { get; init; }
 
-    /// <summary>What becomes of a longer one.</summary>
+    /// <summary>How an update that exceeds the maximum norm is handled.</summary>
     [Id(1)]
-    [Key("What becomes of a longer one.")]
+    [Key("How an update that exceeds the maximum norm is handled.")]
     public OversizedUpdate Clip { get; init; }
 
-    /// <summary>Refuses norms above this multiple of the last round's median; 0: none.</summary>
+    /// <summary>Rejects updates whose norm exceeds this multiple of the previous round's median; 0 disables the check.</summary>
     [Id(2)]
-    [Key("Refuses norms above this multiple of the last round's median; 0: none.")]
+    [Key(
+        "Rejects updates whose norm exceeds this multiple of the previous round's median; 0: disabled."
+    )]
     [Range(0, 1_000_000)]
     public double OutlierFactor { get; init; }
 
-    /// <summary>Refuses updates whose cosine with the last round's result is smaller; −1: none.</summary>
+    /// <summary>Rejects updates whose cosine similarity to the previous round's result is below this value; −1 disables the check.</summary>
     [Id(3)]
-    [Key("Refuses updates whose cosine with the last round's result is smaller; -1: none.")]
+    [Key(
+        "Rejects updates whose cosine similarity to the previous round's result is below this value; -1: disabled."
+    )]
     [Range(-1, 1)]
     public double MinCosine { get; init; } = -1;
 
-    /// <summary>Refuses an update that multiplies the loss on the central dataset by more; 0: none.</summary>
+    /// <summary>Rejects an update that increases the loss on the central dataset by more than this factor; 0 disables the check.</summary>
     [Id(4)]
     [Key(
-        "Refuses an update that multiplies the loss on the central dataset by more; 0: none. Costs a pass over it for each update."
+        "Rejects an update that increases the loss on the central dataset by more than this factor; 0: disabled. Costs one pass over the dataset per update."
     )]
     [Range(0, 1_000_000)]
     public double MaxLossRatio { get; init; }
 
-    /// <summary>Refusals for content within 30 days after which a device is barred.</summary>
+    /// <summary>The number of content-based rejections within 30 days after which a device is blocked.</summary>
     [Id(5)]
-    [Key("Refusals for content within 30 days after which a device is barred.")]
+    [Key("The number of content-based rejections within 30 days after which a device is blocked.")]
     [Range(1, 1_000)]
     public int QuarantineAfter { get; init; } = 3;
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>Against whom secure aggregation holds.</summary>
+/// <summary>The threat model of secure aggregation.</summary>
 public enum SecureMode
 {
-    /// <summary>A server that keeps to the protocol.</summary>
+    /// <summary>The server follows the protocol.</summary>
     HonestButCurious = 0,
 
-    /// <summary>A server that lies: keys are signed and survivors confirm each other.</summary>
+    /// <summary>The server may be malicious: keys are signed, and surviving devices confirm each other.</summary>
     Active = 1,
 }

@@ -7,34 +7,34 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.StoppingSpec")]
 public sealed record StoppingSpec
 {
-    /// <summary>Rounds in all, 1 or more.</summary>
+    /// <summary>The total number of rounds, 1 or more.</summary>
     [Id(0)]
-    [Key("Rounds that succeed, in all.")]
+    [Key("The total number of successful rounds.")]
     [Range(1, 1_000_000)]
     public required int Rounds { get; init; }
 
-    /// <summary>Conditions on the newest scores, in the language of promotion rules; any one ends the job.</summary>
+    /// <summary>Conditions on the latest metrics, in promotion rule syntax. The job ends when any of them holds.</summary>
     [Id(1)]
     [Key(
-        "Conditions on the newest scores, in the language of promotion rules; any one ends the job."
+        "Conditions on the latest metrics, in promotion rule syntax. The job ends when any of them holds."
     )]
     [Count(0, 32)]
     [Text("a condition such as 'accuracy >= 0.85'", 1_000)]
     public IReadOnlyList<string> When { get; init; } = [];
 
-    /// <summary>Failed rounds in a row with which the job fails.</summary>
+    /// <summary>The number of consecutive failed rounds at which the job fails.</summary>
     [Id(2)]
     [Key(
-        "Failed rounds in a row with which the job fails, those to which too few devices came included.",
-        Unset = "10, and the job waits for devices however long"
+        "The number of consecutive failed rounds at which the job fails, including rounds with too few devices.",
+        Unset = "10, and the job waits for devices indefinitely"
     )]
     [Range(1, 10_000)]
     public int FailedRounds { get; init; } = DefaultFailedRounds;
 
-    /// <summary>Whether rounds to which too few devices came count among <see cref="FailedRounds"/>; else the job waits for devices, however long.</summary>
+    /// <summary>Whether rounds with too few devices count towards <see cref="FailedRounds"/>. Otherwise the job waits for devices indefinitely.</summary>
     [Id(3)]
     public bool FailWithoutDevices { get; init; }
 
-    /// <summary><see cref="FailedRounds"/> where the definition says nothing.</summary>
+    /// <summary>The default of <see cref="FailedRounds"/> when the definition omits it.</summary>
     public const int DefaultFailedRounds = 10;
 }

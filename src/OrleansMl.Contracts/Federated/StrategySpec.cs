@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The server's step from the mean update to the next weights.</summary>
+/// <summary>The server optimizer, which computes the new weights from the mean update.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.StrategySpec")]
 public sealed record StrategySpec
@@ -9,7 +9,7 @@ public sealed record StrategySpec
     [Id(0)]
     public string Type { get; init; } = "fedavg";
 
-    /// <summary>The type's own keys, as they are written in YAML; one that is missing has its default.</summary>
+    /// <summary>The strategy's parameters, by their YAML keys; omitted parameters have their defaults.</summary>
     [Id(1)]
     public IReadOnlyDictionary<string, double> Parameters { get; init; } =
         new Dictionary<string, double>();

@@ -3,12 +3,12 @@ namespace OrleansMl.Contracts.Federated;
 /// <summary>When an accepted update is durable.</summary>
 public enum UpdateDurability
 {
-    /// <summary>Before the device's answer, in a transaction with others that came meanwhile.</summary>
+    /// <summary>Before the response to the device, in one transaction with other updates that arrived in the meantime.</summary>
     Group = 0,
 
-    /// <summary>Before the device's answer, in a transaction of its own.</summary>
+    /// <summary>Before the response to the device, in a separate transaction.</summary>
     Each = 1,
 
-    /// <summary>At the round's end: a silo that dies loses what it took in the open round.</summary>
+    /// <summary>At the end of the round. A silo that fails loses the updates that it accepted in the open round.</summary>
     Memory = 2,
 }

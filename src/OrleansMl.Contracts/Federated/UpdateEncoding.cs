@@ -1,20 +1,20 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>An update's form.</summary>
+/// <summary>The encoding of an update.</summary>
 public enum UpdateEncoding
 {
-    /// <summary>Every value, 32 bits.</summary>
+    /// <summary>All values, with 32 bits each.</summary>
     Float32 = 0,
 
-    /// <summary>8 bits a value, with a scale for each 1,024.</summary>
+    /// <summary>8 bits per value, with one scale per 1,024 values.</summary>
     Int8 = 1,
 
-    /// <summary>4 bits a value, with a scale for each 1,024.</summary>
+    /// <summary>4 bits per value, with one scale per 1,024 values.</summary>
     Int4 = 2,
 
-    /// <summary>The largest values with their places.</summary>
+    /// <summary>The largest values and their indices.</summary>
     TopK = 3,
 
-    /// <summary>Values at places that follow from the round's seed, the same for all devices.</summary>
+    /// <summary>The values at indices derived from the round's seed, which are the same for all devices.</summary>
     RandomMask = 4,
 }

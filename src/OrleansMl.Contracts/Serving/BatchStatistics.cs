@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>Runs of one size; the counts are of runs, not of calls.</summary>
+/// <summary>Statistics for one batch size. The counts are of model executions, not requests.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.BatchStatistics")]
 public sealed record BatchStatistics
 {
-    /// <summary>Rows in a run; of a version without a batch dimension 1.</summary>
+    /// <summary>The number of rows per execution; 1 for a version without a batch dimension.</summary>
     [Id(0)]
     public required int BatchSize { get; init; }
 
-    /// <summary>Putting calls' inputs together.</summary>
+    /// <summary>The time spent combining the inputs of requests.</summary>
     [Id(1)]
     public DurationStatistics ComputeInput { get; init; }
 
-    /// <summary>The model's runs.</summary>
+    /// <summary>The time spent executing the model.</summary>
     [Id(2)]
     public DurationStatistics ComputeInfer { get; init; }
 
-    /// <summary>Giving each call its rows.</summary>
+    /// <summary>The time spent distributing the output rows to requests.</summary>
     [Id(3)]
     public DurationStatistics ComputeOutput { get; init; }
 }

@@ -3,20 +3,20 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// Which answers of a model are kept in memory and given again to a call that is the same: same version, inputs and asked outputs.
-/// Without this section none is. Only for models whose answer depends on nothing but their inputs.
+/// Which responses of a model are cached in memory and reused for identical requests (same version, inputs and requested outputs).
+/// Without this section, nothing is cached. Use it only for models whose predictions depend solely on their inputs.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.CachePolicy")]
 public sealed record CachePolicy
 {
-    /// <summary>Seconds for which an answer is given again, 1 to 604,800.</summary>
+    /// <summary>The number of seconds for which a cached response is reused, 1 to 604,800.</summary>
     /// <value>The default is 300.</value>
     [Id(0)]
     [Range(1, 604_800)]
     public int MaxAgeSeconds { get; init; } = 300;
 
-    /// <summary>Bytes of the largest answer that is kept, 1 to 64 MiB: one large answer takes the place of many small ones.</summary>
+    /// <summary>The maximum size of a cached response, 1 byte to 64 MiB. One large response displaces many small ones.</summary>
     /// <value>The default is 1 MiB.</value>
     [Id(1)]
     [Range(1, 64 << 20)]

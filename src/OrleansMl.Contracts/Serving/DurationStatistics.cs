@@ -1,8 +1,8 @@
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>How often something happened, and how long it took in all.</summary>
-/// <param name="Count">Times.</param>
-/// <param name="Nanoseconds">Their sum.</param>
+/// <summary>The count and total duration of an operation.</summary>
+/// <param name="Count">The number of occurrences.</param>
+/// <param name="Nanoseconds">The total duration in nanoseconds.</param>
 [GenerateSerializer, Immutable]
 [Alias("oml.DurationStatistics")]
 public readonly record struct DurationStatistics(
@@ -10,10 +10,10 @@ public readonly record struct DurationStatistics(
     [property: Id(1)] long Nanoseconds
 )
 {
-    /// <summary>The sum of two.</summary>
+    /// <summary>Adds two statistics.</summary>
     public static DurationStatistics operator +(DurationStatistics a, DurationStatistics b) =>
         new(a.Count + b.Count, a.Nanoseconds + b.Nanoseconds);
 
-    /// <summary>The sum of two.</summary>
+    /// <summary>Adds two statistics.</summary>
     public static DurationStatistics Add(DurationStatistics a, DurationStatistics b) => a + b;
 }

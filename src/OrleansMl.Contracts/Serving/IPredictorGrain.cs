@@ -2,13 +2,13 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>Serves one model version, by its id (<c>churn@7</c>), on the caller's silo where that has the role <c>serve</c>.</summary>
+/// <summary>Serves one model version, keyed by its ID (<c>churn@7</c>), on the caller's silo if that silo has the <c>serve</c> role.</summary>
 [Alias("oml.IPredictorGrain")]
 [ClientAccess(Permission.None)]
 public interface IPredictorGrain : IGrainWithStringKey
 {
     /// <summary>Runs the model.</summary>
-    /// <exception cref="InvalidInputException">A tensor's name, type, rank, shape or values are wrong.</exception>
+    /// <exception cref="InvalidInputException">A tensor's name, type, rank, shape or values are invalid.</exception>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="UnavailableException">The version can't be loaded now.</exception>
     [ClientAccess(Permission.Predict, ClientScope.Key)]
@@ -18,7 +18,7 @@ public interface IPredictorGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Loads the version if need be and says what it takes and gives.</summary>
+    /// <summary>Loads the version if necessary and returns its signature.</summary>
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Key)]
     [Alias("GetSignature")]
     Task<Models.ModelSignature> GetSignatureAsync(CancellationToken cancellationToken);

@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Serving.Explanations;
 
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>What a request asks for beside its tensors; the Open Inference Protocol's <c>parameters</c> that have a meaning here.</summary>
+/// <summary>The options of a request: the supported <c>parameters</c> of the Open Inference Protocol.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.InferenceParameters")]
 public sealed record InferenceParameters
 {
-    /// <summary>Nothing asked.</summary>
+    /// <summary>The empty set of parameters.</summary>
     public static InferenceParameters None { get; } = new();
 
     /// <summary><c>priority</c>: 1 is the highest, 0 the model's default.</summary>
@@ -18,7 +18,7 @@ public sealed record InferenceParameters
     [Id(1)]
     public long TimeoutMicroseconds { get; init; }
 
-    /// <summary><c>sequence_id</c>: the sequence that the request belongs to; a number comes as its decimal text. Null: none.</summary>
+    /// <summary><c>sequence_id</c>: the request's sequence; a numeric ID is converted to a decimal string. Null if there is none.</summary>
     [Id(2)]
     public string? SequenceId { get; init; }
 
@@ -30,11 +30,11 @@ public sealed record InferenceParameters
     [Id(4)]
     public bool SequenceEnd { get; init; }
 
-    /// <summary><c>explain</c>: explain the answer; null: no.</summary>
+    /// <summary><c>explain</c>: how to explain the prediction; null for no explanation.</summary>
     [Id(5)]
     public ExplanationRequest? Explain { get; init; }
 
-    /// <summary><c>sequence_step</c>: which call of its sequence the request is, from 1; it is applied in this place, once, or not at all. 0: whichever comes next.</summary>
+    /// <summary><c>sequence_step</c>: the request's position in its sequence, from 1. The request is applied at most once, and only at this position. 0 means the next position.</summary>
     [Id(6)]
     public long SequenceStep { get; init; }
 }

@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Serving;
 [Alias("oml.InferenceRequest")]
 public sealed record InferenceRequest
 {
-    /// <summary>Echoed.</summary>
+    /// <summary>The request ID, echoed in the response.</summary>
     [Id(0)]
     public string? Id { get; init; }
 
@@ -15,17 +15,17 @@ public sealed record InferenceRequest
     [Id(1)]
     public required IReadOnlyList<InferenceTensor> Inputs { get; init; }
 
-    /// <summary>Outputs asked for; none means all.</summary>
+    /// <summary>The requested outputs; empty means all.</summary>
     [Id(2)]
     public IReadOnlyList<string> Outputs { get; init; } = [];
 
-    /// <summary>What is asked beside the tensors.</summary>
+    /// <summary>The request's parameters.</summary>
     [Id(3)]
     public InferenceParameters Parameters { get; init; } = InferenceParameters.None;
 
     /// <summary>
-    /// Whose the inputs' memory is; null: the garbage collector's. The caller releases it when it has its answer: who reads the inputs
-    /// longer, or after the caller may have given up, holds it until then. It stays in this process.
+    /// The owner of the inputs' memory; null if it is garbage-collected. The caller releases it on receiving the response, so code that
+    /// reads the inputs later, or after the caller may have cancelled, must hold it. It never leaves this process.
     /// </summary>
     [JsonIgnore]
     [field: NonSerialized]

@@ -2,20 +2,20 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>A model version's answer.</summary>
+/// <summary>The response of a model version.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.InferenceResponse")]
 public sealed record InferenceResponse
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The model's name.</summary>
     [Id(0)]
     public required string Model { get; init; }
 
-    /// <summary>The version that answered.</summary>
+    /// <summary>The version that served the request.</summary>
     [Id(1)]
     public required int Version { get; init; }
 
-    /// <summary>The request's.</summary>
+    /// <summary>The request's ID.</summary>
     [Id(2)]
     public string? Id { get; init; }
 
@@ -23,26 +23,26 @@ public sealed record InferenceResponse
     [Id(3)]
     public required IReadOnlyList<InferenceTensor> Outputs { get; init; }
 
-    /// <summary>Whether an earlier, equal call was answered with it.</summary>
+    /// <summary>Whether the response is the cached response to an identical earlier request.</summary>
     [Id(4)]
     public bool IsCached { get; init; }
 
-    /// <summary>The snapshot that the model's features were read from; null: it has none, or the caller sent them all.</summary>
+    /// <summary>The feature store snapshot from which features were read; null if the model uses none or the caller sent them all.</summary>
     [Id(5)]
     public long? FeatureSnapshot { get; init; }
 
-    /// <summary>How the rows got their features; null: none was looked up.</summary>
+    /// <summary>A summary of the feature lookup for the rows; null if no feature was looked up.</summary>
     [Id(6)]
     public Datasets.FeatureJoinSummary? Features { get; init; }
 
     /// <summary>
-    /// Whose the outputs' memory is, for who reads them longer than the caller does; null: the garbage collector's. It stays in this
-    /// process.
+    /// The owner of the outputs' memory, for code that reads them longer than the caller; null if it is garbage-collected. It never
+    /// leaves this process.
     /// </summary>
     [JsonIgnore]
     [field: NonSerialized]
     public TensorMemory? Memory { get; init; }
 
-    /// <summary>Gives the outputs' memory back; the caller may do so once, when it reads them no more.</summary>
+    /// <summary>Releases the outputs' memory. The caller may call this once, when it no longer reads the outputs.</summary>
     public void Release() => Memory?.Release();
 }

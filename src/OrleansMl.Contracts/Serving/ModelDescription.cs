@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>What a model's version takes and gives.</summary>
+/// <summary>The inputs and outputs of a model version.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelDescription")]
 public sealed record ModelDescription
@@ -15,11 +15,11 @@ public sealed record ModelDescription
     [Id(1)]
     public required int Version { get; init; }
 
-    /// <summary>Its inputs.</summary>
+    /// <summary>The version's inputs.</summary>
     [Id(2)]
     public required IReadOnlyList<TensorSignature> Inputs { get; init; }
 
-    /// <summary>Its outputs.</summary>
+    /// <summary>The version's outputs.</summary>
     [Id(3)]
     public required IReadOnlyList<TensorSignature> Outputs { get; init; }
 }

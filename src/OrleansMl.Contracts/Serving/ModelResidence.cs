@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>A model version on a silo that loads, has or failed to load it.</summary>
+/// <summary>The state of a model version on a silo that is loading it, has loaded it or failed to load it.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelResidence")]
 public sealed record ModelResidence
@@ -15,19 +15,19 @@ public sealed record ModelResidence
     [Id(1)]
     public required string Silo { get; init; }
 
-    /// <summary>Whether it answers.</summary>
+    /// <summary>Whether the version is ready to serve.</summary>
     [Id(2)]
     public required ModelResidenceState State { get; init; }
 
-    /// <summary>Why it does not; empty when it does.</summary>
+    /// <summary>The reason why the version is not ready; empty if it is.</summary>
     [Id(3)]
     public string Reason { get; init; } = "";
 
-    /// <summary>Memory that it counts for in the silo's budget.</summary>
+    /// <summary>The memory charged to the silo's budget, in bytes.</summary>
     [Id(4)]
     public long MemoryBytes { get; init; }
 
-    /// <summary>Rows that are run together at most; 1: never batched.</summary>
+    /// <summary>The maximum number of rows per batch; 1 if the version is never batched.</summary>
     [Id(5)]
     public int MaxBatchSize { get; init; } = 1;
 
@@ -35,11 +35,11 @@ public sealed record ModelResidence
     [Id(6)]
     public string Unbatched { get; init; } = "";
 
-    /// <summary>Calls that wait at it.</summary>
+    /// <summary>The number of queued requests.</summary>
     [Id(7)]
     public int Waiting { get; init; }
 
-    /// <summary>When it was last called; null: not since it was loaded.</summary>
+    /// <summary>When the version was last called; null if it has not been called since loading.</summary>
     [Id(8)]
     public DateTimeOffset? UsedAt { get; init; }
 }

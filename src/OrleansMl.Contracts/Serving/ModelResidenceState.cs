@@ -1,14 +1,14 @@
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>What a model version is to a silo.</summary>
+/// <summary>The load state of a model version on a silo.</summary>
 public enum ModelResidenceState
 {
-    /// <summary>In memory, and answers.</summary>
+    /// <summary>Loaded and serving requests.</summary>
     Ready,
 
     /// <summary>Being loaded.</summary>
     Loading,
 
-    /// <summary>Its last load failed; the reason says why and when it is tried again.</summary>
+    /// <summary>The last load failed; the reason gives the cause and the time of the next attempt.</summary>
     Failed,
 }

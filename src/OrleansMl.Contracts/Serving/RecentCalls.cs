@@ -1,9 +1,9 @@
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>Calls of a model version in the last five minutes. Of one silo, or over all.</summary>
-/// <param name="Answered">Calls answered, and their times.</param>
-/// <param name="Failed">Calls that failed.</param>
-/// <param name="SlowestNanoseconds">The time within which 99 of 100 were answered, on the silo where that is longest; 0: none was.</param>
+/// <summary>The requests to a model version in the last five minutes, on one silo or on all silos.</summary>
+/// <param name="Answered">The count and duration of successful requests.</param>
+/// <param name="Failed">The number of failed requests.</param>
+/// <param name="SlowestNanoseconds">The highest 99th-percentile latency of any silo; 0 if no request succeeded.</param>
 [GenerateSerializer, Immutable]
 [Alias("oml.RecentCalls")]
 public readonly record struct RecentCalls(
@@ -12,7 +12,7 @@ public readonly record struct RecentCalls(
     [property: Id(2)] long SlowestNanoseconds
 )
 {
-    /// <summary>What two silos or versions did together.</summary>
+    /// <summary>Combines the statistics of two silos or versions.</summary>
     public static RecentCalls operator +(RecentCalls a, RecentCalls b) =>
         new(
             a.Answered + b.Answered,
@@ -20,6 +20,6 @@ public readonly record struct RecentCalls(
             Math.Max(a.SlowestNanoseconds, b.SlowestNanoseconds)
         );
 
-    /// <summary>What two silos or versions did together.</summary>
+    /// <summary>Combines the statistics of two silos or versions.</summary>
     public static RecentCalls Add(RecentCalls a, RecentCalls b) => a + b;
 }

@@ -3,61 +3,67 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// How calls with a <c>sequence_id</c> are answered: one after the other, on the version of the sequence's first call, with the state that the
-/// call before left. Without this section the sequence parameters mean nothing.
+/// How requests with a <c>sequence_id</c> are served: one at a time, by the version that served the sequence's first request, and
+/// with the state left by the previous request. Without this section, sequence parameters are ignored.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SequencePolicy")]
 public sealed record SequencePolicy
 {
-    /// <summary>The model's outputs that feed inputs of the next call, 1 to 64.</summary>
+    /// <summary>The model outputs that feed inputs of the next request, 1 to 64.</summary>
     [Id(0)]
     public IReadOnlyList<SequenceStateSpec> States { get; init; } = [];
 
-    /// <summary>Whether a call of a sequence that isn't running begins it without <c>sequence_start</c>. An expired sequence then begins anew unnoticed.</summary>
-    /// <value>The default is false: such a call is refused.</value>
+    /// <summary>Whether a request for an inactive sequence starts it without <c>sequence_start</c>. An expired sequence then restarts silently.</summary>
+    /// <value>The default is false: such a request is rejected.</value>
     [Id(1)]
     public bool ImplicitStart { get; init; }
 
-    /// <summary>Whether the state's outputs are among the answer's outputs.</summary>
+    /// <summary>Whether the response includes the state outputs.</summary>
     /// <value>The default is false.</value>
     [Id(2)]
     public bool ReturnState { get; init; }
 
-    /// <summary>Seconds without a call after which a sequence is over and its state forgotten, 1 to 604,800.</summary>
+    /// <summary>The number of idle seconds after which a sequence expires and its state is deleted, 1 to 604,800.</summary>
     /// <value>The default is 300.</value>
     [Id(3)]
     [Range(1, 604_800)]
     public int IdleSeconds { get; init; } = 300;
 
-    /// <summary>Sequences of the model that run at a time in the cluster, 1 to 1,000,000; a further one is refused (429).</summary>
+    /// <summary>The maximum number of active sequences of the model in the cluster, 1 to 1,000,000; further sequences are rejected (429).</summary>
     /// <value>The default is 10,000.</value>
     [Id(4)]
     [Range(1, 1_000_000)]
     public int MaxSequences { get; init; } = 10_000;
 
-    /// <summary>Bytes of one sequence's state, 1 to 1 MiB: it is written to the database with every call. A call that leaves more is refused and changes nothing.</summary>
+    /// <summary>
+    /// The maximum size of a sequence's state, 1 byte to 1 MiB. The state is written to the database on every request. A request that
+    /// exceeds the limit is rejected and has no effect.
+    /// </summary>
     /// <value>The default is 64 KiB.</value>
     [Id(5)]
     [Range(1, 1 << 20)]
     public int MaxStateBytes { get; init; } = 64 << 10;
 
     /// <summary>
-    /// Answers to calls with a request id or a <c>sequence_step</c> that are kept with the state, so that a repeated call gets its answer again and is
-    /// not applied twice, 1 to 64.
+    /// The number of responses stored with the state for requests with a request ID or <c>sequence_step</c>, 1 to 64. A repeated request
+    /// gets its stored response and is not applied twice.
     /// </summary>
     /// <value>The default is 8.</value>
     [Id(6)]
     [Range(1, 64)]
     public int KeptAnswers { get; init; } = 8;
 
-    /// <summary>Bytes of the kept answers together, 1 to 1 MiB; the oldest go first. A call with an id whose answer alone is larger is refused and changes nothing.</summary>
+    /// <summary>
+    /// The maximum total size of the stored responses, 1 byte to 1 MiB; the oldest are evicted first. A request with an ID whose response
+    /// alone exceeds the limit is rejected and has no effect.
+    /// </summary>
     /// <value>The default is 64 KiB.</value>
     [Id(7)]
     [Range(1, 1 << 20)]
     public int MaxAnswerBytes { get; init; } = 64 << 10;
 
-    /// <summary>Calls of one sequence that wait for their turn, 1 to 10,000; a further one is refused (429).</summary>
+    /// <summary>The maximum number of queued requests per sequence, 1 to 10,000; further requests are rejected (429).</summary>
     /// <value>The default is 64.</value>
     [Id(8)]
     [Range(1, 10_000)]

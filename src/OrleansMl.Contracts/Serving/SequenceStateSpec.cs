@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>A piece of state: an output of one call that is an input of the next.</summary>
+/// <summary>A state tensor: an output of one request that is an input of the next.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SequenceStateSpec")]
 public sealed record SequenceStateSpec
 {
-    /// <summary>The model's input that takes it; callers do not send it.</summary>
+    /// <summary>The model input that receives the state; callers do not send it.</summary>
     [Id(0)]
     public required string Input { get; init; }
 
-    /// <summary>The model's output that gives it, of the same datatype.</summary>
+    /// <summary>The model output that produces the state, with the same datatype.</summary>
     [Id(1)]
     public required string Output { get; init; }
 
-    /// <summary>The shape at the beginning, all dimensions from 1; at most 16 of them. Null: the input's, with 1 for each variable dimension.</summary>
+    /// <summary>The initial shape: at most 16 dimensions, each at least 1. Null means the input's shape, with 1 for each variable dimension.</summary>
     [Id(2)]
     public IReadOnlyList<long>? Shape { get; init; }
 
-    /// <summary>The values at the beginning, row-major, as many as the shape has; one value stands for all. Null: zeros, or empty texts. Not for BYTES.</summary>
+    /// <summary>The initial values in row-major order: one per element, or a single value for all elements. Null means zeros or empty strings. Not allowed for BYTES.</summary>
     [Id(3)]
     public IReadOnlyList<double>? Initial { get; init; }
 }

@@ -4,37 +4,37 @@ using OrleansMl.Contracts.Serving.Traffic;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// How a model is served, for all its versions: one document, of which each section governs one thing and is left out for the
-/// defaults. It is replaced whole and never changed in place.
+/// The serving settings for all versions of a model. Each section controls one aspect; an omitted section uses its defaults. The
+/// policy is always replaced as a whole, never modified in place.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ServingPolicy")]
 public sealed record ServingPolicy
 {
-    /// <summary>All defaults.</summary>
+    /// <summary>The default policy.</summary>
     public static ServingPolicy Default { get; } = new();
 
-    /// <summary>How calls that meet are run together, and who waits; null: <see cref="BatchingPolicy.Default"/>.</summary>
+    /// <summary>How concurrent requests are batched and queued; null means <see cref="BatchingPolicy.Default"/>.</summary>
     [Id(0)]
     public BatchingPolicy? Batching { get; init; }
 
-    /// <summary>Which versions answer.</summary>
+    /// <summary>Which versions serve requests.</summary>
     [Id(1)]
     public TrafficPolicy? Traffic { get; init; }
 
-    /// <summary>Which answers are kept and given again; null: none.</summary>
+    /// <summary>Which responses are cached; null disables caching.</summary>
     [Id(2)]
     public CachePolicy? Cache { get; init; }
 
-    /// <summary>How calls of one sequence share a state; null: they share none.</summary>
+    /// <summary>How the requests of a sequence share state; null disables sequences.</summary>
     [Id(3)]
     public SequencePolicy? Sequences { get; init; }
 
-    /// <summary>How live calls are watched; null: not at all.</summary>
+    /// <summary>How live requests are monitored; null disables monitoring.</summary>
     [Id(4)]
     public WatchPolicy? Watch { get; init; }
 
-    /// <summary>What all callers of the model together may use; null: as much as there is.</summary>
+    /// <summary>The usage limits across all callers of the model; null means unlimited.</summary>
     [Id(5)]
     public LimitPolicy? Limits { get; init; }
 }

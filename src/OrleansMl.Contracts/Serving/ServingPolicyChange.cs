@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>The ask to replace a model's serving policy.</summary>
+/// <summary>A request to replace a model's serving policy.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ServingPolicyChange")]
 public sealed record ServingPolicyChange
 {
-    /// <summary>Chosen by the caller: the same id gets the first answer again.</summary>
+    /// <summary>An idempotency key chosen by the caller; repeating it returns the original response.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 
@@ -13,11 +13,11 @@ public sealed record ServingPolicyChange
     [Id(1)]
     public required ServingPolicy Policy { get; init; }
 
-    /// <summary>When given: changed only if the policy has this revision now.</summary>
+    /// <summary>If given, the policy is replaced only if this is its current revision.</summary>
     [Id(2)]
     public long? Expected { get; init; }
 
-    /// <summary>Who.</summary>
+    /// <summary>The caller who makes the change.</summary>
     [Id(3)]
     public string By { get; init; } = "";
 }

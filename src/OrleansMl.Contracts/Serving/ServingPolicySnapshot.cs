@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>A model's serving policy as readers get it.</summary>
+/// <summary>The current serving policy of a model.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ServingPolicySnapshot")]
 public sealed record ServingPolicySnapshot
@@ -9,7 +9,7 @@ public sealed record ServingPolicySnapshot
     [Id(0)]
     public required string Model { get; init; }
 
-    /// <summary>Counts the changes; 0: never set.</summary>
+    /// <summary>The revision number, incremented on each change; 0 if the policy was never set.</summary>
     [Id(1)]
     public required long Revision { get; init; }
 
@@ -17,11 +17,11 @@ public sealed record ServingPolicySnapshot
     [Id(2)]
     public required ServingPolicy Policy { get; init; }
 
-    /// <summary>When it was last changed; null: never.</summary>
+    /// <summary>When the policy was last changed; null if it never was.</summary>
     [Id(3)]
     public DateTimeOffset? ChangedAt { get; init; }
 
-    /// <summary>Who changed it last.</summary>
+    /// <summary>The caller who last changed the policy.</summary>
     [Id(4)]
     public string ChangedBy { get; init; } = "";
 }

@@ -3,9 +3,9 @@ using System.Buffers;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// Pooled memory of tensors. It goes back to its pool once all who hold it have released it. Never to release it is safe: the
-/// garbage collector takes it. To read it after one's own release is not: other tensors may be in it by then. One thread at a time
-/// rents; any thread holds and releases.
+/// Pooled tensor memory, which returns to its pool once all holders have released it. Never releasing it is safe, because the garbage
+/// collector reclaims it. Reading it after releasing it is unsafe, because it may then hold other tensors. Only one thread at a time
+/// may rent; any thread may hold and release.
 /// </summary>
 public sealed class TensorMemory
 {
@@ -13,7 +13,7 @@ public sealed class TensorMemory
     private List<byte[]>? _more;
     private int _holders = 1;
 
-    /// <summary>At least so many bytes, not cleared. Their place in the array from 0 on is aligned to 8 bytes.</summary>
+    /// <summary>Rents an uncleared buffer of at least the given size. The start of the array is aligned to 8 bytes.</summary>
     public byte[] Rent(int bytes)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(bytes);
@@ -24,7 +24,7 @@ public sealed class TensorMemory
         return buffer;
     }
 
-    /// <summary>A larger buffer with the same beginning in place of one that was rented here, which nobody may read any more.</summary>
+    /// <summary>Replaces a buffer rented here with a larger one that starts with the same content. The old buffer must no longer be read.</summary>
     public byte[] Grow(byte[] buffer, int used, int bytes)
     {
         ArgumentNullException.ThrowIfNull(buffer);
@@ -43,8 +43,8 @@ public sealed class TensorMemory
         return larger;
     }
 
-    /// <summary>Keeps the memory for so many more holders, each of whom releases it once. Only who holds it itself may call this.</summary>
-    /// <exception cref="ObjectDisposedException">All have released it.</exception>
+    /// <summary>Adds holders, each of which must release the memory once. Only a current holder may call this.</summary>
+    /// <exception cref="ObjectDisposedException">All holders have already released the memory.</exception>
     public void Hold(int holders = 1)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(holders);
@@ -59,7 +59,7 @@ public sealed class TensorMemory
         }
     }
 
-    /// <summary>Ends one holder's use; the last one's gives the memory back.</summary>
+    /// <summary>Releases one holder's reference. The last release returns the memory to the pool.</summary>
     public void Release()
     {
         var left = Interlocked.Decrement(ref _holders);

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>What a model version did since the silos started, as the protocol's statistics extension tells it. Of one silo, or the sum over all.</summary>
+/// <summary>The statistics of a model version since the silos started, as in the protocol's statistics extension, for one silo or summed over all.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.VersionStatistics")]
 public sealed record VersionStatistics
@@ -11,59 +11,59 @@ public sealed record VersionStatistics
     [Id(0)]
     public required ModelVersionId Version { get; init; }
 
-    /// <summary>When the last call was answered, in milliseconds since 1970; 0: never.</summary>
+    /// <summary>When the last request was served, in Unix milliseconds; 0 if none was.</summary>
     [Id(1)]
     public long LastInferenceMilliseconds { get; init; }
 
-    /// <summary>Rows answered, those from the cache included.</summary>
+    /// <summary>The number of rows served, including cache hits.</summary>
     [Id(2)]
     public long InferenceCount { get; init; }
 
-    /// <summary>Runs of the model: fewer than calls where they were run together.</summary>
+    /// <summary>The number of model executions; lower than the number of requests when they are batched.</summary>
     [Id(3)]
     public long ExecutionCount { get; init; }
 
-    /// <summary>Calls answered, from their arrival on.</summary>
+    /// <summary>Successful requests, timed from their arrival.</summary>
     [Id(4)]
     public DurationStatistics Success { get; init; }
 
-    /// <summary>Calls that failed: refused, missed, given up or gone wrong in the model.</summary>
+    /// <summary>Failed requests: rejected, timed out, cancelled or failed in the model.</summary>
     [Id(5)]
     public DurationStatistics Fail { get; init; }
 
-    /// <summary>Waiting, a call.</summary>
+    /// <summary>The queue time, counted per request.</summary>
     [Id(6)]
     public DurationStatistics Queue { get; init; }
 
-    /// <summary>Putting inputs together, counted for every call of the run.</summary>
+    /// <summary>The time spent combining inputs, counted for each request in the batch.</summary>
     [Id(7)]
     public DurationStatistics ComputeInput { get; init; }
 
-    /// <summary>The model's runs, counted for every call of the run.</summary>
+    /// <summary>The time spent executing the model, counted for each request in the batch.</summary>
     [Id(8)]
     public DurationStatistics ComputeInfer { get; init; }
 
-    /// <summary>Giving each call its rows, counted for every call of the run.</summary>
+    /// <summary>The time spent distributing output rows, counted for each request in the batch.</summary>
     [Id(9)]
     public DurationStatistics ComputeOutput { get; init; }
 
-    /// <summary>Answers from the cache.</summary>
+    /// <summary>Cache hits.</summary>
     [Id(10)]
     public DurationStatistics CacheHit { get; init; }
 
-    /// <summary>Looks into the cache that found none, and what was put there after.</summary>
+    /// <summary>Cache misses, including the subsequent insertion into the cache.</summary>
     [Id(11)]
     public DurationStatistics CacheMiss { get; init; }
 
-    /// <summary>By size of the run, smallest first.</summary>
+    /// <summary>The statistics by batch size, smallest first.</summary>
     [Id(12)]
     public IReadOnlyList<BatchStatistics> Batches { get; init; } = [];
 
-    /// <summary>Memory that it counts for in budgets now, over the silos that have it loaded.</summary>
+    /// <summary>The memory currently charged to the budgets of the silos that have the version loaded, in bytes.</summary>
     [Id(13)]
     public long MemoryBytes { get; init; }
 
-    /// <summary>The last five minutes.</summary>
+    /// <summary>The statistics for the last five minutes.</summary>
     [Id(14)]
     public RecentCalls Recent { get; init; }
 }

@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The file that a round begins with.</summary>
+/// <summary>The weights file from which a round starts.</summary>
 public sealed record BaseWeights
 {
-    /// <summary>Its hash.</summary>
+    /// <summary>The file's hash.</summary>
     public required ArtifactId Sha256 { get; init; }
 
-    /// <summary>Its size.</summary>
+    /// <summary>The file's size in bytes.</summary>
     public required long Bytes { get; init; }
 }

@@ -1,9 +1,9 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>Work, or when to ask again.</summary>
+/// <summary>The response to a check-in: a task, or the time to check in again.</summary>
 public sealed record CheckInAnswer
 {
-    /// <summary>Names the device's part in the round in later requests; null: no work now.</summary>
+    /// <summary>The task ID, which identifies the device's participation in the round in later requests; null if no task is available.</summary>
     public string? Task { get; init; }
 
     /// <summary>The job.</summary>
@@ -12,24 +12,24 @@ public sealed record CheckInAnswer
     /// <summary>The round.</summary>
     public int? Round { get; init; }
 
-    /// <summary>What to do.</summary>
+    /// <summary>The plan that the device executes.</summary>
     public DevicePlan? Plan { get; init; }
 
-    /// <summary>With secure aggregation, what the device's keys are bound to: the devices that mask among themselves.</summary>
+    /// <summary>With secure aggregation, the masking group to which the device's keys are bound.</summary>
     public string? Group { get; init; }
 
-    /// <summary>The weights to begin with.</summary>
+    /// <summary>The weights from which the device starts.</summary>
     public BaseWeights? Base { get; init; }
 
-    /// <summary>When the round ends at the latest, by the server's clock.</summary>
+    /// <summary>The round's deadline, by the server's clock.</summary>
     public DateTimeOffset? Deadline { get; init; }
 
-    /// <summary>How long that is from now: a device needs no right clock.</summary>
+    /// <summary>The seconds until the deadline, so that the device does not need an accurate clock.</summary>
     public double? RemainingSeconds { get; init; }
 
-    /// <summary>When to ask again.</summary>
+    /// <summary>The seconds to wait before checking in again.</summary>
     public double? RetryAfterSeconds { get; init; }
 
-    /// <summary>Why there is no work, for people.</summary>
+    /// <summary>A human-readable reason why no task is available.</summary>
     public string? Reason { get; init; }
 }

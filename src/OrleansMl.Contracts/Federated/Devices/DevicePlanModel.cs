@@ -5,11 +5,11 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.DevicePlanModel")]
 public sealed record DevicePlanModel
 {
-    /// <summary>All of them, in the order of the files.</summary>
+    /// <summary>All shared tensors, in file order.</summary>
     [Id(0)]
     public required IReadOnlyList<DeviceTensor> Tensors { get; init; }
 
-    /// <summary>How they compute, where they are plain dense layers: a device can train them without a framework.</summary>
+    /// <summary>The network structure, if it consists of plain dense layers, which a device can train without an ML framework.</summary>
     [Id(1)]
     public DenseNetwork? Network { get; init; }
 }

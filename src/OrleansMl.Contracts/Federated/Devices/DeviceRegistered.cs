@@ -1,14 +1,14 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>A device that is known.</summary>
+/// <summary>A registered device.</summary>
 public sealed record DeviceRegistered
 {
-    /// <summary>Its number.</summary>
+    /// <summary>The device's ID.</summary>
     public required long Device { get; init; }
 
-    /// <summary>What it shows from now on, as bearer token.</summary>
+    /// <summary>The bearer token for the device's subsequent requests.</summary>
     public required string Token { get; init; }
 
-    /// <summary>Until when; registering again renews it.</summary>
+    /// <summary>When the token expires; registering again renews it.</summary>
     public required DateTimeOffset ExpiresAt { get; init; }
 }

@@ -5,11 +5,11 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.DeviceTensor")]
 public sealed record DeviceTensor
 {
-    /// <summary>Its name in the files.</summary>
+    /// <summary>The tensor's name in the files.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>Its dimensions.</summary>
+    /// <summary>The tensor's dimensions.</summary>
     [Id(1)]
     public required IReadOnlyList<long> Shape { get; init; }
 }

@@ -5,19 +5,19 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.DeviceWork")]
 public sealed record DeviceWork
 {
-    /// <summary>Passes over its examples; null: <see cref="Steps"/> counts.</summary>
+    /// <summary>The number of passes over the local examples; null if <see cref="Steps"/> applies.</summary>
     [Id(0)]
     public int? Epochs { get; init; }
 
-    /// <summary>Optimizer steps; null: <see cref="Epochs"/> counts.</summary>
+    /// <summary>The number of optimizer steps; null if <see cref="Epochs"/> applies.</summary>
     [Id(1)]
     public int? Steps { get; init; }
 
-    /// <summary>Examples a step; 0: all in one.</summary>
+    /// <summary>The number of examples per step; 0 means full batch.</summary>
     [Id(2)]
     public required int Batch { get; init; }
 
-    /// <summary>Of this round.</summary>
+    /// <summary>The learning rate for this round.</summary>
     [Id(3)]
     public required double LearningRate { get; init; }
 
@@ -25,11 +25,11 @@ public sealed record DeviceWork
     [Id(4)]
     public double Proximal { get; init; }
 
-    /// <summary>An update weighs at most as much as one of so many examples.</summary>
+    /// <summary>The cap on the example count by which an update is weighted.</summary>
     [Id(5)]
     public required int MaxExamples { get; init; }
 
-    /// <summary>Of the order of the examples, 0 to 2⁵³ − 1.</summary>
+    /// <summary>The seed for shuffling the examples, 0 to 2⁵³ − 1.</summary>
     [Id(6)]
     public long Seed { get; init; }
 }

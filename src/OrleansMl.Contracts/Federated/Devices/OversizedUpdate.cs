@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>What becomes of an update that is longer than allowed.</summary>
+/// <summary>How an update whose norm exceeds the limit is handled.</summary>
 public enum OversizedUpdate
 {
-    /// <summary>It is scaled down to the allowed norm.</summary>
+    /// <summary>The update is scaled down to the allowed norm.</summary>
     Scale = 0,
 
-    /// <summary>It is refused.</summary>
+    /// <summary>The update is rejected.</summary>
     Refuse = 1,
 }

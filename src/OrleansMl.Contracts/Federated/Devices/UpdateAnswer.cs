@@ -1,22 +1,22 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>What became of an update.</summary>
+/// <summary>The response to a device's update.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UpdateAnswer")]
 public sealed record UpdateAnswer
 {
-    /// <summary>The round in which it counts; 0: in none.</summary>
+    /// <summary>The round in which the update is counted; 0 if it is not counted.</summary>
     [Id(0)]
     public int Round { get; init; }
 
-    /// <summary>Why it doesn't count, one of <see cref="UpdateRefusals"/>; null: it counts.</summary>
+    /// <summary>The rejection reason, one of <see cref="UpdateRefusals"/>; null if the update was accepted.</summary>
     [Id(1)]
     public string? Refusal { get; init; }
 
-    /// <summary>What was expected and what came, for people.</summary>
+    /// <summary>A human-readable description of what was expected and what was received.</summary>
     [Id(2)]
     public string? Error { get; init; }
 
-    /// <summary>Whether it counts: durable by the job's <see cref="UpdateDurability"/>.</summary>
+    /// <summary>Whether the update was accepted. The job's <see cref="UpdateDurability"/> determines when it is durable.</summary>
     public bool Accepted => Refusal is null;
 }

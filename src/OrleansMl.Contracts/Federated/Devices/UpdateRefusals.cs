@@ -1,44 +1,44 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>Why an update doesn't count: stable words for apps, in <see cref="Operations.ApiError"/> and in <see cref="RoundRecord.Refused"/>.</summary>
+/// <summary>Stable codes for the rejection of an update, used in <see cref="Operations.ApiError"/> and <see cref="RoundRecord.Refused"/>.</summary>
 public static class UpdateRefusals
 {
-    /// <summary>The task is another device's, or the device is barred.</summary>
+    /// <summary>The task belongs to another device, or the device is blocked.</summary>
     public const string NotSelected = "not_selected";
 
-    /// <summary>The round had ended.</summary>
+    /// <summary>The round has already ended.</summary>
     public const string RoundClosed = "round_closed";
 
-    /// <summary>It was made by a plan, or from weights, that are too old.</summary>
+    /// <summary>The update is based on an outdated plan or outdated weights.</summary>
     public const string PlanOutdated = "plan_outdated";
 
-    /// <summary>The bytes are not those whose hash was announced.</summary>
+    /// <summary>The content does not match the declared hash.</summary>
     public const string Checksum = "checksum";
 
-    /// <summary>It is not a file of the plan's form.</summary>
+    /// <summary>The file is not in the format that the plan specifies.</summary>
     public const string Format = "format";
 
-    /// <summary>A tensor is missing, too many, or of another shape.</summary>
+    /// <summary>A tensor is missing, unexpected or has the wrong shape.</summary>
     public const string Shape = "shape";
 
-    /// <summary>A value is infinite or no number.</summary>
+    /// <summary>A value is infinite or NaN.</summary>
     public const string NotFinite = "not_finite";
 
     /// <summary>A value is too large to be summed.</summary>
     public const string OutOfRange = "out_of_range";
 
-    /// <summary>It is longer than the job allows, or than the last round's suggest.</summary>
+    /// <summary>The update's norm exceeds the job's limit or is an outlier compared with the previous round.</summary>
     public const string Norm = "norm";
 
-    /// <summary>It points elsewhere than the last round's result.</summary>
+    /// <summary>The update's direction deviates too far from the previous round's result.</summary>
     public const string Cosine = "cosine";
 
-    /// <summary>It makes the model worse on the central dataset.</summary>
+    /// <summary>The update increases the model's loss on the central dataset.</summary>
     public const string Loss = "loss";
 
-    /// <summary>Another update of this task was accepted before.</summary>
+    /// <summary>Another update for this task has already been accepted.</summary>
     public const string Duplicate = "duplicate";
 
-    /// <summary>What it says of itself is impossible, for example no examples.</summary>
+    /// <summary>The update's metadata is invalid, such as an example count of zero.</summary>
     public const string Facts = "facts";
 }

@@ -1,8 +1,8 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>A topic's groups, by name.</summary>
+/// <summary>The consumer groups of a topic, by name.</summary>
 public sealed record ConsumerGroupList
 {
-    /// <summary>They.</summary>
+    /// <summary>The groups.</summary>
     public required IReadOnlyList<ConsumerGroupSnapshot> Groups { get; init; }
 }

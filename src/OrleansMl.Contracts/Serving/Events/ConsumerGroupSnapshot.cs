@@ -1,47 +1,47 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>A consumer group as readers get it.</summary>
+/// <summary>The current state of a consumer group.</summary>
 public sealed record ConsumerGroupSnapshot
 {
-    /// <summary>The topic that it consumes.</summary>
+    /// <summary>The topic that the group consumes.</summary>
     public required string Topic { get; init; }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The group's name.</summary>
     public required string Group { get; init; }
 
-    /// <summary>Who consumes for it.</summary>
+    /// <summary>The kind of consumer.</summary>
     public required GroupKind Kind { get; init; }
 
-    /// <summary>How it is served.</summary>
+    /// <summary>The group's delivery settings.</summary>
     public required ConsumerGroupSpec Spec { get; init; }
 
-    /// <summary>Subscriptions: what is done with the events.</summary>
+    /// <summary>For a subscription, how the events are processed.</summary>
     public SubscriptionSpec? Subscription { get; init; }
 
-    /// <summary>Nothing is delivered while it is.</summary>
+    /// <summary>Whether the group is paused. A paused group receives no events.</summary>
     public bool Paused { get; init; }
 
-    /// <summary>Why it is paused; empty: not said.</summary>
+    /// <summary>The reason for the pause; empty if none was given.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>Counts the changes.</summary>
+    /// <summary>The revision number, incremented on each change.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>Part of the ids of a subscription's answers: set when it is made, one more with each ask to recompute.</summary>
+    /// <summary>A component of the IDs of a subscription's output events. It is set at creation and incremented by each recompute request.</summary>
     public required long Epoch { get; init; }
 
-    /// <summary>When it was made.</summary>
+    /// <summary>When the group was created.</summary>
     public required DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>Events not consumed.</summary>
+    /// <summary>The number of unconsumed events.</summary>
     public required long Lag { get; init; }
 
-    /// <summary>Dead letters.</summary>
+    /// <summary>The number of dead letters.</summary>
     public required long Dead { get; init; }
 
-    /// <summary>Where it stands: the next position of each partition, with commas.</summary>
+    /// <summary>The next position in each partition, comma-separated.</summary>
     public required string Position { get; init; }
 
-    /// <summary>Its partitions.</summary>
+    /// <summary>The group's state in each partition.</summary>
     public required IReadOnlyList<GroupPartition> Partitions { get; init; }
 }

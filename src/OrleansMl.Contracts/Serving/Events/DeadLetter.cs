@@ -3,21 +3,21 @@ namespace OrleansMl.Contracts.Serving.Events;
 /// <summary>An event that a group could not consume.</summary>
 public sealed record DeadLetter
 {
-    /// <summary>Its id in the group: <c>PARTITION-POSITION</c>.</summary>
+    /// <summary>The dead letter's ID in the group: <c>PARTITION-POSITION</c>.</summary>
     public required string Id { get; init; }
 
     /// <summary>The event.</summary>
     public required EventRecord Event { get; init; }
 
-    /// <summary>Failed tries.</summary>
+    /// <summary>The number of failed attempts.</summary>
     public required int Tries { get; init; }
 
-    /// <summary>Why the last one failed.</summary>
+    /// <summary>The error of the last attempt.</summary>
     public required string Error { get; init; }
 
-    /// <summary>When it was given up.</summary>
+    /// <summary>When the event became a dead letter.</summary>
     public required DateTimeOffset DeadAt { get; init; }
 
-    /// <summary>It is to be tried again.</summary>
+    /// <summary>Whether a retry is pending.</summary>
     public bool Retrying { get; init; }
 }

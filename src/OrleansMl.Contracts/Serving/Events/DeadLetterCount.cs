@@ -1,8 +1,8 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>How many dead letters a command was carried out on.</summary>
+/// <summary>The number of dead letters that a command affected.</summary>
 public sealed record DeadLetterCount
 {
-    /// <summary>So many.</summary>
+    /// <summary>The number of dead letters.</summary>
     public required long Letters { get; init; }
 }

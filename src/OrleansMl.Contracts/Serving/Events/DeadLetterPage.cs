@@ -3,6 +3,6 @@ namespace OrleansMl.Contracts.Serving.Events;
 /// <summary>Dead letters of a group, oldest first.</summary>
 public sealed record DeadLetterPage
 {
-    /// <summary>They.</summary>
+    /// <summary>The dead letters.</summary>
     public required IReadOnlyList<DeadLetter> Letters { get; init; }
 }

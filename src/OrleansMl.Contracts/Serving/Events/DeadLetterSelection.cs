@@ -1,8 +1,8 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>Which dead letters of a group are meant.</summary>
+/// <summary>A selection of a group's dead letters.</summary>
 public sealed record DeadLetterSelection
 {
-    /// <summary>Their ids, at most 1,000; none: all of the group.</summary>
+    /// <summary>The dead letter IDs, at most 1,000; empty selects all dead letters of the group.</summary>
     public IReadOnlyList<string> Ids { get; init; } = [];
 }

@@ -1,9 +1,9 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>What an event's payload holds.</summary>
+/// <summary>The format of an event's payload.</summary>
 public enum EventInputFormat
 {
-    /// <summary>One example, as an element of <c>instances</c> of <c>/predict</c>. Events are answered in batches.</summary>
+    /// <summary>One example, like an element of <c>instances</c> in <c>/predict</c>. Events are scored in batches.</summary>
     Instance,
 
     /// <summary>A body of <c>/predict</c>: <c>{"instances":[…]}</c>.</summary>

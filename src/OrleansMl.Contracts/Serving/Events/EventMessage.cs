@@ -1,26 +1,26 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>An event on its way into a topic.</summary>
+/// <summary>An event to publish to a topic.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.EventMessage")]
 public sealed record EventMessage
 {
-    /// <summary>The most characters of an id, a key or a type.</summary>
+    /// <summary>The maximum length of an ID, key or type, in characters.</summary>
     public const int MaxTextLength = 200;
 
-    /// <summary>Chosen by the publisher, 1 to 200 characters: the same id in the same topic is the same event, however often it is published.</summary>
+    /// <summary>The ID chosen by the publisher, 1 to 200 characters. Events with the same ID in a topic are duplicates.</summary>
     [Id(0)]
     public required string Id { get; init; }
 
-    /// <summary>Events of one key stay in their order; null: the id decides where it goes.</summary>
+    /// <summary>The partition key. Events with the same key keep their order; null partitions by ID.</summary>
     [Id(1)]
     public string? Key { get; init; }
 
-    /// <summary>What kind of event it is, for those who read; empty: none.</summary>
+    /// <summary>The event type, for consumers; empty if there is none.</summary>
     [Id(2)]
     public string Type { get; init; } = "";
 
-    /// <summary>The payload; UTF-8 JSON where <see cref="IsJson"/> says so.</summary>
+    /// <summary>The payload; UTF-8 JSON if <see cref="IsJson"/> is true.</summary>
     [Id(3)]
     public required ReadOnlyMemory<byte> Data { get; init; }
 

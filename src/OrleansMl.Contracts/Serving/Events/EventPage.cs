@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>Events from a position on.</summary>
+/// <summary>A page of events, starting at a position.</summary>
 public sealed record EventPage
 {
-    /// <summary>The events, each partition's in its order.</summary>
+    /// <summary>The events, in order within each partition.</summary>
     public required IReadOnlyList<EventRecord> Events { get; init; }
 
-    /// <summary>What to ask for next, as <c>from</c>: the next position of each partition, with commas.</summary>
+    /// <summary>The <c>from</c> value for the next page: the next position in each partition, comma-separated.</summary>
     public required string Next { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>What a publisher gets for an event once it is durable.</summary>
+/// <summary>The receipt that a publisher gets once an event is durable.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.EventReceipt")]
 public sealed record EventReceipt
@@ -9,15 +9,15 @@ public sealed record EventReceipt
     [Id(0)]
     public required string Id { get; init; }
 
-    /// <summary>The partition that it is in, from 0.</summary>
+    /// <summary>The event's partition, from 0.</summary>
     [Id(1)]
     public required int Partition { get; init; }
 
-    /// <summary>Its place in the partition, from 0, without gaps.</summary>
+    /// <summary>The event's position in the partition, from 0 and without gaps.</summary>
     [Id(2)]
     public required long Position { get; init; }
 
-    /// <summary>It was there already: partition and position are those of the first time.</summary>
+    /// <summary>Whether the event is a duplicate. If so, the partition and position are those of the original.</summary>
     [Id(3)]
     public bool Duplicate { get; init; }
 }

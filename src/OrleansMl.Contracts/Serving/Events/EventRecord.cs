@@ -2,30 +2,30 @@ using System.Text.Json;
 
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>An event as readers get it.</summary>
+/// <summary>A stored event.</summary>
 public sealed record EventRecord
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The event's ID.</summary>
     public required string Id { get; init; }
 
-    /// <summary>Its key; null: none.</summary>
+    /// <summary>The event's key; null if there is none.</summary>
     public string? Key { get; init; }
 
-    /// <summary>Its kind; empty: none.</summary>
+    /// <summary>The event's type; empty if there is none.</summary>
     public string Type { get; init; } = "";
 
-    /// <summary>Its partition.</summary>
+    /// <summary>The event's partition.</summary>
     public required int Partition { get; init; }
 
-    /// <summary>Its place there.</summary>
+    /// <summary>The event's position in the partition.</summary>
     public required long Position { get; init; }
 
-    /// <summary>When it was appended.</summary>
+    /// <summary>When the event was appended.</summary>
     public required DateTimeOffset PublishedAt { get; init; }
 
-    /// <summary>Its payload, where it is JSON.</summary>
+    /// <summary>The payload, if it is JSON.</summary>
     public JsonElement? Data { get; init; }
 
-    /// <summary>Its payload, where it is not.</summary>
+    /// <summary>The payload, if it is not JSON.</summary>
     public byte[]? DataBase64 { get; init; }
 }

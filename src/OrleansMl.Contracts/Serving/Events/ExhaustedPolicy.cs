@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>What happens to an event that failed as often as it may.</summary>
+/// <summary>How an event that has exhausted its attempts is handled.</summary>
 public enum ExhaustedPolicy
 {
-    /// <summary>It becomes a dead letter, and its partition goes on behind it.</summary>
+    /// <summary>The event becomes a dead letter, and its partition continues with the next event.</summary>
     DeadLetter,
 
-    /// <summary>The subscription is paused before it, so that no event is passed over.</summary>
+    /// <summary>The subscription pauses at the event, so that no event is skipped.</summary>
     Pause,
 }

@@ -1,8 +1,8 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>Events for a consumer, of the partitions that are its own for now.</summary>
+/// <summary>The events fetched from the partitions currently assigned to a consumer.</summary>
 public sealed record FetchAnswer
 {
-    /// <summary>One a partition that has events; they come again with the next fetch until they are acknowledged.</summary>
+    /// <summary>One entry per partition with events. Each fetch redelivers the events until they are acknowledged.</summary>
     public required IReadOnlyList<FetchedPartition> Partitions { get; init; }
 }

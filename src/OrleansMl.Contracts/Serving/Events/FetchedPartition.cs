@@ -6,12 +6,12 @@ public sealed record FetchedPartition
     /// <summary>The partition.</summary>
     public required int Partition { get; init; }
 
-    /// <summary>The token that an acknowledgement carries.</summary>
+    /// <summary>The fencing token to send with an acknowledgement.</summary>
     public required long Fence { get; init; }
 
-    /// <summary>Events in their order.</summary>
+    /// <summary>The events, in order.</summary>
     public required IReadOnlyList<EventRecord> Events { get; init; }
 
-    /// <summary>Dead letters that are to be tried again.</summary>
+    /// <summary>The dead letters to retry.</summary>
     public IReadOnlyList<EventRecord> Retried { get; init; } = [];
 }

@@ -1,20 +1,20 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>Who consumes for a group.</summary>
+/// <summary>The kind of consumer in a group.</summary>
 public enum GroupKind
 {
-    /// <summary>Programs outside: they fetch and acknowledge.</summary>
+    /// <summary>External programs fetch and acknowledge events.</summary>
     Consumer,
 
-    /// <summary>The cluster: a model answers each event.</summary>
+    /// <summary>The cluster runs a model on each event.</summary>
     Subscription,
 
-    /// <summary>The cluster: events go to a broker.</summary>
+    /// <summary>The cluster forwards events to a broker.</summary>
     Bridge,
 
-    /// <summary>The cluster: a broker's messages become events; there is no topic that it consumes.</summary>
+    /// <summary>The cluster publishes a broker's messages as events; the group consumes no topic.</summary>
     Source,
 
-    /// <summary>The cluster: a flow runs for each event.</summary>
+    /// <summary>The cluster runs a flow for each event.</summary>
     Flow,
 }

@@ -1,26 +1,26 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>Where a group stands in a partition.</summary>
+/// <summary>The state of a group in one partition.</summary>
 public sealed record GroupPartition
 {
     /// <summary>The partition.</summary>
     public required int Partition { get; init; }
 
-    /// <summary>The next position that it consumes; all before is done.</summary>
+    /// <summary>The next position to consume; all earlier events are processed.</summary>
     public required long Position { get; init; }
 
-    /// <summary>Events not consumed.</summary>
+    /// <summary>The number of unconsumed events.</summary>
     public required long Lag { get; init; }
 
-    /// <summary>Who consumes it; null: no one.</summary>
+    /// <summary>The consumer that owns the partition; null if it is unassigned.</summary>
     public string? Owner { get; init; }
 
-    /// <summary>Counts the owners: what an earlier one commits is refused.</summary>
+    /// <summary>The fencing token, incremented for each new owner. Commits from earlier owners are rejected.</summary>
     public required long Fence { get; init; }
 
-    /// <summary>Failed tries of what is at the position.</summary>
+    /// <summary>The number of failed attempts for the event at the current position.</summary>
     public int Tries { get; init; }
 
-    /// <summary>Why the last one failed; null: none did.</summary>
+    /// <summary>The error of the last attempt; null if none failed.</summary>
     public string? LastError { get; init; }
 }

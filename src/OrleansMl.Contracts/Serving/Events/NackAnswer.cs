@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>What became of an event that failed.</summary>
+/// <summary>The response to a negative acknowledgement.</summary>
 public sealed record NackAnswer
 {
-    /// <summary>Its failed tries.</summary>
+    /// <summary>The number of failed attempts for the event.</summary>
     public required int Tries { get; init; }
 
-    /// <summary>It is a dead letter now, and the group goes on behind it.</summary>
+    /// <summary>Whether the event is now a dead letter, so that the group continues with the next event.</summary>
     public required bool Dead { get; init; }
 }

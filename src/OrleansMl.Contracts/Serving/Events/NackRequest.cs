@@ -1,17 +1,17 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>A consumer could not do what it does with an event.</summary>
+/// <summary>A consumer's report that it could not process an event.</summary>
 public sealed record NackRequest
 {
     /// <summary>The partition.</summary>
     public required int Partition { get; init; }
 
-    /// <summary>The fetched partition's token.</summary>
+    /// <summary>The fencing token of the fetched partition.</summary>
     public required long Fence { get; init; }
 
-    /// <summary>The event's position: all before it is done.</summary>
+    /// <summary>The event's position; all earlier events are processed.</summary>
     public required long Position { get; init; }
 
-    /// <summary>Why it failed, kept with it: at most 2,000 characters.</summary>
+    /// <summary>The error to store with the event, at most 2,000 characters.</summary>
     public required string Error { get; init; }
 }

@@ -1,8 +1,8 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>The ask to pause a group.</summary>
+/// <summary>A request to pause a group.</summary>
 public sealed record PauseRequest
 {
-    /// <summary>Why, for those who look.</summary>
+    /// <summary>A human-readable reason for the pause.</summary>
     public string Reason { get; init; } = "";
 }

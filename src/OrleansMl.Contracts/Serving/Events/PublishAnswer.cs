@@ -1,8 +1,8 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>The events are durable.</summary>
+/// <summary>The response to a publish request, sent once the events are durable.</summary>
 public sealed record PublishAnswer
 {
-    /// <summary>One an event, in their order.</summary>
+    /// <summary>One receipt per event, in order.</summary>
     public required IReadOnlyList<EventReceipt> Receipts { get; init; }
 }

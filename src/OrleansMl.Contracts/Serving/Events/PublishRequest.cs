@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>Events to publish, all or none.</summary>
+/// <summary>A request to publish events atomically.</summary>
 public sealed record PublishRequest
 {
     /// <summary>1 to 1,000 events.</summary>

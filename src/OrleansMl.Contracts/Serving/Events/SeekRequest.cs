@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>The ask to consume anew from somewhere.</summary>
+/// <summary>A request to move a group to another position.</summary>
 public sealed record SeekRequest
 {
-    /// <summary><c>earliest</c>, <c>latest</c>, a time (ISO 8601) or the next position of each partition, with commas.</summary>
+    /// <summary><c>earliest</c>, <c>latest</c>, a time (ISO 8601) or the next position in each partition, comma-separated.</summary>
     public required string Position { get; init; }
 
-    /// <summary>Subscriptions: answers are given anew, as new events, even to events that were answered before. Otherwise an event that was answered is not answered again.</summary>
+    /// <summary>For a subscription, whether events that were already scored are scored again and produce new output events. Otherwise they are skipped.</summary>
     public bool Recompute { get; init; }
 }

@@ -3,6 +3,6 @@ namespace OrleansMl.Contracts.Serving.Events;
 /// <summary>All topics, by name.</summary>
 public sealed record TopicList
 {
-    /// <summary>They.</summary>
+    /// <summary>The topics.</summary>
     public required IReadOnlyList<TopicSnapshot> Topics { get; init; }
 }

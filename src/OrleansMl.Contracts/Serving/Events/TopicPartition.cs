@@ -1,17 +1,17 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>Where a partition begins and ends.</summary>
+/// <summary>The range of positions in a partition.</summary>
 public sealed record TopicPartition
 {
-    /// <summary>Its number, from 0.</summary>
+    /// <summary>The partition's number, from 0.</summary>
     public required int Partition { get; init; }
 
-    /// <summary>The oldest position that is kept.</summary>
+    /// <summary>The oldest retained position.</summary>
     public required long First { get; init; }
 
     /// <summary>The position that the next event gets.</summary>
     public required long Next { get; init; }
 
-    /// <summary>Bytes of the payloads that are kept.</summary>
+    /// <summary>The total size of the retained payloads in bytes.</summary>
     public required long Bytes { get; init; }
 }

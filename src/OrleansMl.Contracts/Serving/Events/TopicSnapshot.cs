@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>A topic as readers get it.</summary>
+/// <summary>The current state of a topic.</summary>
 public sealed record TopicSnapshot
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The topic's name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>How it keeps events.</summary>
+    /// <summary>The topic's storage settings.</summary>
     public required TopicSpec Spec { get; init; }
 
-    /// <summary>When it was made.</summary>
+    /// <summary>When the topic was created.</summary>
     public required DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>Its partitions.</summary>
+    /// <summary>The topic's partitions.</summary>
     public required IReadOnlyList<TopicPartition> Partitions { get; init; }
 
-    /// <summary>Events that the group furthest behind has not consumed; 0 without groups.</summary>
+    /// <summary>The number of events that the slowest group has not consumed; 0 if there are no groups.</summary>
     public long Backlog { get; init; }
 
-    /// <summary>Its groups' names.</summary>
+    /// <summary>The names of the topic's consumer groups.</summary>
     public IReadOnlyList<string> Groups { get; init; } = [];
 }

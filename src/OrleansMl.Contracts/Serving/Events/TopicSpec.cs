@@ -2,33 +2,36 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>How a topic keeps its events.</summary>
+/// <summary>The storage settings of a topic.</summary>
 public sealed record TopicSpec
 {
-    /// <summary>All defaults.</summary>
+    /// <summary>The default settings.</summary>
     public static TopicSpec Default { get; } = new();
 
-    /// <summary>Partitions, 1 to 64: each keeps an order and is consumed by one consumer of a group at a time. Fixed when the topic is made, because a key must stay where it is. Default 4.</summary>
+    /// <summary>
+    /// The number of partitions, 1 to 64. Each is ordered and has one consumer per group at a time. Fixed at creation, because a key must
+    /// stay in its partition. Default 4.
+    /// </summary>
     [Range(1, 64)]
     public int Partitions { get; init; } = 4;
 
-    /// <summary>The most bytes of an event's payload, 1 to 1,048,576. What is larger belongs into the artifact store, its id into the event. Default 262,144.</summary>
+    /// <summary>The maximum payload size in bytes, 1 to 1,048,576. Put larger data in the artifact store and its ID in the event. Default 262,144.</summary>
     [Range(1, 1 << 20)]
     public int MaxEventBytes { get; init; } = 256 * 1024;
 
-    /// <summary>Events that a group may be behind before publishers are told to come back later, 1 to 1,000,000,000. Default 1,000,000.</summary>
+    /// <summary>The number of events by which a group may lag before publishers must retry later, 1 to 1,000,000,000. Default 1,000,000.</summary>
     [Range(1, 1_000_000_000)]
     public long MaxBacklog { get; init; } = 1_000_000;
 
-    /// <summary>Hours that events are kept, above 0 up to 87,600; what a group has not consumed is kept whatever its age. Default 168.</summary>
+    /// <summary>The retention period in hours, above 0 and at most 87,600. Events that a group has not consumed are retained regardless of age. Default 168.</summary>
     [Range(0, 87_600, Above = true)]
     public double RetentionHours { get; init; } = 168;
 
-    /// <summary>Bytes of payloads that are kept, from 1,048,576; what a group has not consumed is kept beyond that. Default 1 GiB.</summary>
+    /// <summary>The retained payload size in bytes, at least 1,048,576. Events that a group has not consumed are retained beyond this limit. Default 1 GiB.</summary>
     [Range(1 << 20, 1L << 50)]
     public long RetentionBytes { get; init; } = 1L << 30;
 
-    /// <summary>Hours that an event's id is remembered, so that it is not appended a second time; 0: for ever. Default 168.</summary>
+    /// <summary>The number of hours for which an event's ID is kept for deduplication; 0 means forever. Default 168.</summary>
     [Range(0, 87_600)]
     public double DedupeHours { get; init; } = 168;
 }

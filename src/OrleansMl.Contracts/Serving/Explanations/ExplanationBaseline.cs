@@ -1,13 +1,13 @@
 namespace OrleansMl.Contracts.Serving.Explanations;
 
-/// <summary>What a feature is replaced by when it is taken away.</summary>
+/// <summary>The value that replaces a masked feature.</summary>
 [GenerateSerializer]
 [Alias("oml.ExplanationBaseline")]
 public enum ExplanationBaseline
 {
-    /// <summary>The training data's mean; its most frequent category.</summary>
+    /// <summary>The mean or the most frequent category of the training data.</summary>
     Mean = 0,
 
-    /// <summary>0; false; the empty text.</summary>
+    /// <summary>0, false or the empty string.</summary>
     Zero = 1,
 }

@@ -7,17 +7,17 @@ namespace OrleansMl.Contracts.Serving.Explanations;
 [Alias("oml.ExplanationMethod")]
 public enum ExplanationMethod
 {
-    /// <summary>How much the output falls when one feature is replaced by the baseline, the others as they are.</summary>
+    /// <summary>The decrease in the output when one feature is replaced by the baseline and the others are unchanged.</summary>
     [JsonStringEnumMemberName("occlusion")]
     Occlusion = 0,
 
-    /// <summary>Shapley values by sampled orders of the features: what each adds on average when it joins those before it.</summary>
+    /// <summary>Shapley values estimated from sampled feature permutations: each feature's mean marginal contribution.</summary>
     [JsonStringEnumMemberName("shapley-sampling")]
     ShapleySampling = 1,
 
     /// <summary>
-    /// Exact Shapley values, of boosted trees alone: of a number in its own unit, of a class of the score that its probability is made of (of two
-    /// classes, and of true, the log-odds).
+    /// Exact Shapley values, for boosted trees only. They are in the output's unit for regression, and in terms of the raw score behind a
+    /// class's probability for classification (the log-odds for two classes and for booleans).
     /// </summary>
     [JsonStringEnumMemberName("shapley")]
     Shapley = 2,

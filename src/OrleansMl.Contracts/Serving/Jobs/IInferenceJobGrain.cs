@@ -4,43 +4,43 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>A long-running inference by its id.</summary>
+/// <summary>A scoring job, keyed by its ID.</summary>
 [Alias("oml.IInferenceJobGrain")]
 [ClientAccess(Permission.None)]
 public interface IInferenceJobGrain : IGrainWithStringKey
 {
-    /// <summary>Submits the job; durable when this returns. The same spec again is the same job.</summary>
-    /// <exception cref="InvalidInputException">The spec is wrong.</exception>
+    /// <summary>Submits the job; durable on return. Resubmitting the same spec yields the same job.</summary>
+    /// <exception cref="InvalidInputException">The spec is invalid.</exception>
     /// <exception cref="NotFoundException">No such dataset version.</exception>
-    /// <exception cref="ConflictException">The id is another job's.</exception>
+    /// <exception cref="ConflictException">Another job has this ID.</exception>
     [Alias("Submit")]
     Task<InferenceJobSnapshot> SubmitAsync(
         InferenceJobSpec spec,
         CancellationToken cancellationToken
     );
 
-    /// <summary>The job, or null when there is none of this id.</summary>
+    /// <summary>Returns the job, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read)]
     [Alias("Get")]
     Task<InferenceJobSnapshot?> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>The job once it has another revision than the one seen, or as it is after some 15 s; null when there is none.</summary>
+    /// <summary>Waits up to about 15 seconds for a revision other than the one seen and returns the job; null if it does not exist.</summary>
     [AlwaysInterleave]
     [ClientAccess(Permission.Read)]
     [Alias("Wait")]
     Task<InferenceJobSnapshot?> WaitAsync(long seen, CancellationToken cancellationToken);
 
-    /// <summary>Asks it to stop; one that has ended stays as it is.</summary>
+    /// <summary>Requests cancellation. Has no effect on a job that has ended.</summary>
     /// <exception cref="NotFoundException">No such job.</exception>
     [ClientAccess(Permission.Train, Action = "job.cancel", Kind = "job")]
     [Alias("Cancel")]
     Task<InferenceJobSnapshot> CancelAsync(CancellationToken cancellationToken);
 
-    /// <summary>A silo begins to work on it; null when there is nothing to do.</summary>
+    /// <summary>Starts an attempt on a silo; returns null if there is nothing to do.</summary>
     [Alias("BeginAttempt")]
     Task<InferenceJobSnapshot?> BeginAttemptAsync(string silo, CancellationToken cancellationToken);
 
-    /// <summary>A chunk is stored; durable when this returns <see cref="AttemptDirective.Continue"/>.</summary>
+    /// <summary>Records a stored chunk; durable when this returns <see cref="AttemptDirective.Continue"/>.</summary>
     [Alias("ReportChunk")]
     Task<AttemptDirective> ReportChunkAsync(
         int attempt,
@@ -48,11 +48,11 @@ public interface IInferenceJobGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>All is done.</summary>
+    /// <summary>Completes the job.</summary>
     [Alias("Complete")]
     Task<AttemptDirective> CompleteAsync(JobResult result, CancellationToken cancellationToken);
 
-    /// <summary>An attempt ended without a result; the job waits for another one, or has failed.</summary>
+    /// <summary>Records an attempt that ended without a result. The job then waits for another attempt or fails.</summary>
     [Alias("EndAttempt")]
     Task EndAttemptAsync(JobFailure failure, CancellationToken cancellationToken);
 }

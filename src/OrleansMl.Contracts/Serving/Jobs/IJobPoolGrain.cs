@@ -2,7 +2,10 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>Deals jobs out to silos that serve. One for the cluster, with the key <see cref="Key"/>. It keeps nothing: the jobs' grains and their rows of the catalogue are the truth.</summary>
+/// <summary>
+/// Assigns jobs to serving silos. The cluster has one instance, with the key <see cref="Key"/>. It persists nothing: the job grains
+/// and their catalogue rows are the source of truth.
+/// </summary>
 [Alias("oml.IJobPoolGrain")]
 [ClientAccess(Permission.None)]
 public interface IJobPoolGrain : IGrainWithStringKey
@@ -10,16 +13,16 @@ public interface IJobPoolGrain : IGrainWithStringKey
     /// <summary>The only key.</summary>
     const string Key = "jobs";
 
-    /// <summary>A job waits.</summary>
-    /// <exception cref="OverloadedException">Too many wait.</exception>
+    /// <summary>Adds a job to the queue.</summary>
+    /// <exception cref="OverloadedException">Too many jobs are queued.</exception>
     [Alias("Enqueue")]
     Task EnqueueAsync(string job, CancellationToken cancellationToken);
 
-    /// <summary>A job is to stop, or has ended.</summary>
+    /// <summary>Removes a job that must stop or has ended.</summary>
     [Alias("Remove")]
     Task RemoveAsync(string job, CancellationToken cancellationToken);
 
-    /// <summary>A silo tells what it does, and hears what to do.</summary>
+    /// <summary>Records a silo's running jobs and returns the jobs to start and stop.</summary>
     [Alias("Heartbeat")]
     Task<JobOrders> HeartbeatAsync(JobHeartbeat heartbeat, CancellationToken cancellationToken);
 }

@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>How far a job is.</summary>
+/// <summary>The phase of a scoring job.</summary>
 public enum InferenceJobPhase
 {
-    /// <summary>Waits for a silo with a free slot.</summary>
+    /// <summary>The job is waiting for a silo with a free slot.</summary>
     Queued = 0,
 
-    /// <summary>A silo works on it.</summary>
+    /// <summary>A silo is running the job.</summary>
     Running = 1,
 
-    /// <summary>Its result is there.</summary>
+    /// <summary>The job's result is available.</summary>
     Succeeded = 2,
 
-    /// <summary>It can't be done; its error says why.</summary>
+    /// <summary>The job failed; its error gives the reason.</summary>
     Failed = 3,
 
-    /// <summary>It was cancelled.</summary>
+    /// <summary>The job was cancelled.</summary>
     Cancelled = 4,
 
-    /// <summary>It had succeeded, and its result was not kept any longer.</summary>
+    /// <summary>The job succeeded, but its result is no longer retained.</summary>
     Expired = 5,
 }

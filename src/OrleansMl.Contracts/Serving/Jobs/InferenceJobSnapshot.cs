@@ -3,80 +3,80 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>What readers get of a job.</summary>
+/// <summary>The current state of a scoring job.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.InferenceJobSnapshot")]
 public sealed record InferenceJobSnapshot
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The job's ID.</summary>
     [Id(0)]
     public required string Id { get; init; }
 
-    /// <summary>The ask.</summary>
+    /// <summary>The job's spec.</summary>
     [Id(1)]
     public required InferenceJobSpec Spec { get; init; }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The job's phase.</summary>
     [Id(2)]
     public required InferenceJobPhase Phase { get; init; }
 
-    /// <summary>Counts the changes.</summary>
+    /// <summary>The revision number, incremented on each change.</summary>
     [Id(3)]
     public long Revision { get; init; }
 
-    /// <summary>The newest attempt's number, which is its fencing token; 0: none began.</summary>
+    /// <summary>The number of the latest attempt, which is its fencing token; 0 if none has started.</summary>
     [Id(4)]
     public int Attempt { get; init; }
 
-    /// <summary>The silo of the newest attempt.</summary>
+    /// <summary>The silo of the latest attempt.</summary>
     [Id(5)]
     public string Silo { get; init; } = "";
 
-    /// <summary>Rows done.</summary>
+    /// <summary>The number of processed rows.</summary>
     [Id(6)]
     public long RowsDone { get; init; }
 
-    /// <summary>Rows a second since the newest attempt began; 0: not known yet.</summary>
+    /// <summary>The throughput in rows per second since the latest attempt started; 0 if not yet known.</summary>
     [Id(7)]
     public double RowsPerSecond { get; init; }
 
-    /// <summary>What is done, in order.</summary>
+    /// <summary>The completed chunks, in order.</summary>
     [Id(8)]
     public IReadOnlyList<JobChunk> Chunks { get; init; } = [];
 
-    /// <summary>The answer to a stored request.</summary>
+    /// <summary>The response to a stored request.</summary>
     [Id(9)]
     public ArtifactId? Result { get; init; }
 
-    /// <summary>The dataset version that the scored rows became.</summary>
+    /// <summary>The dataset version that holds the scored rows.</summary>
     [Id(10)]
     public DatasetVersionId? ResultDataset { get; init; }
 
-    /// <summary>Why it failed.</summary>
+    /// <summary>The reason why the job failed.</summary>
     [Id(11)]
     public string? Error { get; init; }
 
-    /// <summary>Whether it was asked to stop.</summary>
+    /// <summary>Whether cancellation was requested.</summary>
     [Id(12)]
     public bool CancelRequested { get; init; }
 
-    /// <summary>When it was submitted.</summary>
+    /// <summary>When the job was submitted.</summary>
     [Id(13)]
     public DateTimeOffset SubmittedAt { get; init; }
 
-    /// <summary>When its newest attempt began.</summary>
+    /// <summary>When the latest attempt started.</summary>
     [Id(14)]
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>When it ended.</summary>
+    /// <summary>When the job ended.</summary>
     [Id(15)]
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>Until when its result is kept.</summary>
+    /// <summary>When the job's result expires.</summary>
     [Id(16)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>Rows without an answer and categories that training never saw; null: there are none.</summary>
+    /// <summary>Rows without a prediction and categories not seen in training; null if there are none.</summary>
     [Id(17)]
     public JobNotes? Notes { get; init; }
 }

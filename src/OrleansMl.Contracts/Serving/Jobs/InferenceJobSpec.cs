@@ -4,12 +4,12 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>The ask to run a model version over a stored request or a dataset version: just one of the two.</summary>
+/// <summary>The spec of a job that runs a model version on either a stored request or a dataset version.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.InferenceJobSpec")]
 public sealed record InferenceJobSpec
 {
-    /// <summary>The version; a reference was resolved when the job was submitted.</summary>
+    /// <summary>The model version, resolved when the job was submitted.</summary>
     [Id(0)]
     public required ModelVersionId Model { get; init; }
 
@@ -25,31 +25,31 @@ public sealed record InferenceJobSpec
     [Id(3)]
     public string? Split { get; init; }
 
-    /// <summary>The dataset's columns that stand beside the outputs.</summary>
+    /// <summary>The dataset columns to include with the outputs.</summary>
     [Id(4)]
     public IReadOnlyList<string> Keep { get; init; } = [];
 
-    /// <summary>Put before the outputs' names to make columns' names.</summary>
+    /// <summary>The prefix for the names of output columns.</summary>
     [Id(5)]
     public string Prefix { get; init; } = "";
 
-    /// <summary>The dataset of which the scored rows become the next version; null: they are parts to download.</summary>
+    /// <summary>The dataset that receives the scored rows as a new version; null produces files to download.</summary>
     [Id(6)]
     public string? Output { get; init; }
 
-    /// <summary>Rows after which what was done is recorded, 1 to 1,000,000: a silo that dies loses no more.</summary>
+    /// <summary>The number of rows between progress checkpoints, 1 to 1,000,000. A silo failure loses at most this many rows of progress.</summary>
     [Id(7)]
     public int ChunkRows { get; init; } = 8_192;
 
-    /// <summary>How long the result is kept after the job's end; null: the silo's default.</summary>
+    /// <summary>How long the result is retained after the job ends; null for the silo's default.</summary>
     [Id(8)]
     public TimeSpan? KeepFor { get; init; }
 
-    /// <summary>Rows in all.</summary>
+    /// <summary>The total number of rows.</summary>
     [Id(9)]
     public required long Rows { get; init; }
 
-    /// <summary>Who asked.</summary>
+    /// <summary>The caller who submitted the job.</summary>
     [Id(10)]
     public string SubmittedBy { get; init; } = "";
 

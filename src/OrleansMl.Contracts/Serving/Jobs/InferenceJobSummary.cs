@@ -3,10 +3,10 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>A job in a list: the catalogue's summary, JSON by <see cref="ContractsJson"/>.</summary>
+/// <summary>The catalogue's summary of a scoring job for lists, serialized as JSON with <see cref="ContractsJson"/>.</summary>
 public sealed record InferenceJobSummary
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The job's ID.</summary>
     public required string Id { get; init; }
 
     /// <summary>The model version.</summary>
@@ -15,24 +15,24 @@ public sealed record InferenceJobSummary
     /// <summary>The dataset version that is scored; null for a stored request.</summary>
     public DatasetVersionId? Dataset { get; init; }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The job's phase.</summary>
     public required InferenceJobPhase Phase { get; init; }
 
-    /// <summary>Rows done.</summary>
+    /// <summary>The number of processed rows.</summary>
     public long RowsDone { get; init; }
 
-    /// <summary>Rows in all.</summary>
+    /// <summary>The total number of rows.</summary>
     public long Rows { get; init; }
 
-    /// <summary>The dataset version that the scored rows became.</summary>
+    /// <summary>The dataset version that holds the scored rows.</summary>
     public DatasetVersionId? ResultDataset { get; init; }
 
-    /// <summary>Why it failed; at most 500 characters.</summary>
+    /// <summary>The reason why the job failed; at most 500 characters.</summary>
     public string? Error { get; init; }
 
-    /// <summary>When it was submitted.</summary>
+    /// <summary>When the job was submitted.</summary>
     public DateTimeOffset SubmittedAt { get; init; }
 
-    /// <summary>When it ended.</summary>
+    /// <summary>When the job ended.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 }

@@ -2,32 +2,32 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>A part of a job that is done: its rows' answers, in the rows' order.</summary>
+/// <summary>A completed chunk of a job: the predictions for its rows, in row order.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.JobChunk")]
 public sealed record JobChunk
 {
-    /// <summary>Its number, from 0.</summary>
+    /// <summary>The chunk's index, from 0.</summary>
     [Id(0)]
     public required int Index { get; init; }
 
-    /// <summary>Its file; null when it has no rows.</summary>
+    /// <summary>The chunk's file; null if it has no rows.</summary>
     [Id(1)]
     public ArtifactId? Artifact { get; init; }
 
-    /// <summary>Its rows.</summary>
+    /// <summary>The number of rows.</summary>
     [Id(2)]
     public required long Rows { get; init; }
 
-    /// <summary>Its file's size.</summary>
+    /// <summary>The file's size in bytes.</summary>
     [Id(3)]
     public long Bytes { get; init; }
 
-    /// <summary>Rows that got no answer, beside <see cref="Rows"/>.</summary>
+    /// <summary>The number of rows without a prediction, not included in <see cref="Rows"/>.</summary>
     [Id(4)]
     public long Unanswered { get; init; }
 
-    /// <summary>What is to be said about its rows: only while it is reported, the job keeps all chunks' together.</summary>
+    /// <summary>Notes on the chunk's rows. Set only in the report; the job stores the merged notes of all chunks.</summary>
     [Id(5)]
     public JobNotes? Notes { get; init; }
 }

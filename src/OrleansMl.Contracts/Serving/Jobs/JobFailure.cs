@@ -9,15 +9,15 @@ public sealed record JobFailure
     [Id(0)]
     public required int Attempt { get; init; }
 
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the failure.</summary>
     [Id(1)]
     public required string Error { get; init; }
 
-    /// <summary>Whether another attempt could go better: the model or the store was away.</summary>
+    /// <summary>Whether a retry may succeed, because the model or the store was unavailable.</summary>
     [Id(2)]
     public bool MayRetry { get; init; }
 
-    /// <summary>It ended because it was told to stop, or its silo stops: not a failure.</summary>
+    /// <summary>Whether the attempt ended on a stop request or a silo shutdown, which is not a failure.</summary>
     [Id(3)]
     public bool Stopped { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>What a silo tells of its jobs, every second or so.</summary>
+/// <summary>A silo's report on its jobs, sent about once per second.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.JobHeartbeat")]
 public sealed record JobHeartbeat
@@ -9,11 +9,11 @@ public sealed record JobHeartbeat
     [Id(0)]
     public required string Silo { get; init; }
 
-    /// <summary>Jobs that it works on at a time; 0: it takes no more.</summary>
+    /// <summary>The number of jobs that the silo runs concurrently; 0 if it accepts no more.</summary>
     [Id(1)]
     public required int Slots { get; init; }
 
-    /// <summary>Ids of those that it works on now.</summary>
+    /// <summary>The IDs of the jobs that the silo is running.</summary>
     [Id(2)]
     public IReadOnlyList<string> Running { get; init; } = [];
 }

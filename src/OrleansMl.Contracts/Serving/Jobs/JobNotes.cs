@@ -1,30 +1,30 @@
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>What a job has to say about its rows.</summary>
+/// <summary>Notes on the rows of a job.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.JobNotes")]
 public sealed record JobNotes
 {
-    /// <summary>Rows and categories that are named; the counts are of all.</summary>
+    /// <summary>The maximum number of listed rows and categories. The counts include all of them.</summary>
     public const int MaxNamed = 20;
 
-    /// <summary>Rows without an answer.</summary>
+    /// <summary>The number of rows without a prediction.</summary>
     [Id(0)]
     public long UnansweredRows { get; init; }
 
-    /// <summary>The first <see cref="MaxNamed"/> of them.</summary>
+    /// <summary>The first <see cref="MaxNamed"/> rows without a prediction.</summary>
     [Id(1)]
     public IReadOnlyList<UnansweredRow> Unanswered { get; init; } = [];
 
-    /// <summary>Values that training never saw, in rows that were answered.</summary>
+    /// <summary>The number of values not seen in training, in rows that were scored.</summary>
     [Id(2)]
     public long UnseenValues { get; init; }
 
-    /// <summary>The first <see cref="MaxNamed"/> different ones.</summary>
+    /// <summary>The first <see cref="MaxNamed"/> distinct unseen values.</summary>
     [Id(3)]
     public IReadOnlyList<UnseenCategory> Unseen { get; init; } = [];
 
-    /// <summary>How the rows got their features; null: the model uses no feature view.</summary>
+    /// <summary>A summary of the feature lookup for the rows; null if the model uses no feature view.</summary>
     [Id(4)]
     public Datasets.FeatureJoinSummary? Features { get; init; }
 

@@ -1,15 +1,15 @@
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>What a silo is told to do.</summary>
+/// <summary>The instructions for a silo.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.JobOrders")]
 public sealed record JobOrders
 {
-    /// <summary>Jobs to begin.</summary>
+    /// <summary>The jobs to start.</summary>
     [Id(0)]
     public IReadOnlyList<string> Start { get; init; } = [];
 
-    /// <summary>Jobs to stop: cancelled, or another silo's by now.</summary>
+    /// <summary>The jobs to stop because they were cancelled or reassigned to another silo.</summary>
     [Id(1)]
     public IReadOnlyList<string> Stop { get; init; } = [];
 }

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>What an attempt ended with, once every chunk is done.</summary>
+/// <summary>The result of an attempt that completed all chunks.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.JobResult")]
 public sealed record JobResult
@@ -12,7 +12,7 @@ public sealed record JobResult
     [Id(0)]
     public required int Attempt { get; init; }
 
-    /// <summary>The answer to a stored request.</summary>
+    /// <summary>The response to a stored request.</summary>
     [Id(1)]
     public ArtifactId? Result { get; init; }
 

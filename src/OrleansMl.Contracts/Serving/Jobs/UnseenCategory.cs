@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>A category among a job's rows that the model's training never saw.</summary>
+/// <summary>A category in a job's rows that was not seen in training.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UnseenCategory")]
 public sealed record UnseenCategory
 {
-    /// <summary>Its column.</summary>
+    /// <summary>The category's column.</summary>
     [Id(0)]
     public required string Column { get; init; }
 
@@ -13,11 +13,11 @@ public sealed record UnseenCategory
     [Id(1)]
     public required string Value { get; init; }
 
-    /// <summary>Rows that have it.</summary>
+    /// <summary>The number of rows with this value.</summary>
     [Id(2)]
     public required long Rows { get; init; }
 
-    /// <summary>A sentence's beginning: <c>training never saw 'Z9' in 'code' (3 rows)</c>.</summary>
+    /// <summary>Formats the category as the start of a sentence: <c>training never saw 'Z9' in 'code' (3 rows)</c>.</summary>
     public override string ToString() =>
         $"training never saw '{Value}' in '{Column}' ({Rows:N0} {(Rows == 1 ? "row" : "rows")})";
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>A silo's share of a limit for a while.</summary>
+/// <summary>A silo's temporary share of a limit.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.LimitLease")]
 public sealed record LimitLease
@@ -9,19 +9,19 @@ public sealed record LimitLease
     [Id(0)]
     public long Number { get; init; }
 
-    /// <summary>The part of every rate, burst and concurrency, 0 to 1; the parts of all silos make at most 1.</summary>
+    /// <summary>The silo's fraction of each rate, burst and concurrency limit, 0 to 1. The fractions of all silos sum to at most 1.</summary>
     [Id(1)]
     public double Share { get; init; }
 
-    /// <summary>For the first lease: seconds for which nobody can have used the limit, so that the buckets have been filling.</summary>
+    /// <summary>For the first lease, the seconds during which the limit cannot have been used, so that the token buckets were refilling.</summary>
     [Id(2)]
     public double IdleSeconds { get; init; }
 
-    /// <summary>Seconds from the ask on, after which the share is no longer the silo's.</summary>
+    /// <summary>The lease's duration in seconds, measured from the request.</summary>
     [Id(3)]
     public double Seconds { get; init; }
 
-    /// <summary>The answer to the report, if there was one.</summary>
+    /// <summary>The response to the usage report, if one was sent.</summary>
     [Id(4)]
     public UsageGrant? Grant { get; init; }
 }

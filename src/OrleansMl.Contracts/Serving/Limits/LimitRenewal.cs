@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>A silo's ask for its share of a limit.</summary>
+/// <summary>A silo's request for its share of a limit.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.LimitRenewal")]
 public sealed record LimitRenewal
@@ -9,7 +9,7 @@ public sealed record LimitRenewal
     [Id(0)]
     public required string Instance { get; init; }
 
-    /// <summary>The lease that it holds; 0: none.</summary>
+    /// <summary>The number of the silo's current lease; 0 if it has none.</summary>
     [Id(1)]
     public long Held { get; init; }
 
@@ -17,15 +17,15 @@ public sealed record LimitRenewal
     [Id(2)]
     public double Share { get; init; }
 
-    /// <summary>What it was asked for lately, in parts of the whole limit: 0.5 is half of it; more than 1 is too much for all silos.</summary>
+    /// <summary>The silo's recent demand as a fraction of the whole limit: 0.5 is half, and more than 1 exceeds the cluster-wide limit.</summary>
     [Id(3)]
     public double Demand { get; init; }
 
-    /// <summary>Whether the share is given back.</summary>
+    /// <summary>Whether the silo releases its share.</summary>
     [Id(4)]
     public bool Release { get; init; }
 
-    /// <summary>The policy that it goes by.</summary>
+    /// <summary>The policy that the silo enforces.</summary>
     [Id(5)]
     public required LimitPolicy Policy { get; init; }
 
@@ -33,7 +33,7 @@ public sealed record LimitRenewal
     [Id(6)]
     public long Revision { get; init; }
 
-    /// <summary>What was used; null: to be told another time.</summary>
+    /// <summary>The usage report; null if it is deferred.</summary>
     [Id(7)]
     public UsageReport? Report { get; init; }
 }

@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>What is left of quotas; null: not limited.</summary>
+/// <summary>The remaining quotas; null means unlimited.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.QuotaRest")]
 public sealed record QuotaRest
 {
-    /// <summary>Requests of the day.</summary>
+    /// <summary>The remaining requests for the day.</summary>
     [Id(0)]
     public long? RequestsToday { get; init; }
 
-    /// <summary>Rows of the day.</summary>
+    /// <summary>The remaining rows for the day.</summary>
     [Id(1)]
     public long? RowsToday { get; init; }
 
-    /// <summary>Requests of the month.</summary>
+    /// <summary>The remaining requests for the month.</summary>
     [Id(2)]
     public long? RequestsThisMonth { get; init; }
 
-    /// <summary>Rows of the month.</summary>
+    /// <summary>The remaining rows for the month.</summary>
     [Id(3)]
     public long? RowsThisMonth { get; init; }
 }

@@ -1,12 +1,12 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>The HTTP answer to what a key or model has used. Counts are those that silos have reported: up to the flush time old.</summary>
+/// <summary>The HTTP response with the usage of a key or model. The counts are reported by silos and lag by up to the flush interval.</summary>
 public sealed record UsageAnswer
 {
     /// <summary>The key's id or the model's name.</summary>
     public required string Subject { get; init; }
 
-    /// <summary>Its limits; null: none.</summary>
+    /// <summary>The subject's limits; null if there are none.</summary>
     public LimitPolicy? Limits { get; init; }
 
     /// <summary>Whether the limits are the cluster's default.</summary>
@@ -18,15 +18,15 @@ public sealed record UsageAnswer
     /// <summary>The day's counts.</summary>
     public required UsageCounts Today { get; init; }
 
-    /// <summary>The counts of the day's month.</summary>
+    /// <summary>The counts for the month that contains the day.</summary>
     public required UsageCounts Month { get; init; }
 
-    /// <summary>Requests that silos have set aside and not reported as used.</summary>
+    /// <summary>The requests that silos have reserved but not reported as used.</summary>
     public long ReservedRequests { get; init; }
 
-    /// <summary>Rows that silos have set aside and not reported as used.</summary>
+    /// <summary>The rows that silos have reserved but not reported as used.</summary>
     public long ReservedRows { get; init; }
 
-    /// <summary>What is left of the quotas, beyond what is used or set aside; null members: not limited.</summary>
+    /// <summary>The quotas that are neither used nor reserved; a null member is unlimited.</summary>
     public required QuotaRest Remaining { get; init; }
 }

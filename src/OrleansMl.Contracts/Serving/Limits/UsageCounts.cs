@@ -1,31 +1,31 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>What was used in a day or month.</summary>
+/// <summary>The usage in a day or month.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UsageCounts")]
 public sealed record UsageCounts
 {
-    /// <summary>Requests that were let through, whatever became of them.</summary>
+    /// <summary>The number of admitted requests, regardless of their outcome.</summary>
     [Id(0)]
     public long Requests { get; init; }
 
-    /// <summary>Their rows of inference.</summary>
+    /// <summary>The number of prediction rows in the admitted requests.</summary>
     [Id(1)]
     public long Rows { get; init; }
 
-    /// <summary>Bytes of their bodies.</summary>
+    /// <summary>The total body size of the admitted requests in bytes.</summary>
     [Id(2)]
     public long Bytes { get; init; }
 
-    /// <summary>Requests that a limit or quota refused.</summary>
+    /// <summary>The number of requests rejected by a limit or quota.</summary>
     [Id(3)]
     public long Refused { get; init; }
 
-    /// <summary>Requests that silos had set aside when they were lost: they count as used.</summary>
+    /// <summary>The requests reserved by silos that were then lost; they count as used.</summary>
     [Id(4)]
     public long LostRequests { get; init; }
 
-    /// <summary>Rows that silos had set aside when they were lost.</summary>
+    /// <summary>The rows reserved by silos that were then lost.</summary>
     [Id(5)]
     public long LostRows { get; init; }
 }

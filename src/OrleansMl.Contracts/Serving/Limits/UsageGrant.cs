@@ -1,35 +1,35 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>What a silo may let through of a key's quotas.</summary>
+/// <summary>The portion of a key's quotas that a silo may admit.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UsageGrant")]
 public sealed record UsageGrant
 {
-    /// <summary>The day (UTC) that it holds for.</summary>
+    /// <summary>The day (UTC) for which the grant is valid.</summary>
     [Id(0)]
     public required DateOnly Day { get; init; }
 
-    /// <summary>Requests more than before; 0: none are left.</summary>
+    /// <summary>The number of additional requests granted; 0 if none remain.</summary>
     [Id(1)]
     public long Requests { get; init; }
 
-    /// <summary>Rows more than before; 0: none are left.</summary>
+    /// <summary>The number of additional rows granted; 0 if none remain.</summary>
     [Id(2)]
     public long Rows { get; init; }
 
-    /// <summary>Seconds until the quota that is used up begins anew; 0: none is.</summary>
+    /// <summary>The seconds until the exhausted quota resets; 0 if none is exhausted.</summary>
     [Id(3)]
     public double ExhaustedSeconds { get; init; }
 
-    /// <summary>Which is used up: <c>requestsPerDay</c> and so on; empty: none.</summary>
+    /// <summary>The exhausted quota, such as <c>requestsPerDay</c>; empty if there is none.</summary>
     [Id(4)]
     public string Exhausted { get; init; } = "";
 
-    /// <summary>Requests of the day that nobody has used or set aside; null: not limited.</summary>
+    /// <summary>The day's requests that are neither used nor reserved; null if unlimited.</summary>
     [Id(5)]
     public long? DayRequestsLeft { get; init; }
 
-    /// <summary>Requests of the month that nobody has used or set aside; null: not limited.</summary>
+    /// <summary>The month's requests that are neither used nor reserved; null if unlimited.</summary>
     [Id(6)]
     public long? MonthRequestsLeft { get; init; }
 }

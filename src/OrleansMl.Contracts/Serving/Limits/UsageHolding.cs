@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>What one silo has set aside of a key's quotas, and its last report.</summary>
+/// <summary>One silo's reservation of a key's quotas, and its last report.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UsageHolding")]
 public sealed record UsageHolding
@@ -9,31 +9,31 @@ public sealed record UsageHolding
     [Id(0)]
     public required string Instance { get; init; }
 
-    /// <summary>Its last report's number: a repeated report changes nothing.</summary>
+    /// <summary>The number of the silo's last report; a repeated report has no effect.</summary>
     [Id(1)]
     public required long Number { get; init; }
 
-    /// <summary>The day of what is set aside.</summary>
+    /// <summary>The day to which the reservation applies.</summary>
     [Id(2)]
     public required DateOnly Day { get; init; }
 
-    /// <summary>Requests set aside and not reported as used.</summary>
+    /// <summary>The requests reserved but not reported as used.</summary>
     [Id(3)]
     public long Requests { get; init; }
 
-    /// <summary>Rows set aside and not reported as used.</summary>
+    /// <summary>The rows reserved but not reported as used.</summary>
     [Id(4)]
     public long Rows { get; init; }
 
-    /// <summary>What the last report was granted, to say it again.</summary>
+    /// <summary>The grant for the last report, returned again if the report is repeated.</summary>
     [Id(5)]
     public required UsageGrant Grant { get; init; }
 
-    /// <summary>When it reported last.</summary>
+    /// <summary>When the silo last reported.</summary>
     [Id(6)]
     public required DateTimeOffset SeenAt { get; init; }
 
-    /// <summary>Whether it gave its share of the rates back then.</summary>
+    /// <summary>Whether the silo released its share of the rate limits with that report.</summary>
     [Id(7)]
     public bool IsReleased { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>A key's or model's counts of the current day and month, and what silos have set aside of them.</summary>
+/// <summary>The usage of a key or model in the current day and month, and the silos' reservations.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UsageLedger")]
 public sealed record UsageLedger
@@ -13,19 +13,19 @@ public sealed record UsageLedger
     [Id(1)]
     public UsageCounts Today { get; init; } = new();
 
-    /// <summary>The counts of the day's month.</summary>
+    /// <summary>The counts for the month that contains the day.</summary>
     [Id(2)]
     public UsageCounts Month { get; init; } = new();
 
-    /// <summary>What silos have set aside.</summary>
+    /// <summary>The silos' reservations.</summary>
     [Id(3)]
     public IReadOnlyList<UsageHolding> Holdings { get; init; } = [];
 
-    /// <summary>The newest policy's revision that was told.</summary>
+    /// <summary>The latest reported policy revision.</summary>
     [Id(4)]
     public long Revision { get; init; }
 
-    /// <summary>That policy.</summary>
+    /// <summary>The policy at that revision.</summary>
     [Id(5)]
     public LimitPolicy Policy { get; init; } = new();
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>What a silo used since its last report, and what it needs.</summary>
+/// <summary>A silo's usage since its last report, and the quota that it needs.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UsageReport")]
 public sealed record UsageReport
@@ -9,39 +9,39 @@ public sealed record UsageReport
     [Id(0)]
     public required string Instance { get; init; }
 
-    /// <summary>Grows with each report; the same report is repeated under the same number.</summary>
+    /// <summary>The report's sequence number; a retried report keeps its number.</summary>
     [Id(1)]
     public required long Number { get; init; }
 
-    /// <summary>The day of what was set aside and is used here.</summary>
+    /// <summary>The day of the reservation against which this usage counts.</summary>
     [Id(2)]
     public DateOnly Day { get; init; }
 
-    /// <summary>What was used.</summary>
+    /// <summary>The usage.</summary>
     [Id(3)]
     public required UsageCounts Used { get; init; }
 
-    /// <summary>Requests that are given back.</summary>
+    /// <summary>The number of reserved requests that the silo returns.</summary>
     [Id(4)]
     public long ReturnedRequests { get; init; }
 
-    /// <summary>Rows that are given back.</summary>
+    /// <summary>The number of reserved rows that the silo returns.</summary>
     [Id(5)]
     public long ReturnedRows { get; init; }
 
-    /// <summary>Requests to set aside, as many as the silo expects to need.</summary>
+    /// <summary>The number of requests to reserve, based on the silo's expected demand.</summary>
     [Id(6)]
     public long WantedRequests { get; init; }
 
-    /// <summary>Rows to set aside.</summary>
+    /// <summary>The number of rows to reserve.</summary>
     [Id(7)]
     public long WantedRows { get; init; }
 
-    /// <summary>Requests that a caller waits for: fewer are of no use.</summary>
+    /// <summary>The number of requests that a caller is waiting for; a smaller grant is of no use.</summary>
     [Id(8)]
     public long NeededRequests { get; init; }
 
-    /// <summary>Rows that a caller waits for.</summary>
+    /// <summary>The number of rows that a caller is waiting for.</summary>
     [Id(9)]
     public long NeededRows { get; init; }
 }

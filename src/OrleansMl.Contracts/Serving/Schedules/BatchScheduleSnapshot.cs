@@ -1,39 +1,39 @@
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>What readers get of a schedule.</summary>
+/// <summary>The current state of a schedule.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.BatchScheduleSnapshot")]
 public sealed record BatchScheduleSnapshot
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The schedule's name.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>What it does.</summary>
+    /// <summary>The schedule's spec.</summary>
     [Id(1)]
     public required BatchScheduleSpec Spec { get; init; }
 
-    /// <summary>Counts the changes of <see cref="Spec"/>, from 1.</summary>
+    /// <summary>The revision number of <see cref="Spec"/>, from 1.</summary>
     [Id(2)]
     public long Revision { get; init; }
 
-    /// <summary>When it was made.</summary>
+    /// <summary>When the schedule was created.</summary>
     [Id(3)]
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>The next firings, jitter included, in order; none while paused or past its end.</summary>
+    /// <summary>The next firing times in order, including jitter; empty while the schedule is paused or after it has ended.</summary>
     [Id(4)]
     public IReadOnlyList<DateTimeOffset> Next { get; init; } = [];
 
-    /// <summary>The newest job that it made.</summary>
+    /// <summary>The latest job that the schedule submitted.</summary>
     [Id(5)]
     public string? Job { get; init; }
 
-    /// <summary>The firing that is under way, or waits.</summary>
+    /// <summary>The firing that is in progress or waiting.</summary>
     [Id(6)]
     public ScheduleFiring? Pending { get; init; }
 
-    /// <summary>What became of firings, newest first.</summary>
+    /// <summary>The firing history, newest first.</summary>
     [Id(7)]
     public IReadOnlyList<ScheduleFiring> Firings { get; init; } = [];
 }

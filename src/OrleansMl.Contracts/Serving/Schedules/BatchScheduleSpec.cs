@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>When which dataset is scored by which model.</summary>
+/// <summary>A schedule for scoring a dataset with a model.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.BatchScheduleSpec")]
 public sealed record BatchScheduleSpec
@@ -11,19 +11,19 @@ public sealed record BatchScheduleSpec
     [Id(0)]
     public required string Cron { get; init; }
 
-    /// <summary>The IANA time zone in which the expression is read. Default <c>UTC</c>.</summary>
+    /// <summary>The IANA time zone in which the cron expression is evaluated. Default <c>UTC</c>.</summary>
     [Id(1)]
     public string TimeZone { get; init; } = "UTC";
 
-    /// <summary>What is scored; names are resolved to versions at each firing.</summary>
+    /// <summary>The scoring request. Names are resolved to versions at each firing.</summary>
     [Id(2)]
     public required BatchAsk Batch { get; init; }
 
-    /// <summary>What becomes of a firing while an earlier one's job has not ended. Default: no job.</summary>
+    /// <summary>How a firing is handled while an earlier firing's job has not ended. By default, it is skipped.</summary>
     [Id(3)]
     public OverlapPolicy Overlap { get; init; }
 
-    /// <summary>What becomes of firings that nobody was there for. Default: the newest makes a job.</summary>
+    /// <summary>How missed firings are handled. By default, the latest one submits a job.</summary>
     [Id(4)]
     public MisfirePolicy Misfire { get; init; }
 
@@ -31,23 +31,26 @@ public sealed record BatchScheduleSpec
     [Id(5)]
     public TimeSpan MisfireAfter { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>Each firing comes up to so much later, by a fixed hash of schedule and time; from 0, less than the smallest gap between firings and at most an hour. Default 0.</summary>
+    /// <summary>
+    /// The maximum delay added to each firing, derived from a fixed hash of schedule and time. At least 0, less than the smallest
+    /// interval between firings and at most an hour. Default 0.
+    /// </summary>
     [Id(6)]
     public TimeSpan Jitter { get; init; }
 
-    /// <summary>No firing is due before; null: no bound.</summary>
+    /// <summary>The earliest time at which a firing can be due; null for no bound.</summary>
     [Id(7)]
     public DateTimeOffset? From { get; init; }
 
-    /// <summary>No firing is due after; null: no bound.</summary>
+    /// <summary>The latest time at which a firing can be due; null for no bound.</summary>
     [Id(8)]
     public DateTimeOffset? Until { get; init; }
 
-    /// <summary>While paused nothing fires, and what would have been due is not missed.</summary>
+    /// <summary>Whether the schedule is paused. A paused schedule does not fire, and the skipped times do not count as missed.</summary>
     [Id(9)]
     public bool Paused { get; init; }
 
-    /// <summary>Who set it.</summary>
+    /// <summary>The caller who set the schedule.</summary>
     [Id(10)]
     public string SetBy { get; init; } = "";
 }

@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>What became of a firing.</summary>
+/// <summary>The outcome of a firing.</summary>
 public enum FiringOutcome
 {
-    /// <summary>Decided; its job is about to be submitted.</summary>
+    /// <summary>The firing's job is about to be submitted.</summary>
     Starting = 0,
 
-    /// <summary>Its job was submitted.</summary>
+    /// <summary>The firing's job was submitted.</summary>
     Started = 1,
 
-    /// <summary>It waits for the end of an earlier firing's job.</summary>
+    /// <summary>The firing is waiting for an earlier firing's job to end.</summary>
     Waiting = 2,
 
-    /// <summary>An earlier firing's job, or another one that waited, was in its way.</summary>
+    /// <summary>The firing was skipped because of an earlier firing's job or another waiting firing.</summary>
     Overlapped = 3,
 
-    /// <summary>Nobody was there when it was due.</summary>
+    /// <summary>No silo was available when the firing was due.</summary>
     Missed = 4,
 
-    /// <summary>Its job could not be submitted; its error says why.</summary>
+    /// <summary>The job could not be submitted; the firing's error gives the reason.</summary>
     Failed = 5,
 }

@@ -2,17 +2,17 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>A schedule by its name: submits a batch job at each time that its expression names, one job a time.</summary>
+/// <summary>A schedule, keyed by name. Submits one scoring job for each time that matches its cron expression.</summary>
 [Alias("oml.IBatchScheduleGrain")]
 [ClientAccess(Permission.None)]
 public interface IBatchScheduleGrain : IGrainWithStringKey
 {
-    /// <summary>Makes the schedule or replaces it; durable when this returns. The same spec again changes nothing.</summary>
-    /// <param name="spec">What it is to do. Other times than before begin now: nothing of the past is made up for.</param>
-    /// <param name="expected">When given: set only if this is its revision now; 0: there is none.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="InvalidInputException">The spec is wrong.</exception>
-    /// <exception cref="ConflictException">It has another revision.</exception>
+    /// <summary>Creates or replaces the schedule; durable on return. Setting the same spec again has no effect.</summary>
+    /// <param name="spec">The schedule's spec. Changed times apply from now on; past times are not backfilled.</param>
+    /// <param name="expected">If given, the required current revision; 0 requires that the schedule does not exist.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidInputException">The spec is invalid.</exception>
+    /// <exception cref="ConflictException">The schedule does not have the expected revision.</exception>
     /// <exception cref="OverloadedException">There are too many schedules.</exception>
     [Alias("Set")]
     Task<BatchScheduleSnapshot> SetAsync(
@@ -21,25 +21,25 @@ public interface IBatchScheduleGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>The schedule, or null when there is none of this name.</summary>
+    /// <summary>Returns the schedule, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read)]
     [Alias("Get")]
     Task<BatchScheduleSnapshot?> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Pauses it or lets it go on; what was due meanwhile is not made up for.</summary>
+    /// <summary>Pauses or resumes the schedule. Firings that were due during the pause are not backfilled.</summary>
     /// <exception cref="NotFoundException">No such schedule.</exception>
     [Alias("Pause")]
     Task<BatchScheduleSnapshot> PauseAsync(bool paused, CancellationToken cancellationToken);
 
-    /// <summary>Fires now, whatever the expression says and paused or not; the overlap policy holds.</summary>
-    /// <param name="commandId">The same id again is the same firing, while it is in the history.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Fires the schedule now, regardless of its cron expression and even if it is paused. The overlap policy applies.</summary>
+    /// <param name="commandId">An idempotency key: the same ID returns the same firing while that firing is in the history.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="NotFoundException">No such schedule.</exception>
-    /// <exception cref="UnavailableException">An earlier firing's job is not submitted yet.</exception>
+    /// <exception cref="UnavailableException">An earlier firing's job has not been submitted yet.</exception>
     [Alias("Run")]
     Task<ScheduleFiring> RunAsync(string commandId, CancellationToken cancellationToken);
 
-    /// <summary>Removes it; its jobs go on. Nothing happens when there is none.</summary>
+    /// <summary>Deletes the schedule; its jobs continue. Has no effect if the schedule does not exist.</summary>
     [Alias("Delete")]
     Task DeleteAsync(CancellationToken cancellationToken);
 }

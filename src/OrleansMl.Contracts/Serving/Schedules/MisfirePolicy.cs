@@ -1,14 +1,14 @@
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>What becomes of firings that nobody was there for.</summary>
+/// <summary>How missed firings are handled.</summary>
 public enum MisfirePolicy
 {
-    /// <summary>The newest of them makes a job, the others none.</summary>
+    /// <summary>Only the latest missed firing submits a job.</summary>
     FireOnce = 0,
 
-    /// <summary>None of them makes a job.</summary>
+    /// <summary>No missed firing submits a job.</summary>
     Skip = 1,
 
-    /// <summary>Each that is not late makes a job, one after the other; where all are late, the newest does.</summary>
+    /// <summary>Each firing within the misfire threshold submits a job, in sequence. If all exceed the threshold, only the latest does.</summary>
     FireAll = 2,
 }

@@ -1,12 +1,12 @@
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>What becomes of a firing that is due while the job of an earlier one has not ended.</summary>
+/// <summary>How a firing is handled while an earlier firing's job has not ended.</summary>
 public enum OverlapPolicy
 {
-    /// <summary>It makes no job.</summary>
+    /// <summary>The firing submits no job.</summary>
     Skip = 0,
 
-    /// <summary>It waits for the earlier one's end; while one waits, further ones make no job.</summary>
+    /// <summary>The firing waits for the earlier job to end. Further firings are skipped while it waits.</summary>
     Queue = 1,
 
     /// <summary>The earlier job is cancelled.</summary>

@@ -5,55 +5,55 @@ namespace OrleansMl.Contracts.Serving.Schedules;
 [Alias("oml.ScheduleFiring")]
 public sealed record ScheduleFiring
 {
-    /// <summary>When it was due by the expression, without jitter; of several missed ones the first.</summary>
+    /// <summary>The scheduled time, without jitter; for several missed firings, that of the first.</summary>
     [Id(0)]
     public required DateTimeOffset Due { get; init; }
 
-    /// <summary>What became of it.</summary>
+    /// <summary>The firing's outcome.</summary>
     [Id(1)]
     public required FiringOutcome Outcome { get; init; }
 
-    /// <summary>When that was decided.</summary>
+    /// <summary>When the outcome was decided.</summary>
     [Id(2)]
     public DateTimeOffset At { get; init; }
 
-    /// <summary>The id of its job, made of the schedule's name and <see cref="Due"/>; null where it has none.</summary>
+    /// <summary>The job's ID, derived from the schedule's name and <see cref="Due"/>; null if the firing has no job.</summary>
     [Id(3)]
     public string? Job { get; init; }
 
-    /// <summary>Missed firings that this stands for, counted up to 10,000; else 1.</summary>
+    /// <summary>The number of missed firings that this entry represents, capped at 10,000; otherwise 1.</summary>
     [Id(4)]
     public int Count { get; init; } = 1;
 
-    /// <summary>Of several missed ones the last; else null.</summary>
+    /// <summary>For several missed firings, the scheduled time of the last; otherwise null.</summary>
     [Id(5)]
     public DateTimeOffset? Last { get; init; }
 
-    /// <summary>Why it failed, or what was in its way.</summary>
+    /// <summary>The reason why the firing failed or was blocked.</summary>
     [Id(6)]
     public string? Error { get; init; }
 
-    /// <summary>Whether somebody asked for it, and not the expression.</summary>
+    /// <summary>Whether the firing was triggered manually instead of by the cron expression.</summary>
     [Id(7)]
     public bool ByHand { get; init; }
 
-    /// <summary>Tries to submit its job that failed.</summary>
+    /// <summary>The number of failed attempts to submit the job.</summary>
     [Id(8)]
     public int Tries { get; init; }
 
-    /// <summary>The earlier job that it cancels.</summary>
+    /// <summary>The earlier job that this firing cancels.</summary>
     [Id(9)]
     public string? Cancels { get; init; }
 
-    /// <summary>What it fires for where that isn't the clock: <c>data/parcels@3</c>.</summary>
+    /// <summary>The trigger, if it is not a scheduled time, such as <c>data/parcels@3</c>.</summary>
     [Id(10)]
     public string? Cause { get; init; }
 
-    /// <summary>How somebody asked for a flow's run, JSON.</summary>
+    /// <summary>The request that started a flow run, as JSON.</summary>
     [Id(11)]
     public string? Ask { get; init; }
 
-    /// <summary>Of a flow's run that has ended: whether it succeeded; <see cref="Error"/> says why not.</summary>
+    /// <summary>For a finished flow run, whether it succeeded; otherwise <see cref="Error"/> gives the reason.</summary>
     [Id(12)]
     public bool? Succeeded { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>What a schedule would do.</summary>
+/// <summary>A preview of a schedule.</summary>
 public sealed record SchedulePreview
 {
-    /// <summary>As it was understood.</summary>
+    /// <summary>The parsed spec.</summary>
     public required BatchScheduleSpec Spec { get; init; }
 
-    /// <summary>The next times that are due in its time zone, without jitter.</summary>
+    /// <summary>The next scheduled times in the schedule's time zone, without jitter.</summary>
     public required IReadOnlyList<DateTimeOffset> Next { get; init; }
 }

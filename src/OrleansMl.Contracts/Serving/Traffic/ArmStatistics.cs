@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>A version's figures in an experiment.</summary>
+/// <summary>The statistics of a version in an experiment.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ArmStatistics")]
 public sealed record ArmStatistics
@@ -9,39 +9,39 @@ public sealed record ArmStatistics
     [Id(0)]
     public required int Version { get; init; }
 
-    /// <summary>Calls that it answered or failed.</summary>
+    /// <summary>The number of successful and failed requests.</summary>
     [Id(1)]
     public long Requests { get; init; }
 
-    /// <summary>Of these, those that failed.</summary>
+    /// <summary>The number of failed requests.</summary>
     [Id(2)]
     public long Errors { get; init; }
 
-    /// <summary>The answered calls' mean time, in seconds; null without any.</summary>
+    /// <summary>The mean latency of successful requests in seconds; null if there are none.</summary>
     [Id(3)]
     public double? MeanSeconds { get; init; }
 
-    /// <summary>Their median, in seconds, within 10 %.</summary>
+    /// <summary>The median latency in seconds, accurate to 10%.</summary>
     [Id(4)]
     public double? P50Seconds { get; init; }
 
-    /// <summary>Their 95th percentile, in seconds, within 10 %.</summary>
+    /// <summary>The 95th-percentile latency in seconds, accurate to 10%.</summary>
     [Id(5)]
     public double? P95Seconds { get; init; }
 
-    /// <summary>Their 99th percentile, in seconds, within 10 %.</summary>
+    /// <summary>The 99th-percentile latency in seconds, accurate to 10%.</summary>
     [Id(6)]
     public double? P99Seconds { get; init; }
 
-    /// <summary>Outcomes of its predictions.</summary>
+    /// <summary>The number of outcomes reported for the version's predictions.</summary>
     [Id(7)]
     public long Outcomes { get; init; }
 
-    /// <summary>Their mean; null without any.</summary>
+    /// <summary>The mean outcome; null if there are none.</summary>
     [Id(8)]
     public double? MeanOutcome { get; init; }
 
-    /// <summary>A bandit: the probability that its mean outcome is the highest of all, within 1 %.</summary>
+    /// <summary>For a bandit, the probability that this version has the highest mean outcome, accurate to 1%.</summary>
     [Id(9)]
     public double? BestProbability { get; init; }
 }

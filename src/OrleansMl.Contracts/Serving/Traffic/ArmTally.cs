@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>What a version's governed calls came to, summed.</summary>
+/// <summary>The counters for the requests that a traffic policy routed to a version.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ArmTally")]
 public sealed record ArmTally
@@ -9,23 +9,26 @@ public sealed record ArmTally
     [Id(0)]
     public required int Version { get; init; }
 
-    /// <summary>Calls that it answered or failed; a call with wrong input, or one that its caller gave up, counts for neither.</summary>
+    /// <summary>The number of successful and failed requests, excluding those with invalid input and those cancelled by the caller.</summary>
     [Id(1)]
     public long Requests { get; init; }
 
-    /// <summary>Of these, those that failed.</summary>
+    /// <summary>The number of failed requests.</summary>
     [Id(2)]
     public long Errors { get; init; }
 
-    /// <summary>The sum of the answered calls' times, in seconds.</summary>
+    /// <summary>The sum of the latencies of successful requests, in seconds.</summary>
     [Id(3)]
     public double Seconds { get; init; }
 
-    /// <summary>The sum of their squares, in seconds².</summary>
+    /// <summary>The sum of the squared latencies, in seconds².</summary>
     [Id(4)]
     public double SquaredSeconds { get; init; }
 
-    /// <summary>The answered calls by time: bucket i holds times of 2^(i/4) to 2^((i+1)/4) microseconds, the first also shorter, the last also longer. Empty: none.</summary>
+    /// <summary>
+    /// The latency histogram of successful requests. Bucket i covers 2^(i/4) to 2^((i+1)/4) microseconds; the first and last buckets are
+    /// open-ended. Empty if there are no requests.
+    /// </summary>
     [Id(5)]
     public IReadOnlyList<long> Latencies { get; init; } = [];
 }

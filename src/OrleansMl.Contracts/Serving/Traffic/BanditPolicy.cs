@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// Thompson sampling: for each call a mean outcome is drawn from each version's posterior, and the version with the highest draw answers.
-/// Binary outcomes have a Beta prior, numbers a normal-inverse-gamma one.
+/// Thompson sampling: for each request, a mean outcome is drawn from each version's posterior, and the version with the highest draw
+/// serves the request. Binary outcomes have a Beta prior, numeric outcomes a normal-inverse-gamma prior.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.BanditPolicy")]
@@ -15,36 +15,36 @@ public sealed record BanditPolicy
     [Id(0)]
     public required IReadOnlyList<string> Versions { get; init; }
 
-    /// <summary>The part of the calls that each version gets whatever its outcomes, so that one that fell behind by chance, or became better, is noticed.</summary>
+    /// <summary>The minimum fraction of requests for each version regardless of its outcomes, so that a version that was unlucky or has improved can recover.</summary>
     /// <value>The default is 0.01; from 0 to the inverse of the number of versions.</value>
     [Id(1)]
     public double MinShare { get; init; } = 0.01;
 
-    /// <summary>Binary outcomes: successes seen before the first, the Beta prior's α.</summary>
+    /// <summary>For binary outcomes, the prior success count: the Beta prior's α.</summary>
     /// <value>The default is 1; above 0.</value>
     [Id(2)]
     [Range(0, 1e9, Above = true)]
     public double PriorSuccesses { get; init; } = 1;
 
-    /// <summary>Binary outcomes: failures seen before the first, the Beta prior's β.</summary>
+    /// <summary>For binary outcomes, the prior failure count: the Beta prior's β.</summary>
     /// <value>The default is 1; above 0.</value>
     [Id(3)]
     [Range(0, 1e9, Above = true)]
     public double PriorFailures { get; init; } = 1;
 
-    /// <summary>Numbers: the prior mean.</summary>
+    /// <summary>For numeric outcomes, the prior mean.</summary>
     /// <value>The default is 0.</value>
     [Id(4)]
     [Range(-1e150, 1e150)]
     public double PriorMean { get; init; }
 
-    /// <summary>Numbers: the standard deviation of outcomes to expect.</summary>
+    /// <summary>For numeric outcomes, the prior standard deviation.</summary>
     /// <value>The default is 1; above 0.</value>
     [Id(5)]
     [Range(0, 1e150, Above = true)]
     public double PriorDeviation { get; init; } = 1;
 
-    /// <summary>Numbers: how many outcomes the prior mean and deviation weigh.</summary>
+    /// <summary>For numeric outcomes, the weight of the prior mean and standard deviation, as a number of outcomes.</summary>
     /// <value>The default is 1; above 0.</value>
     [Id(6)]
     [Range(0, 1e9, Above = true)]

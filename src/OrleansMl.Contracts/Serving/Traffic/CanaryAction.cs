@@ -1,16 +1,16 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>What a person may do with a canary.</summary>
+/// <summary>A manual action on a canary.</summary>
 [GenerateSerializer]
 [Alias("oml.CanaryAction")]
 public enum CanaryAction
 {
-    /// <summary>Go to the next step now; after the last, as <see cref="Promote"/>.</summary>
+    /// <summary>Advance to the next step now; after the last step, equivalent to <see cref="Promote"/>.</summary>
     Advance = 0,
 
     /// <summary>Move the alias to the new version now.</summary>
     Promote = 1,
 
-    /// <summary>Give all calls back to the old version now.</summary>
+    /// <summary>Route all requests back to the old version now.</summary>
     RollBack = 2,
 }

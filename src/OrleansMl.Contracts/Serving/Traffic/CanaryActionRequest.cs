@@ -1,14 +1,14 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>The HTTP ask to do something with a canary.</summary>
+/// <summary>An HTTP request to perform an action on a canary.</summary>
 public sealed record CanaryActionRequest
 {
-    /// <summary>What: <c>advance</c>, <c>promote</c> or <c>rollBack</c>.</summary>
+    /// <summary>The action: <c>advance</c>, <c>promote</c> or <c>rollBack</c>.</summary>
     public required CanaryAction Action { get; init; }
 
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the action.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Chosen by the caller: the same id does nothing again.</summary>
+    /// <summary>An idempotency key chosen by the caller; a repeated request has no effect.</summary>
     public string? CommandId { get; init; }
 }

@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>The ask to do something with a canary.</summary>
+/// <summary>A command to perform an action on a canary.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.CanaryCommand")]
 public sealed record CanaryCommand
 {
-    /// <summary>Chosen by the caller: the same id does nothing again.</summary>
+    /// <summary>An idempotency key chosen by the caller; a repeated command has no effect.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 
-    /// <summary>What.</summary>
+    /// <summary>The action.</summary>
     [Id(1)]
     public required CanaryAction Action { get; init; }
 
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the action.</summary>
     [Id(2)]
     public string Reason { get; init; } = "";
 
-    /// <summary>Who.</summary>
+    /// <summary>The caller who issued the command.</summary>
     [Id(3)]
     public string By { get; init; } = "";
 }

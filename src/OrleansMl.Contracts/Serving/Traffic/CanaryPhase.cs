@@ -1,25 +1,25 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>Where a canary is.</summary>
+/// <summary>The phase of a canary.</summary>
 [GenerateSerializer]
 [Alias("oml.CanaryPhase")]
 public enum CanaryPhase
 {
-    /// <summary>Its share grows step by step.</summary>
+    /// <summary>The new version's traffic share is increasing in steps.</summary>
     Running = 0,
 
-    /// <summary>Its last step is done; the alias is about to move to it.</summary>
+    /// <summary>The last step is complete, and the alias is about to move to the new version.</summary>
     Promoting = 1,
 
-    /// <summary>It has the alias and is watched still.</summary>
+    /// <summary>The new version has the alias and is still being monitored.</summary>
     Watching = 2,
 
-    /// <summary>It has the alias for good.</summary>
+    /// <summary>The new version has the alias, and the promotion is final.</summary>
     Promoted = 3,
 
-    /// <summary>It crossed a bound after it had got the alias, which is about to move back.</summary>
+    /// <summary>The new version breached a threshold after receiving the alias, which is about to move back.</summary>
     RollingBack = 4,
 
-    /// <summary>The old version has all calls again.</summary>
+    /// <summary>The old version serves all requests again.</summary>
     RolledBack = 5,
 }

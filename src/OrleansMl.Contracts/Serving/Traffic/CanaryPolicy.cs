@@ -3,47 +3,47 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// A new version that takes over from the version behind an alias, step by step. Each step lasts at least <see cref="HoldSeconds"/> and
-/// <see cref="MinRequests"/> of its own; after the last the alias moves to the new version. As soon as a bound is crossed, all calls go back
-/// to the version that had them.
+/// A gradual rollout in which a new version replaces the version behind an alias. Each step lasts at least <see cref="HoldSeconds"/>
+/// and needs <see cref="MinRequests"/> requests; after the last step, the alias moves to the new version. As soon as a threshold is
+/// breached, all traffic returns to the old version.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.CanaryPolicy")]
 public sealed record CanaryPolicy
 {
-    /// <summary>The new version: a number, an alias, or <c>latest</c>. It is looked up once, when the canary begins.</summary>
+    /// <summary>The new version: a number, an alias or <c>latest</c>. It is resolved once, when the canary starts.</summary>
     [Id(0)]
     public required string Version { get; init; }
 
-    /// <summary>The alias of the version to take over from, which moves in the end.</summary>
+    /// <summary>The alias of the version to replace. It moves to the new version on promotion.</summary>
     /// <value>The default is <c>champion</c>.</value>
     [Id(1)]
     public string Alias { get; init; } = "champion";
 
-    /// <summary>The new version's part of the calls, step by step, growing.</summary>
+    /// <summary>The new version's fraction of requests in each step, in increasing order.</summary>
     /// <value>The default is 0.01, 0.1, 0.5, 1; 1 to 20 steps, each above 0 and at most 1.</value>
     [Id(2)]
     public IReadOnlyList<double> Steps { get; init; } = [0.01, 0.1, 0.5, 1];
 
-    /// <summary>The least seconds of a step.</summary>
+    /// <summary>The minimum duration of a step in seconds.</summary>
     /// <value>The default is 600; from 0 to 2,592,000.</value>
     [Id(3)]
     [Range(0, 2_592_000)]
     public double HoldSeconds { get; init; } = 600;
 
-    /// <summary>The least calls that the new version answered in a step before it is judged by its error rate and latency.</summary>
+    /// <summary>The minimum number of requests that the new version must serve in a step before its error rate and latency are evaluated.</summary>
     /// <value>The default is 200; from 1 to 1,000,000,000.</value>
     [Id(4)]
     [Range(1, 1e9)]
     public long MinRequests { get; init; } = 200;
 
-    /// <summary>The highest part of its calls that may fail.</summary>
+    /// <summary>The maximum error rate of the new version.</summary>
     /// <value>The default is 0.05; from 0 to 1.</value>
     [Id(5)]
     [Range(0, 1)]
     public double MaxErrorRate { get; init; } = 0.05;
 
-    /// <summary>The most by which its error rate may be above the old version's; null: no bound.</summary>
+    /// <summary>The maximum amount by which the new version's error rate may exceed the old version's; null for no limit.</summary>
     /// <value>The default is null; from 0 to 1.</value>
     [Id(6)]
     [Range(0, 1)]
@@ -55,31 +55,34 @@ public sealed record CanaryPolicy
     [Range(0.5, 0.999)]
     public double LatencyPercentile { get; init; } = 0.95;
 
-    /// <summary>The most that this percentile may be, in times the old version's; null: no bound.</summary>
+    /// <summary>The maximum ratio of the new version's latency percentile to the old version's; null for no limit.</summary>
     /// <value>The default is 1.5; above 0.</value>
     [Id(8)]
     [Range(0, 1e6, Above = true)]
     public double? MaxLatencyRatio { get; init; } = 1.5;
 
-    /// <summary>The most by which the mean outcome of its predictions may be below the old version's, in the outcome's unit; null: no bound.</summary>
+    /// <summary>The maximum amount by which the new version's mean outcome may fall below the old version's, in the outcome's unit; null for no limit.</summary>
     /// <value>The default is null; from 0.</value>
     [Id(9)]
     [Range(0, double.PositiveInfinity)]
     public double? MaxQualityDrop { get; init; }
 
-    /// <summary>The least outcomes of each of the two versions before they are compared. With <see cref="MaxQualityDrop"/> no step ends before.</summary>
+    /// <summary>The minimum number of outcomes per version before the two are compared. With <see cref="MaxQualityDrop"/>, no step ends until it is reached.</summary>
     /// <value>The default is 100; from 1 to 1,000,000,000.</value>
     [Id(10)]
     [Range(1, 1e9)]
     public long MinFeedback { get; init; } = 100;
 
-    /// <summary>Seconds for which the new version is still watched after the alias has moved; a crossed bound moves it back.</summary>
-    /// <value>The default is 0: not at all; to 2,592,000.</value>
+    /// <summary>The number of seconds for which the new version is monitored after the alias has moved. A breached threshold moves the alias back.</summary>
+    /// <value>The default is 0, which disables this period; at most 2,592,000.</value>
     [Id(11)]
     [Range(0, 2_592_000)]
     public double WatchSeconds { get; init; }
 
-    /// <summary>The most seconds that a step waits for its calls and outcomes; then it is judged by those that came, even by none. Null: until they are there.</summary>
+    /// <summary>
+    /// The maximum number of seconds that a step waits for requests and outcomes before it is evaluated on those received, even if there
+    /// are none. Null waits indefinitely.
+    /// </summary>
     /// <value>The default is null; from 0 to 2,592,000.</value>
     [Id(12)]
     [Range(0, 2_592_000)]

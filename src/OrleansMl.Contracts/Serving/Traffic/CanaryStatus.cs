@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>How a canary stands.</summary>
+/// <summary>The status of a canary.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.CanaryStatus")]
 public sealed record CanaryStatus
 {
-    /// <summary>Where it is.</summary>
+    /// <summary>The canary's phase.</summary>
     [Id(0)]
     public required CanaryPhase Phase { get; init; }
 
@@ -17,19 +17,19 @@ public sealed record CanaryStatus
     [Id(2)]
     public required int Candidate { get; init; }
 
-    /// <summary>The step, from 0; it stays at the last one.</summary>
+    /// <summary>The current step, from 0; it stays at the last step.</summary>
     [Id(3)]
     public required int Step { get; init; }
 
-    /// <summary>The new version's part of the calls now, 0 to 1.</summary>
+    /// <summary>The new version's current fraction of requests, 0 to 1.</summary>
     [Id(4)]
     public required double Share { get; init; }
 
-    /// <summary>Since when the phase and step are these.</summary>
+    /// <summary>When the current phase and step started.</summary>
     [Id(5)]
     public required DateTimeOffset Since { get; init; }
 
-    /// <summary>Why, with the figures.</summary>
+    /// <summary>The reason for the status, with the supporting metrics.</summary>
     [Id(6)]
     public string Reason { get; init; } = "";
 }

@@ -2,26 +2,26 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>A model's traffic, by the model's name: what silos counted, outcomes, the canary.</summary>
+/// <summary>The traffic state of a model, keyed by the model's name: request counters, outcomes and the canary.</summary>
 [Alias("oml.IModelTrafficGrain")]
 [ClientAccess(Permission.None)]
 public interface IModelTrafficGrain : IGrainWithStringKey
 {
-    /// <summary>All that is known of the experiment under way, and what was decided ever.</summary>
+    /// <summary>Returns the state of the current experiment and the decision history.</summary>
     [ClientAccess(Permission.Read, ClientScope.Key)]
     [Alias("Get")]
     Task<TrafficSnapshot> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>What silos need for routing; null when the policy has no traffic section.</summary>
+    /// <summary>Returns the routing state for silos; null if the policy has no traffic section.</summary>
     [Alias("GetRouting")]
     Task<TrafficRouting?> GetRoutingAsync(CancellationToken cancellationToken);
 
-    /// <summary>Adds what a silo counted, once per source and sequence; durable when this returns. Counts of an experiment or step that is over are left out.</summary>
+    /// <summary>Adds a silo's counters, once per source and sequence number; durable on return. Counters of a finished experiment or step are ignored.</summary>
     [Alias("Report")]
     Task ReportAsync(TrafficReport report, CancellationToken cancellationToken);
 
-    /// <summary>Counts outcomes, each once by its id; durable when this returns.</summary>
-    /// <exception cref="InvalidInputException">An outcome is wrong; none of them was counted.</exception>
+    /// <summary>Counts outcomes, deduplicated by ID; durable on return.</summary>
+    /// <exception cref="InvalidInputException">An outcome is invalid; none were counted.</exception>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="ConflictException">The model's policy has no traffic section.</exception>
     [ClientAccess(Permission.Predict, ClientScope.Key)]
@@ -31,12 +31,12 @@ public interface IModelTrafficGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Compares two versions of the experiment under way with significance tests.</summary>
-    /// <param name="baseline">The version to compare with; null: the canary's old one, else the lowest number.</param>
-    /// <param name="candidate">The version to compare; null: the canary's new one, else the highest number.</param>
-    /// <param name="confidence">0.5 to 0.9999.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="NotFoundException">One of them had no calls and no outcomes.</exception>
+    /// <summary>Compares two versions of the current experiment with significance tests.</summary>
+    /// <param name="baseline">The baseline version; null for the canary's old version, or else the lowest version number.</param>
+    /// <param name="candidate">The candidate version; null for the canary's new version, or else the highest version number.</param>
+    /// <param name="confidence">The confidence level, 0.5 to 0.9999.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="NotFoundException">One of the versions has no requests and no outcomes.</exception>
     [ClientAccess(Permission.Read, ClientScope.Key)]
     [Alias("Compare")]
     Task<VersionComparison> CompareAsync(
@@ -46,7 +46,7 @@ public interface IModelTrafficGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Moves the canary by hand; durable when this returns.</summary>
+    /// <summary>Performs a manual action on the canary; durable on return.</summary>
     /// <exception cref="ConflictException">There is no canary, or it has ended.</exception>
     [ClientAccess(Permission.Operate, ClientScope.Key, Action = "model.canary")]
     [Alias("Command")]

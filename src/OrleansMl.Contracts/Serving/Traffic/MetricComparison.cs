@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>Two versions compared by one figure.</summary>
+/// <summary>A comparison of two versions on one metric.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.MetricComparison")]
 public sealed record MetricComparison
@@ -29,31 +29,31 @@ public sealed record MetricComparison
     [Id(5)]
     public required double Candidate { get; init; }
 
-    /// <summary>The candidate's less the baseline's.</summary>
+    /// <summary>The candidate's mean minus the baseline's mean.</summary>
     [Id(6)]
     public required double Difference { get; init; }
 
-    /// <summary>The difference's confidence interval, its lower end.</summary>
+    /// <summary>The lower bound of the difference's confidence interval.</summary>
     [Id(7)]
     public required double Low { get; init; }
 
-    /// <summary>The difference's confidence interval, its upper end.</summary>
+    /// <summary>The upper bound of the difference's confidence interval.</summary>
     [Id(8)]
     public required double High { get; init; }
 
-    /// <summary>z or t.</summary>
+    /// <summary>The test statistic, z or t.</summary>
     [Id(9)]
     public required double Statistic { get; init; }
 
-    /// <summary>The two-sided p-value, valid when looked at once, at a number of observations that was fixed before.</summary>
+    /// <summary>The two-sided p-value, valid only for a single test at a sample size fixed in advance.</summary>
     [Id(10)]
     public required double PValue { get; init; }
 
-    /// <summary>The p-value of the mixture sequential probability ratio test, valid however often it is looked at and whenever one stops.</summary>
+    /// <summary>The p-value of the mixture sequential probability ratio test, valid under repeated checks and at any stopping time.</summary>
     [Id(11)]
     public required double AlwaysValidPValue { get; init; }
 
-    /// <summary>Whether the always valid p-value is below 1 less the confidence.</summary>
+    /// <summary>Whether the always-valid p-value is below 1 minus the confidence level.</summary>
     [Id(12)]
     public required bool Significant { get; init; }
 }

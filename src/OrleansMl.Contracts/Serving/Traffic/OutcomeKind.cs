@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>What a prediction's outcome is; more is better.</summary>
+/// <summary>The type of a prediction's outcome; higher is better.</summary>
 [GenerateSerializer]
 [Alias("oml.OutcomeKind")]
 public enum OutcomeKind
 {
-    /// <summary>0, it went wrong, or 1, it went right.</summary>
+    /// <summary>0 for failure or 1 for success.</summary>
     Binary = 0,
 
     /// <summary>Any finite number, for example money earned.</summary>

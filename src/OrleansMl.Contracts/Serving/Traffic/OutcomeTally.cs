@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>The outcomes of a version's predictions, summed.</summary>
+/// <summary>The aggregated outcomes of a version's predictions.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.OutcomeTally")]
 public sealed record OutcomeTally
@@ -9,15 +9,15 @@ public sealed record OutcomeTally
     [Id(0)]
     public required int Version { get; init; }
 
-    /// <summary>How many.</summary>
+    /// <summary>The number of outcomes.</summary>
     [Id(1)]
     public long Count { get; init; }
 
-    /// <summary>Their sum; of binary ones, the successes.</summary>
+    /// <summary>The sum of the outcomes; for binary outcomes, the number of successes.</summary>
     [Id(2)]
     public double Sum { get; init; }
 
-    /// <summary>The sum of their squares.</summary>
+    /// <summary>The sum of the squared outcomes.</summary>
     [Id(3)]
     public double SumOfSquares { get; init; }
 }

@@ -5,20 +5,20 @@ using System.Text.Json.Serialization;
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// Names a governed prediction, so that its outcome can be told later: which version, in which experiment, when, and a number that tells it
-/// from others. Written <c>version-experiment-milliseconds-number</c>, the last two hexadecimal, for example <c>7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7</c>.
-/// Nothing is stored for it: the id itself says all.
+/// Identifies a prediction made under a traffic policy, so that its outcome can be reported later. The format is
+/// <c>version-experiment-milliseconds-number</c>, with the last two in hexadecimal, for example
+/// <c>7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7</c>. The ID is self-contained; nothing is stored for it.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PredictionId")]
 [JsonConverter(typeof(ParsableJsonConverter<PredictionId>))]
 public readonly record struct PredictionId : IParsable<PredictionId>
 {
-    /// <summary>Makes an id.</summary>
+    /// <summary>Creates an ID.</summary>
     /// <param name="version">1 or more.</param>
     /// <param name="experiment">0 or more.</param>
-    /// <param name="milliseconds">Since 1970, UTC; 0 or more.</param>
-    /// <param name="number">Tells it from others.</param>
+    /// <param name="milliseconds">The Unix time in milliseconds; 0 or more.</param>
+    /// <param name="number">A number that makes the ID unique.</param>
     public PredictionId(int version, long experiment, long milliseconds, ulong number)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(version, 1);
@@ -27,27 +27,27 @@ public readonly record struct PredictionId : IParsable<PredictionId>
         (Version, Experiment, Milliseconds, Number) = (version, experiment, milliseconds, number);
     }
 
-    /// <summary>The version that answered.</summary>
+    /// <summary>The version that made the prediction.</summary>
     [Id(0)]
     public int Version { get; }
 
-    /// <summary>The experiment that chose it.</summary>
+    /// <summary>The experiment that selected the version.</summary>
     [Id(1)]
     public long Experiment { get; }
 
-    /// <summary>When, in milliseconds since 1970, UTC.</summary>
+    /// <summary>The time of the prediction, in Unix milliseconds.</summary>
     [Id(2)]
     public long Milliseconds { get; }
 
-    /// <summary>Tells it from others.</summary>
+    /// <summary>A number that makes the ID unique.</summary>
     [Id(3)]
     public ulong Number { get; }
 
-    /// <summary>Whether it names nothing: the default value.</summary>
+    /// <summary>Whether this is the default value, which identifies no prediction.</summary>
     public bool IsNone => Version == 0;
 
-    /// <summary>Reads an id.</summary>
-    /// <exception cref="FormatException">The text is none.</exception>
+    /// <summary>Parses an ID.</summary>
+    /// <exception cref="FormatException">The string is not a valid ID.</exception>
     public static PredictionId Parse(string s, IFormatProvider? provider = null) =>
         TryParse(s, provider, out var id)
             ? id
@@ -55,7 +55,7 @@ public readonly record struct PredictionId : IParsable<PredictionId>
                 $"'{s}' is not a prediction id: expected version-experiment-milliseconds-number, for example 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7."
             );
 
-    /// <summary>Reads an id; false when the text is none.</summary>
+    /// <summary>Parses an ID; returns false if the string is not a valid ID.</summary>
     public static bool TryParse(
         [NotNullWhen(true)] string? s,
         IFormatProvider? provider,

@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// A version to which a part of the governed calls is sent a second time, after the caller has the answer. The caller never waits for it
-/// and never sees what it does; what can't be queued is dropped and counted.
+/// A shadow version, to which a fraction of the requests under the traffic policy is mirrored after the response is sent. The caller
+/// never waits for it or sees its results. Requests that cannot be queued are dropped and counted.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ShadowPolicy")]
@@ -14,7 +14,7 @@ public sealed record ShadowPolicy
     [Id(0)]
     public required string Version { get; init; }
 
-    /// <summary>The part of the calls that is sent to it.</summary>
+    /// <summary>The fraction of requests that is mirrored.</summary>
     /// <value>The default is 1: all; above 0.</value>
     [Id(1)]
     [Range(0, 1, Above = true)]

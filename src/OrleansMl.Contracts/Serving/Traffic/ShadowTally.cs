@@ -1,59 +1,59 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>How a shadow's answers compare with those that callers got, summed.</summary>
+/// <summary>Aggregated comparisons of a shadow version's predictions with those returned to callers.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ShadowTally")]
 public sealed record ShadowTally
 {
-    /// <summary>The version that answered the callers.</summary>
+    /// <summary>The version that served the callers.</summary>
     [Id(0)]
     public required int Version { get; init; }
 
-    /// <summary>The version in the shadow.</summary>
+    /// <summary>The shadow version.</summary>
     [Id(1)]
     public required int Shadow { get; init; }
 
-    /// <summary>Calls that both answered.</summary>
+    /// <summary>The number of requests that both versions served.</summary>
     [Id(2)]
     public long Compared { get; init; }
 
-    /// <summary>Calls that the shadow failed.</summary>
+    /// <summary>The number of requests that failed on the shadow version.</summary>
     [Id(3)]
     public long Failed { get; init; }
 
-    /// <summary>Calls that were to be sent but for which the queue had no room.</summary>
+    /// <summary>The number of requests dropped because the shadow queue was full.</summary>
     [Id(4)]
     public long Dropped { get; init; }
 
-    /// <summary>Compared calls of which the outputs have other names, types or shapes: nothing in them is compared.</summary>
+    /// <summary>The number of compared requests whose outputs differ in name, type or shape; their values are not compared.</summary>
     [Id(5)]
     public long Mismatched { get; init; }
 
-    /// <summary>Rows with classes: labels, or two scores and more.</summary>
+    /// <summary>The number of classification rows: those with labels or with at least two scores.</summary>
     [Id(6)]
     public long Rows { get; init; }
 
-    /// <summary>Of these, rows in which both say the same class.</summary>
+    /// <summary>The number of classification rows for which both versions predict the same class.</summary>
     [Id(7)]
     public long AgreeingRows { get; init; }
 
-    /// <summary>Numbers compared.</summary>
+    /// <summary>The number of numeric values compared.</summary>
     [Id(8)]
     public long Numbers { get; init; }
 
-    /// <summary>The sum of their absolute differences.</summary>
+    /// <summary>The sum of the absolute differences between numeric values.</summary>
     [Id(9)]
     public double Distance { get; init; }
 
-    /// <summary>The largest of them.</summary>
+    /// <summary>The largest absolute difference.</summary>
     [Id(10)]
     public double LargestDistance { get; init; }
 
-    /// <summary>Seconds of the compared calls as callers had them, summed.</summary>
+    /// <summary>The total latency of the compared requests as seen by callers, in seconds.</summary>
     [Id(11)]
     public double Seconds { get; init; }
 
-    /// <summary>Seconds of the same calls in the shadow, its queue left out, summed.</summary>
+    /// <summary>The total latency of the same requests on the shadow version, excluding queue time, in seconds.</summary>
     [Id(12)]
     public double ShadowSeconds { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>Something that was decided about a model's traffic.</summary>
+/// <summary>A decision about a model's traffic.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficDecision")]
 public sealed record TrafficDecision
 {
-    /// <summary>When.</summary>
+    /// <summary>When the decision was made.</summary>
     [Id(0)]
     public required DateTimeOffset At { get; init; }
 
@@ -17,11 +17,11 @@ public sealed record TrafficDecision
     [Id(2)]
     public required string Kind { get; init; }
 
-    /// <summary>Why, with the figures.</summary>
+    /// <summary>The reason for the decision, with the supporting metrics.</summary>
     [Id(3)]
     public required string Reason { get; init; }
 
-    /// <summary>Who: a caller, or <c>canary</c> for what the rules decided.</summary>
+    /// <summary>The caller who made the decision, or <c>canary</c> for an automatic decision.</summary>
     [Id(4)]
     public string By { get; init; } = "";
 }

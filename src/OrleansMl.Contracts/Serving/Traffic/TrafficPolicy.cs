@@ -3,42 +3,42 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// Which versions answer the calls that name none: by fixed shares, as a canary, or as a bandit, at most one of the three; and
-/// which version answers a second time in the shadow. Without any of them the alias <c>champion</c>, else the newest version answers.
-/// A change of the section begins a new experiment: its counts start at nothing.
+/// Which versions serve requests that specify no version: at most one of a fixed split, a canary or a bandit, and optionally a shadow
+/// version. Without any of them, the alias <c>champion</c> serves, or else the latest version. Changing this section starts a new
+/// experiment with its counters at zero.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficPolicy")]
 public sealed record TrafficPolicy
 {
-    /// <summary>Fixed shares of the calls; none: no split.</summary>
+    /// <summary>Fixed traffic shares; empty for no split.</summary>
     /// <value>0 to 32 shares.</value>
     [Id(0)]
     public IReadOnlyList<TrafficShare> Split { get; init; } = [];
 
-    /// <summary>Aliases of which the calls are governed too; other aliases, numbers and <c>latest</c> always mean themselves.</summary>
+    /// <summary>Aliases whose requests are also subject to this policy. Other aliases, version numbers and <c>latest</c> always resolve directly.</summary>
     /// <value>The default is none; at most 64.</value>
     [Id(1)]
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>A version that answers some calls a second time, for comparison alone.</summary>
+    /// <summary>A version that receives copies of some requests, for comparison only.</summary>
     [Id(2)]
     public ShadowPolicy? Shadow { get; init; }
 
-    /// <summary>A new version that gets a growing share, and loses it when it does worse.</summary>
+    /// <summary>A new version that receives a growing share of traffic and is rolled back if it performs worse.</summary>
     [Id(3)]
     public CanaryPolicy? Canary { get; init; }
 
-    /// <summary>Versions that compete for the calls by the outcomes of their predictions.</summary>
+    /// <summary>Versions that compete for traffic based on the outcomes of their predictions.</summary>
     [Id(4)]
     public BanditPolicy? Bandit { get; init; }
 
-    /// <summary>What a prediction's outcome is.</summary>
+    /// <summary>The type of a prediction's outcome.</summary>
     /// <value>The default is <see cref="OutcomeKind.Binary"/>.</value>
     [Id(5)]
     public OutcomeKind Outcome { get; init; }
 
-    /// <summary>Seconds after a prediction during which its outcome is taken; a later one is refused. The ids of outcomes are remembered as long.</summary>
+    /// <summary>The number of seconds after a prediction during which its outcome is accepted; later outcomes are rejected. Outcome IDs are retained for the same period.</summary>
     /// <value>The default is 604,800, a week; from 1 to 31,536,000.</value>
     [Id(6)]
     [Range(1, 31_536_000)]

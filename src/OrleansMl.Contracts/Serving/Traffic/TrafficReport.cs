@@ -1,31 +1,31 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>What a silo counted of a model's traffic since its last report that was taken.</summary>
+/// <summary>A silo's traffic counters for a model since its last accepted report.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficReport")]
 public sealed record TrafficReport
 {
-    /// <summary>The process that counted: unique to each start of a silo.</summary>
+    /// <summary>The reporting process, unique to each start of a silo.</summary>
     [Id(0)]
     public required string Source { get; init; }
 
-    /// <summary>Counts the source's reports about this model from 1; the same number again is not counted again.</summary>
+    /// <summary>The sequence number of the source's reports for this model, from 1. A repeated number is ignored.</summary>
     [Id(1)]
     public required long Sequence { get; init; }
 
-    /// <summary>The experiment in which it was counted: the serving policy's revision that began it.</summary>
+    /// <summary>The experiment of the counters, identified by the serving policy revision that started it.</summary>
     [Id(2)]
     public required long Experiment { get; init; }
 
-    /// <summary>The canary's step in which it was counted; 0 without one.</summary>
+    /// <summary>The canary step of the counters; 0 if there is no canary.</summary>
     [Id(3)]
     public int Step { get; init; }
 
-    /// <summary>Calls by version.</summary>
+    /// <summary>The request counters by version.</summary>
     [Id(4)]
     public IReadOnlyList<ArmTally> Arms { get; init; } = [];
 
-    /// <summary>Comparisons by pair.</summary>
+    /// <summary>The shadow comparisons by pair of versions.</summary>
     [Id(5)]
     public IReadOnlyList<ShadowTally> Shadows { get; init; } = [];
 }

@@ -1,19 +1,19 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>What silos need to route a model's calls beside its policy.</summary>
+/// <summary>The state that silos need, in addition to the policy, to route a model's requests.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficRouting")]
 public sealed record TrafficRouting
 {
-    /// <summary>The experiment: the serving policy's revision that began it.</summary>
+    /// <summary>The experiment, identified by the serving policy revision that started it.</summary>
     [Id(0)]
     public required long Experiment { get; init; }
 
-    /// <summary>The section that this belongs to.</summary>
+    /// <summary>The traffic policy to which this state belongs.</summary>
     [Id(1)]
     public required TrafficPolicy Policy { get; init; }
 
-    /// <summary>The canary, where there is one.</summary>
+    /// <summary>The canary, if there is one.</summary>
     [Id(2)]
     public CanaryStatus? Canary { get; init; }
 

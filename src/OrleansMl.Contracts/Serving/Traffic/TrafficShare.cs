@@ -11,7 +11,7 @@ public sealed record TrafficShare
     [Id(0)]
     public required string Version { get; init; }
 
-    /// <summary>Its weight: its part of the sum of all weights is its part of the calls.</summary>
+    /// <summary>The relative weight. The version's fraction of requests is its weight divided by the sum of all weights.</summary>
     /// <value>0 to 1,000,000; at least one share of a split is above 0.</value>
     [Id(1)]
     [Range(0, 1_000_000)]

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>A model's traffic as readers get it: all that silos have reported of the experiment, some seconds behind.</summary>
+/// <summary>The traffic state of a model: all data that silos have reported for the experiment, with a lag of a few seconds.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficSnapshot")]
 public sealed record TrafficSnapshot
@@ -9,31 +9,31 @@ public sealed record TrafficSnapshot
     [Id(0)]
     public required string Model { get; init; }
 
-    /// <summary>The experiment: the serving policy's revision that began it; 0: there never was one.</summary>
+    /// <summary>The experiment, identified by the serving policy revision that started it; 0 if there has never been one.</summary>
     [Id(1)]
     public required long Experiment { get; init; }
 
-    /// <summary>When it began.</summary>
+    /// <summary>When the experiment started.</summary>
     [Id(2)]
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>What governs; null: nothing does.</summary>
+    /// <summary>The traffic policy in effect; null if there is none.</summary>
     [Id(3)]
     public TrafficPolicy? Policy { get; init; }
 
-    /// <summary>Figures by version, of the whole experiment.</summary>
+    /// <summary>The statistics by version, over the whole experiment.</summary>
     [Id(4)]
     public IReadOnlyList<ArmStatistics> Arms { get; init; } = [];
 
-    /// <summary>Comparisons by pair.</summary>
+    /// <summary>The shadow comparisons by pair of versions.</summary>
     [Id(5)]
     public IReadOnlyList<ShadowTally> Shadows { get; init; } = [];
 
-    /// <summary>The canary, where there is one.</summary>
+    /// <summary>The canary, if there is one.</summary>
     [Id(6)]
     public CanaryStatus? Canary { get; init; }
 
-    /// <summary>What was decided, newest first, of all experiments; the last 200.</summary>
+    /// <summary>The last 200 decisions across all experiments, newest first.</summary>
     [Id(7)]
     public IReadOnlyList<TrafficDecision> Decisions { get; init; } = [];
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>Two versions of an experiment compared.</summary>
+/// <summary>A comparison of two versions in an experiment.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.VersionComparison")]
 public sealed record VersionComparison
@@ -13,19 +13,19 @@ public sealed record VersionComparison
     [Id(1)]
     public required long Experiment { get; init; }
 
-    /// <summary>The version compared with.</summary>
+    /// <summary>The baseline version.</summary>
     [Id(2)]
     public required int Baseline { get; init; }
 
-    /// <summary>The version that is compared.</summary>
+    /// <summary>The candidate version.</summary>
     [Id(3)]
     public required int Candidate { get; init; }
 
-    /// <summary>The confidence of the intervals and of <see cref="MetricComparison.Significant"/>.</summary>
+    /// <summary>The confidence level of the intervals and of <see cref="MetricComparison.Significant"/>.</summary>
     [Id(4)]
     public required double Confidence { get; init; }
 
-    /// <summary>Figures of which both have two observations and more.</summary>
+    /// <summary>The metrics for which both versions have at least two observations.</summary>
     [Id(5)]
     public required IReadOnlyList<MetricComparison> Metrics { get; init; }
 }

@@ -2,49 +2,55 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>When an alert is raised: a measure past a bound, for some windows.</summary>
+/// <summary>A rule that raises an alert when a metric breaches a threshold for a number of windows.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AlertRule")]
 public sealed record AlertRule
 {
-    /// <summary>Its name, unique in the policy: a resource name.</summary>
+    /// <summary>The rule's name: a resource name that is unique in the policy.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>What is measured.</summary>
+    /// <summary>The metric.</summary>
     [Id(1)]
     public required WatchMeasure Measure { get; init; }
 
-    /// <summary>The input or output it is measured on; null: each that has the measure, with an alert of its own. Left out for measures of the whole model.</summary>
+    /// <summary>The input or output to measure; null measures each one that has the metric, with a separate alert. Omit it for model-level metrics.</summary>
     [Id(2)]
     public string? Feature { get; init; }
 
-    /// <summary>The alert is raised above this. Exactly one of <see cref="Above"/> and <see cref="Below"/> is given.</summary>
+    /// <summary>The threshold above which the alert is raised. Specify exactly one of <see cref="Above"/> and <see cref="Below"/>.</summary>
     [Id(3)]
     public double? Above { get; init; }
 
-    /// <summary>The alert is raised below this.</summary>
+    /// <summary>The threshold below which the alert is raised.</summary>
     [Id(4)]
     public double? Below { get; init; }
 
-    /// <summary>Newest closed windows that are measured together, 1 to the policy's <c>keptWindows</c>.</summary>
+    /// <summary>The number of latest closed windows that are measured together, 1 to the policy's <c>keptWindows</c>.</summary>
     /// <value>The default is 1.</value>
     [Id(5)]
     public int Windows { get; init; } = 1;
 
-    /// <summary>Measurements one after the other, one a closed window, that must be past the bound before the alert is raised, 1 to 96. One within the bound clears it.</summary>
+    /// <summary>
+    /// The number of consecutive measurements, one per closed window, that must breach the threshold to raise the alert, 1 to 96. One
+    /// measurement within the threshold clears it.
+    /// </summary>
     /// <value>The default is 1.</value>
     [Id(6)]
     [Range(1, 96)]
     public int ForWindows { get; init; } = 1;
 
-    /// <summary>Rows without which nothing is decided either way, 1 or more.</summary>
+    /// <summary>The minimum number of rows needed to raise or clear the alert, 1 or more.</summary>
     /// <value>The default is 200.</value>
     [Id(7)]
     [Range(1, double.PositiveInfinity)]
     public long MinimumSamples { get; init; } = 200;
 
-    /// <summary>For measures of quality: an alias or version number whose own measure over the same windows is taken off, so that the bound is a difference; null: the measure itself.</summary>
+    /// <summary>
+    /// For quality metrics, an alias or version number whose value over the same windows is subtracted, so that the threshold applies to
+    /// the difference. Null uses the metric itself.
+    /// </summary>
     [Id(8)]
     public string? Baseline { get; init; }
 }

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Serving.Watching;
 [Alias("oml.AlertSnapshot")]
 public sealed record AlertSnapshot
 {
-    /// <summary>Unique in the model.</summary>
+    /// <summary>The alert's ID, unique within the model.</summary>
     [Id(0)]
     public required string Id { get; init; }
 
@@ -21,7 +21,7 @@ public sealed record AlertSnapshot
     [Id(3)]
     public required string Rule { get; init; }
 
-    /// <summary>What was measured.</summary>
+    /// <summary>The metric.</summary>
     [Id(4)]
     public required WatchMeasure Measure { get; init; }
 
@@ -29,23 +29,23 @@ public sealed record AlertSnapshot
     [Id(5)]
     public string? Feature { get; init; }
 
-    /// <summary>The newest measurement while it was raised.</summary>
+    /// <summary>The latest measurement while the alert was active.</summary>
     [Id(6)]
     public required double Value { get; init; }
 
-    /// <summary>The bound that was passed.</summary>
+    /// <summary>The threshold that was breached.</summary>
     [Id(7)]
     public required double Bound { get; init; }
 
-    /// <summary>When it was raised.</summary>
+    /// <summary>When the alert was raised.</summary>
     [Id(8)]
     public required DateTimeOffset RaisedAt { get; init; }
 
-    /// <summary>When it was cleared; null: it stands.</summary>
+    /// <summary>When the alert was cleared; null if it is active.</summary>
     [Id(9)]
     public DateTimeOffset? ClearedAt { get; init; }
 
-    /// <summary>Why it was cleared, when not by a measurement within the bound.</summary>
+    /// <summary>The reason why the alert was cleared, unless a measurement within the threshold cleared it.</summary>
     [Id(10)]
     public string? Reason { get; init; }
 }

@@ -1,35 +1,35 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>Counts of one watched input or output over some rows. Two of them are added number by number.</summary>
+/// <summary>The counts for one monitored input or output over a set of rows. Two instances are merged element-wise.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureCounts")]
 public sealed record FeatureCounts
 {
-    /// <summary>Values in each bin, or of each category, in the profile's order.</summary>
+    /// <summary>The number of values in each bin or category, in the profile's order.</summary>
     [Id(0)]
     public required IReadOnlyList<long> Bins { get; init; }
 
-    /// <summary>Values in all: one a row, or as many as an image or vector has elements.</summary>
+    /// <summary>The total number of values: one per row, or one per element of an image or vector.</summary>
     [Id(1)]
     public required long Count { get; init; }
 
-    /// <summary>Rows without a value.</summary>
+    /// <summary>The number of rows with a missing value.</summary>
     [Id(2)]
     public long Missing { get; init; }
 
-    /// <summary>Sum of the values; numbers only, as all below.</summary>
+    /// <summary>The sum of the values. This and the following members apply only to numeric values.</summary>
     [Id(3)]
     public double Sum { get; init; }
 
-    /// <summary>Sum of their squares.</summary>
+    /// <summary>The sum of the squared values.</summary>
     [Id(4)]
     public double SquaredSum { get; init; }
 
-    /// <summary>Smallest; null: no value.</summary>
+    /// <summary>The smallest value; null if there are no values.</summary>
     [Id(5)]
     public double? Minimum { get; init; }
 
-    /// <summary>Largest; null: no value.</summary>
+    /// <summary>The largest value; null if there are no values.</summary>
     [Id(6)]
     public double? Maximum { get; init; }
 }

@@ -1,27 +1,27 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>An input or output of live calls beside the reference.</summary>
+/// <summary>The statistics of an input or output in live requests, compared with the reference data.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureReport")]
 public sealed record FeatureReport
 {
-    /// <summary>Its name in the signature.</summary>
+    /// <summary>The name in the signature.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>Whether it is an output.</summary>
+    /// <summary>Whether this is an output.</summary>
     [Id(1)]
     public bool Output { get; init; }
 
-    /// <summary>Values counted.</summary>
+    /// <summary>The number of values.</summary>
     [Id(2)]
     public required long Count { get; init; }
 
-    /// <summary>Rows without a value.</summary>
+    /// <summary>The number of rows with a missing value.</summary>
     [Id(3)]
     public long Missing { get; init; }
 
-    /// <summary>Mean of the values; numbers only, as the next three.</summary>
+    /// <summary>The mean of the values. This and the next three members apply only to numeric values.</summary>
     [Id(4)]
     public double? Mean { get; init; }
 
@@ -37,12 +37,12 @@ public sealed record FeatureReport
     [Id(7)]
     public double? Maximum { get; init; }
 
-    /// <summary>Measures by name; without a reference or values there are none.</summary>
+    /// <summary>The metrics by name; empty without reference data or values.</summary>
     [Id(8)]
     public IReadOnlyDictionary<WatchMeasure, double> Measures { get; init; } =
         new Dictionary<WatchMeasure, double>();
 
-    /// <summary>The histogram; left out of windows, given in the total.</summary>
+    /// <summary>The histogram; included in the total but not in individual windows.</summary>
     [Id(9)]
     public IReadOnlyList<HistogramBin> Histogram { get; init; } = [];
 }

@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>A bin or category with its shares.</summary>
+/// <summary>A histogram bin or category with its live and reference fractions.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.HistogramBin")]
 public sealed record HistogramBin
 {
-    /// <summary>The category, or <c>(other)</c>, <c>(unseen)</c>; a number's bin as <c>(0.5, 1.25]</c>.</summary>
+    /// <summary>The category, <c>(other)</c> or <c>(unseen)</c>; for a numeric bin, an interval such as <c>(0.5, 1.25]</c>.</summary>
     [Id(0)]
     public required string Label { get; init; }
 
-    /// <summary>Live values in it.</summary>
+    /// <summary>The number of live values in the bin.</summary>
     [Id(1)]
     public required long Count { get; init; }
 
-    /// <summary>Share of the live values, 0 to 1.</summary>
+    /// <summary>The fraction of live values, 0 to 1.</summary>
     [Id(2)]
     public required double Share { get; init; }
 
-    /// <summary>Share of the reference's; null: no reference.</summary>
+    /// <summary>The fraction of reference values; null if there is no reference data.</summary>
     [Id(3)]
     public double? Expected { get; init; }
 }

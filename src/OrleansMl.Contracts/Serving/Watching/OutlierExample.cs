@@ -5,27 +5,27 @@ namespace OrleansMl.Contracts.Serving.Watching;
 [Alias("oml.OutlierExample")]
 public sealed record OutlierExample
 {
-    /// <summary>When it was answered.</summary>
+    /// <summary>When the row was served.</summary>
     [Id(0)]
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>The call's id: the request's own, or one made here.</summary>
+    /// <summary>The request's ID, either supplied by the caller or generated.</summary>
     [Id(1)]
     public required string CallId { get; init; }
 
-    /// <summary>Which of the call's rows, from 0.</summary>
+    /// <summary>The row's index in the request, from 0.</summary>
     [Id(2)]
     public required int Row { get; init; }
 
-    /// <summary>The input that was furthest off.</summary>
+    /// <summary>The input with the largest deviation.</summary>
     [Id(3)]
     public required string Feature { get; init; }
 
-    /// <summary>Its value as text; null: missing.</summary>
+    /// <summary>The input's value as a string; null if it is missing.</summary>
     [Id(4)]
     public string? Value { get; init; }
 
-    /// <summary>Robust standard distances from the reference; null: a category it never had, or a missing value.</summary>
+    /// <summary>The robust z-score relative to the reference data; null for an unseen category or a missing value.</summary>
     [Id(5)]
     public double? Score { get; init; }
 }

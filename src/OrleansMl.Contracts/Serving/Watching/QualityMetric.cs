@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>A measure of quality with its confidence interval.</summary>
+/// <summary>A quality metric with its confidence interval.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.QualityMetric")]
 public sealed record QualityMetric
 {
-    /// <summary>What is measured.</summary>
+    /// <summary>The metric.</summary>
     [Id(0)]
     public required WatchMeasure Measure { get; init; }
 
-    /// <summary>Its value.</summary>
+    /// <summary>The metric's value.</summary>
     [Id(1)]
     public required double Value { get; init; }
 
-    /// <summary>Where its confidence interval of 95 % begins; null where there is none.</summary>
+    /// <summary>The lower bound of the 95% confidence interval; null if there is none.</summary>
     [Id(2)]
     public double? Low { get; init; }
 
-    /// <summary>Where it ends.</summary>
+    /// <summary>The upper bound of the 95% confidence interval.</summary>
     [Id(3)]
     public double? High { get; init; }
 }

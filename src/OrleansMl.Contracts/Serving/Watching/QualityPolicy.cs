@@ -3,32 +3,35 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>
-/// How right a model's predictions were, once it is known: governed predictions are kept until their outcomes are told with a label or number
-/// (<c>POST …/feedback</c>), and joined with them. It needs the policy's section <c>traffic</c>, which gives predictions their ids.
+/// Monitors prediction quality: predictions under the traffic policy are stored until their ground-truth label or number is reported
+/// (<c>POST …/feedback</c>) and are then joined with it. Requires the <c>traffic</c> section, which gives predictions their IDs.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.QualityPolicy")]
 public sealed record QualityPolicy
 {
-    /// <summary>Share of the predictions that wait for their outcome, above 0 to 1, by a hash of the prediction's id. Outcomes of others are unknown.</summary>
+    /// <summary>The fraction of predictions that is stored, above 0 and at most 1, sampled by a hash of the prediction ID. Outcomes of other predictions count as unknown.</summary>
     /// <value>The default is 1.</value>
     [Id(0)]
     [Range(0, 1, Above = true)]
     public double Sample { get; init; } = 1;
 
-    /// <summary>Seconds of one window, 60 to 604,800. An outcome counts in the window in which it came. Windows begin at whole multiples of it since 1970.</summary>
+    /// <summary>The window length in seconds, 60 to 604,800. An outcome counts in the window in which it arrives. Windows start at multiples of the length since the Unix epoch.</summary>
     /// <value>The default is 3,600.</value>
     [Id(1)]
     [Range(60, 604_800)]
     public int WindowSeconds { get; init; } = 3_600;
 
-    /// <summary>Closed windows that are kept, 1 to 200.</summary>
+    /// <summary>The number of closed windows to retain, 1 to 200.</summary>
     /// <value>The default is 48.</value>
     [Id(2)]
     [Range(1, 200)]
     public int KeptWindows { get; init; } = 48;
 
-    /// <summary>Rows of predictions that are kept at a time, 1 to 100,000,000; past it the oldest go, joined or not. They go too when they are older than the traffic section's <c>feedbackWindowSeconds</c>.</summary>
+    /// <summary>
+    /// The maximum number of stored prediction rows, 1 to 100,000,000. Beyond it, the oldest are deleted, whether joined or not. Rows
+    /// older than the traffic section's <c>feedbackWindowSeconds</c> are also deleted.
+    /// </summary>
     /// <value>The default is 1,000,000.</value>
     [Id(3)]
     [Range(1, 100_000_000)]

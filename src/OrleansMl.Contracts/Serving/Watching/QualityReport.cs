@@ -1,23 +1,26 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>How right predictions were of which the outcomes came in some time.</summary>
+/// <summary>The quality of the predictions whose outcomes arrived in a period.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.QualityReport")]
 public sealed record QualityReport
 {
-    /// <summary>From.</summary>
+    /// <summary>The start of the period.</summary>
     [Id(0)]
     public required DateTimeOffset From { get; init; }
 
-    /// <summary>To.</summary>
+    /// <summary>The end of the period.</summary>
     [Id(1)]
     public required DateTimeOffset To { get; init; }
 
-    /// <summary>Outcomes joined.</summary>
+    /// <summary>The number of joined outcomes.</summary>
     [Id(2)]
     public required long Outcomes { get; init; }
 
-    /// <summary>The measures that are defined: of classes accuracy, and with probabilities logLoss, brier and calibrationError; of numbers meanAbsoluteError and rootMeanSquareError.</summary>
+    /// <summary>
+    /// The applicable metrics: accuracy for classification, plus logLoss, brier and calibrationError if there are probabilities;
+    /// meanAbsoluteError and rootMeanSquareError for regression.
+    /// </summary>
     [Id(3)]
     public required IReadOnlyList<QualityMetric> Metrics { get; init; }
 }

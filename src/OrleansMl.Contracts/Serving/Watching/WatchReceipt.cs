@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>The answer to a report.</summary>
+/// <summary>The response to a monitoring report.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WatchReceipt")]
 public sealed record WatchReceipt
@@ -9,7 +9,7 @@ public sealed record WatchReceipt
     [Id(0)]
     public required long DurableThrough { get; init; }
 
-    /// <summary>Whether the report was counted; if not, its profile is not the model's now and its counts are to be dropped.</summary>
+    /// <summary>Whether the report was counted. If not, its profile is not the model's current one and its counts must be discarded.</summary>
     [Id(1)]
     public required bool Taken { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>What one silo counted of one model version: all its windows that are not yet durable, each whole, so that a repeat changes nothing.</summary>
+/// <summary>One silo's counts for one model version. It holds the complete counts of all windows that are not yet durable, so repeating it has no effect.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WatchReport")]
 public sealed record WatchReport
 {
-    /// <summary>The silo's start that reports; another start counts from 0.</summary>
+    /// <summary>The reporting silo incarnation; counts start at 0 after a restart.</summary>
     [Id(0)]
     public required string Reporter { get; init; }
 
@@ -13,11 +13,11 @@ public sealed record WatchReport
     [Id(1)]
     public required int Version { get; init; }
 
-    /// <summary>The profile that was counted by: reports by another one are refused.</summary>
+    /// <summary>The profile used for counting. Reports with a different profile are rejected.</summary>
     [Id(2)]
     public required string Profile { get; init; }
 
-    /// <summary>The windows, each with all that this silo counted in it so far.</summary>
+    /// <summary>The windows, each with the silo's cumulative counts.</summary>
     [Id(3)]
     public required IReadOnlyList<WindowCounts> Windows { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>What is seen of a model's live calls.</summary>
+/// <summary>The monitoring statistics of a model's live requests.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WatchSnapshot")]
 public sealed record WatchSnapshot
@@ -13,11 +13,11 @@ public sealed record WatchSnapshot
     [Id(1)]
     public required IReadOnlyList<WatchedVersion> Versions { get; init; }
 
-    /// <summary>Alerts that stand.</summary>
+    /// <summary>The active alerts.</summary>
     [Id(2)]
     public IReadOnlyList<AlertSnapshot> Alerts { get; init; } = [];
 
-    /// <summary>How right predictions were: by version, newest first, then by what callers named.</summary>
+    /// <summary>The prediction quality by version, newest first, and then by the reference that callers specified.</summary>
     [Id(3)]
     public IReadOnlyList<WatchedQuality> Quality { get; init; } = [];
 }

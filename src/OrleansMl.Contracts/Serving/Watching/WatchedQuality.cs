@@ -1,15 +1,15 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>The quality of a version's predictions, or of those that were asked for by one alias.</summary>
+/// <summary>The quality of a version's predictions, or of the predictions requested through one alias.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WatchedQuality")]
 public sealed record WatchedQuality
 {
-    /// <summary>The version; null: whichever the alias pointed at.</summary>
+    /// <summary>The version; null for any version to which the alias pointed.</summary>
     [Id(0)]
     public int? Version { get; init; }
 
-    /// <summary>The alias, number or <c>latest</c> that callers named, empty where they named none; null: all of the version's.</summary>
+    /// <summary>The alias, number or <c>latest</c> that callers specified; empty if they specified none, and null for all of the version's predictions.</summary>
     [Id(1)]
     public string? Reference { get; init; }
 
@@ -17,7 +17,7 @@ public sealed record WatchedQuality
     [Id(2)]
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>All kept windows together.</summary>
+    /// <summary>The quality over all retained windows.</summary>
     [Id(3)]
     public required QualityReport Total { get; init; }
 

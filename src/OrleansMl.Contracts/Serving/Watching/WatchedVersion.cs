@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>What is seen of a version's live calls.</summary>
+/// <summary>The monitoring statistics of a version's live requests.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WatchedVersion")]
 public sealed record WatchedVersion
@@ -11,19 +11,19 @@ public sealed record WatchedVersion
     [Id(0)]
     public required int Version { get; init; }
 
-    /// <summary>Aliases that point at it.</summary>
+    /// <summary>The aliases that point at the version.</summary>
     [Id(1)]
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>What it is compared with; null: nothing is known to compare with.</summary>
+    /// <summary>The reference dataset version; null if none is known.</summary>
     [Id(2)]
     public DatasetVersionId? Reference { get; init; }
 
-    /// <summary>What is not watched, or not compared, and why.</summary>
+    /// <summary>The items that are not monitored or not compared, with the reasons.</summary>
     [Id(3)]
     public IReadOnlyList<string> Problems { get; init; } = [];
 
-    /// <summary>Since the version was first watched under this policy, the open window included.</summary>
+    /// <summary>The totals since the version was first monitored under this policy, including the open window.</summary>
     [Id(4)]
     public required WindowReport Total { get; init; }
 

@@ -1,27 +1,27 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>What was counted of a model version in one window. Two of them are added.</summary>
+/// <summary>The counts for a model version in one window. Two instances can be added.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WindowCounts")]
 public sealed record WindowCounts
 {
-    /// <summary>The window's number: its beginning in seconds since 1970, over the window's length.</summary>
+    /// <summary>The window's number: its start in Unix seconds, divided by the window length.</summary>
     [Id(0)]
     public required long Window { get; init; }
 
-    /// <summary>Calls counted.</summary>
+    /// <summary>The number of requests.</summary>
     [Id(1)]
     public required long Calls { get; init; }
 
-    /// <summary>Rows of these calls.</summary>
+    /// <summary>The number of rows in these requests.</summary>
     [Id(2)]
     public required long Rows { get; init; }
 
-    /// <summary>Rows that were outliers.</summary>
+    /// <summary>The number of outlier rows.</summary>
     [Id(3)]
     public long Outliers { get; init; }
 
-    /// <summary>One an input or output of the profile, in its order.</summary>
+    /// <summary>One entry per input or output, in the profile's order.</summary>
     [Id(4)]
     public required IReadOnlyList<FeatureCounts> Features { get; init; }
 }

@@ -1,31 +1,31 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>A version's calls over some time.</summary>
+/// <summary>The statistics of a version's requests over a period.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WindowReport")]
 public sealed record WindowReport
 {
-    /// <summary>From.</summary>
+    /// <summary>The start of the period.</summary>
     [Id(0)]
     public required DateTimeOffset From { get; init; }
 
-    /// <summary>To.</summary>
+    /// <summary>The end of the period.</summary>
     [Id(1)]
     public required DateTimeOffset To { get; init; }
 
-    /// <summary>Calls counted.</summary>
+    /// <summary>The number of requests.</summary>
     [Id(2)]
     public required long Calls { get; init; }
 
-    /// <summary>Their rows.</summary>
+    /// <summary>The number of rows in these requests.</summary>
     [Id(3)]
     public required long Rows { get; init; }
 
-    /// <summary>Rows that were outliers; null: not looked for.</summary>
+    /// <summary>The number of outlier rows; null if outlier detection is disabled.</summary>
     [Id(4)]
     public long? Outliers { get; init; }
 
-    /// <summary>One an input or output.</summary>
+    /// <summary>One entry per input or output.</summary>
     [Id(5)]
     public required IReadOnlyList<FeatureReport> Features { get; init; }
 }
