@@ -36,7 +36,7 @@ internal static class EvaluateCommand
         split.AcceptOnlyFromAmong("train", "validation", "test");
         var target = command.Option<string?>(
             "--target COLUMN",
-            "The column with what is true. Default: the one that the model's first output was trained on."
+            "The column with the true values, or the name of the output to score. Default: the model's first output."
         );
         var images = command.Option<string?>(
             "--images IDX",

@@ -56,6 +56,21 @@ public sealed class ModelRouteTests
     }
 
     [Fact]
+    public async Task A_version_that_the_cached_route_lacks_is_found_in_the_registry()
+    {
+        var routes = Routes();
+        _source.Add("new", 1);
+        var cached = await GetAsync(routes, "new");
+        _source.Add("new", 2);
+
+        var included = await routes.IncludeAsync(cached, 2, TestContext.Current.CancellationToken);
+
+        Assert.Equal(2, ModelRoutes.Resolve(included.Model, "2").Version);
+        // Calls without a version stay on the cached route until the new version is warm.
+        Assert.Equal(1, await LatestAsync(routes, "new"));
+    }
+
+    [Fact]
     public async Task A_route_past_its_time_answers_once_more_while_it_is_fetched_anew()
     {
         var routes = Routes();

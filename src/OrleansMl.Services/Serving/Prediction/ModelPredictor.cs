@@ -38,6 +38,8 @@ public sealed class ModelPredictor(
     )
     {
         var snapshot = await routes.GetAsync(call.Model, cancellationToken);
+        if (int.TryParse(call.Reference, out var version) && version > snapshot.Model.LatestVersion)
+            snapshot = await routes.IncludeAsync(snapshot, version, cancellationToken);
         return traffic.Route(call, snapshot);
     }
 

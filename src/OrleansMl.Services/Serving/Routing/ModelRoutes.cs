@@ -50,6 +50,15 @@ public sealed partial class ModelRoutes(
             : throw new InvalidInputException($"'{model}' is not a model name.");
     }
 
+    /// <summary>Returns a snapshot that knows a version by its number, if the registry has it. The cached one lags while a new version is warmed up.</summary>
+    public async ValueTask<RouteSnapshot> IncludeAsync(RouteSnapshot snapshot, int version, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(snapshot);
+        return await source.FindAsync(snapshot.Model.Name, cancellationToken) is { } model && model.LatestVersion >= version
+            ? snapshot with { Model = model }
+            : snapshot;
+    }
+
     /// <summary>Forgets what is known of a model, after a change through this silo: its own caller sees it at once.</summary>
     public void Invalidate(string model) => _routes.TryRemove(model, out _);
 
