@@ -23,7 +23,9 @@ internal sealed class CombinationSession(CasesSilo silo)
     public async Task<OmlRun> RunAsync(params string[] args)
     {
         var run = await TryAsync(args);
-        return run.Code == InvalidInput ? throw new RejectedException(run.Error + run.Out) : run.Done();
+        return run.Code == InvalidInput
+            ? throw new RejectedException(run.Error + run.Out)
+            : run.Done();
     }
 
     /// <summary>Runs <c>oml ARGS --json</c>, whatever its exit code.</summary>
@@ -39,7 +41,14 @@ internal sealed class CombinationSession(CasesSilo silo)
 
     /// <summary>Writes the test split as a JSON list of the kind's columns.</summary>
     public Task<string> WriteTestJsonAsync(ModelKind kind) =>
-        WriteAsync(JsonSerializer.Serialize(Tables.Test.Select(row => kind.Columns.ToDictionary(column => column, column => row[column]))), "json");
+        WriteAsync(
+            JsonSerializer.Serialize(
+                Tables.Test.Select(row =>
+                    kind.Columns.ToDictionary(column => column, column => row[column])
+                )
+            ),
+            "json"
+        );
 
     /// <summary>Writes the test split as CSV, with its columns in the opposite order to the dataset's.</summary>
     public Task<string> WriteTestFileAsync() =>
@@ -47,7 +56,16 @@ internal sealed class CombinationSession(CasesSilo silo)
 
     /// <summary>Trains a configuration and returns the finished run.</summary>
     public async Task<TrainingRunSnapshot> TrainAsync(string configuration, params string[] more) =>
-        Read<TrainingRunSnapshot>((await RunAsync(["train", await WriteAsync(configuration, "yaml"), "--follow", .. more])).Json);
+        Read<TrainingRunSnapshot>(
+            (
+                await RunAsync([
+                    "train",
+                    await WriteAsync(configuration, "yaml"),
+                    "--follow",
+                    .. more,
+                ])
+            ).Json
+        );
 
     /// <summary>Creates version 1 of a kind's model; its run has the model's name.</summary>
     public async Task CreateAsync(ModelKind kind)

@@ -10,7 +10,8 @@ namespace OrleansMl.Cases.Tests.Combinations;
 public sealed class CombinationTests(CasesSilo silo)
 {
     private const double Tolerance = 1e-3;
-    private const string Numbers = "input_features: [{ name: km, type: number }, { name: weight, column: вес, type: number }]";
+    private const string Numbers =
+        "input_features: [{ name: km, type: number }, { name: weight, column: вес, type: number }]";
     private const string Trees = "model_type: trees, trees: { num_iterations: 10 }";
     private const string Network = "combiner: { hidden: [8] }, trainer: { epochs: 5 }";
 
@@ -20,18 +21,50 @@ public sealed class CombinationTests(CasesSilo silo)
     private static readonly ModelKind[] Kinds =
     [
         new("linear", ["km", "вес"], [Fare], $"{Numbers}, combiner: {{ hidden: [] }}"),
-        new("network", ["длина", "вес"], [Fare], $"input_features: {{ except: [at, city, km, note, late, wet, rushed] }}, {Network}"),
+        new(
+            "network",
+            ["длина", "вес"],
+            [Fare],
+            $"input_features: {{ except: [at, city, km, note, late, wet, rushed] }}, {Network}"
+        ),
         new("trees", ["km", "вес"], [Late], $"{Numbers}, {Trees}"),
-        new("ensemble", ["km", "вес"], [Late], $"{Numbers}, model_type: ensemble, members: [{{ {Trees} }}, {{ {Network} }}]"),
-        new("features", ["at", "city"], [new("wet", "wet", IsBinary: true)], $"time: at, features: [mix-weather, mix-cities, mix-recent], input_features: [{{ name: rain, type: number }}, {{ name: coast, type: category }}, {{ name: recent_fare, type: number }}], {Network}"),
-        new("text-and-date", ["at", "note"], [new("rushed", "rushed", IsBinary: true)], $"input_features: [{{ name: note, type: text }}, {{ name: at, type: date }}], {Network}"),
+        new(
+            "ensemble",
+            ["km", "вес"],
+            [Late],
+            $"{Numbers}, model_type: ensemble, members: [{{ {Trees} }}, {{ {Network} }}]"
+        ),
+        new(
+            "features",
+            ["at", "city"],
+            [new("wet", "wet", IsBinary: true)],
+            $"time: at, features: [mix-weather, mix-cities, mix-recent], input_features: [{{ name: rain, type: number }}, {{ name: coast, type: category }}, {{ name: recent_fare, type: number }}], {Network}"
+        ),
+        new(
+            "text-and-date",
+            ["at", "note"],
+            [new("rushed", "rushed", IsBinary: true)],
+            $"input_features: [{{ name: note, type: text }}, {{ name: at, type: date }}], {Network}"
+        ),
         new("several-outputs", ["km", "вес"], [Fare, Late], $"{Numbers}, {Network}"),
-        new("quantiles", ["km", "вес"], [Quantile("low", "0.1"), Quantile("high", "0.9")], $"{Numbers}, {Trees}"),
-        new("imported", ["km"], [Fare], "input_features: [{ name: km, type: number }]") { IsImported = true },
+        new(
+            "quantiles",
+            ["km", "вес"],
+            [Quantile("low", "0.1"), Quantile("high", "0.9")],
+            $"{Numbers}, {Trees}"
+        ),
+        new("imported", ["km"], [Fare], "input_features: [{ name: km, type: number }]")
+        {
+            IsImported = true,
+        },
     ];
 
     // A consumer that needs a run takes the model's training configuration or results, which an imported file does not have.
-    private static readonly (string Name, Func<CombinationSession, ModelKind, Task<Outcome>> Run, bool NeedsRun)[] Consumers =
+    private static readonly (
+        string Name,
+        Func<CombinationSession, ModelKind, Task<Outcome>> Run,
+        bool NeedsRun
+    )[] Consumers =
     [
         ("training", TrainingConsumers.TrainingAsync, true),
         ("JSON rows", ScoringConsumers.JsonRowsAsync, false),
@@ -68,7 +101,11 @@ public sealed class CombinationTests(CasesSilo silo)
         await _session.Tables.CreateAsync(_session);
 
         // A few kinds at a time, so that waiting for one does not idle the silo, and other tests still get the training slot.
-        var options = new ParallelOptions { MaxDegreeOfParallelism = 3, CancellationToken = CombinationSession.Token };
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = 3,
+            CancellationToken = CombinationSession.Token,
+        };
         await Parallel.ForEachAsync(Kinds, options, async (kind, _) => await RunCellsAsync(kind));
 
         Assert.True(_failures.IsEmpty, string.Join("\n\n", _failures));
@@ -82,14 +119,23 @@ public sealed class CombinationTests(CasesSilo silo)
     private static Target Quantile(string name, string quantile) =>
         new(name, "fare", IsBinary: false, $"{{ type: quantile, share: {quantile} }}");
 
-    private static void AssertClose(string what, IEnumerable<double> expected, IEnumerable<double>? actual)
+    private static void AssertClose(
+        string what,
+        IEnumerable<double> expected,
+        IEnumerable<double>? actual
+    )
     {
         if (actual is null)
             return;
 
         var (left, right) = (expected.ToList(), actual.ToList());
         Assert.True(
-            left.Count == right.Count && left.Zip(right).All(pair => Math.Abs(pair.First - pair.Second) <= Tolerance * Math.Max(0.1, Math.Abs(pair.First))),
+            left.Count == right.Count
+                && left.Zip(right)
+                    .All(pair =>
+                        Math.Abs(pair.First - pair.Second)
+                        <= Tolerance * Math.Max(0.1, Math.Abs(pair.First))
+                    ),
             $"{what}: expected {string.Join(' ', left)}, got {string.Join(' ', right)}"
         );
     }
@@ -107,7 +153,9 @@ public sealed class CombinationTests(CasesSilo silo)
         await _session.CreateAsync(kind);
 
         IReadOnlyList<double>? crossValidated = null;
-        foreach (var consumer in Consumers.Where(consumer => !(consumer.NeedsRun && kind.IsImported)))
+        foreach (
+            var consumer in Consumers.Where(consumer => !(consumer.NeedsRun && kind.IsImported))
+        )
         {
             var cell = $"{kind.Name} × {consumer.Name}";
             try
@@ -115,7 +163,11 @@ public sealed class CombinationTests(CasesSilo silo)
                 var outcome = await consumer.Run(_session, kind);
                 await CompareAsync(kind, outcome);
                 crossValidated ??= outcome.CrossValidated;
-                AssertClose("cross-validated metrics", crossValidated ?? [], outcome.CrossValidated);
+                AssertClose(
+                    "cross-validated metrics",
+                    crossValidated ?? [],
+                    outcome.CrossValidated
+                );
             }
             catch (RejectedException rejection)
             {
@@ -132,21 +184,39 @@ public sealed class CombinationTests(CasesSilo silo)
     private async Task CompareAsync(ModelKind kind, Outcome outcome)
     {
         var rows = _session.Tables.Test;
-        var expected = (await ScoringConsumers.PredictRowsAsync(_session, kind, outcome.Version)).Predictions!;
+        var expected = (
+            await ScoringConsumers.PredictRowsAsync(_session, kind, outcome.Version)
+        ).Predictions!;
         // A model that predicts a constant would agree with everything.
-        Assert.All(expected, predictions => Assert.True(predictions.Distinct().Count() > 1, "The predictions do not vary."));
+        Assert.All(
+            expected,
+            predictions =>
+                Assert.True(predictions.Distinct().Count() > 1, "The predictions do not vary.")
+        );
 
-        AssertClose("predictions", expected.SelectMany(values => values), outcome.Predictions?.SelectMany(values => values));
+        AssertClose(
+            "predictions",
+            expected.SelectMany(values => values),
+            outcome.Predictions?.SelectMany(values => values)
+        );
         AssertClose("mean predictions", expected.Select(values => values.Average()), outcome.Means);
         AssertClose(
             "metrics",
-            kind.Targets.Zip(expected, (target, values) => target.Score(values, rows.Select(row => TruthOf(target, row)))),
+            kind.Targets.Zip(
+                expected,
+                (target, values) => target.Score(values, rows.Select(row => TruthOf(target, row)))
+            ),
             outcome.Metrics
         );
 
         if (outcome.Features is null)
             return;
-        (long?, long?) counts = kind.HasFeatures ? (rows.Count, _session.Tables.CountWithoutFeatures(rows)) : (null, null);
-        Assert.Equal(counts, (outcome.Features()?.PointInTimeRows, outcome.Features()?.MissingRows));
+        (long?, long?) counts = kind.HasFeatures
+            ? (rows.Count, _session.Tables.CountWithoutFeatures(rows))
+            : (null, null);
+        Assert.Equal(
+            counts,
+            (outcome.Features()?.PointInTimeRows, outcome.Features()?.MissingRows)
+        );
     }
 }

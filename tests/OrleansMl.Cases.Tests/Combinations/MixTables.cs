@@ -24,40 +24,80 @@ internal sealed class MixTables
     }
 
     /// <summary>The rows of version 1.</summary>
-    public IReadOnlyList<Dictionary<string, string>> First => _rows[..(DaysInFirstVersion * Cities.Length)];
+    public IReadOnlyList<Dictionary<string, string>> First =>
+        _rows[..(DaysInFirstVersion * Cities.Length)];
 
     /// <summary>The rows that version 2 adds; all are training rows, so that both versions have the same test split.</summary>
     public IReadOnlyList<Dictionary<string, string>> Appended => _rows[First.Count..];
 
     /// <summary>The test split.</summary>
-    public IReadOnlyList<Dictionary<string, string>> Test => [.. First.Where(row => row["part"] == "test")];
+    public IReadOnlyList<Dictionary<string, string>> Test =>
+        [.. First.Where(row => row["part"] == "test")];
 
     /// <summary>Formats rows as CSV.</summary>
-    public static string Csv(IReadOnlyList<Dictionary<string, string>> rows, IEnumerable<string> columns) =>
-        string.Join('\n', rows.Select(row => string.Join(',', columns.Select(column => row[column]))).Prepend(string.Join(',', columns))) + '\n';
+    public static string Csv(
+        IReadOnlyList<Dictionary<string, string>> rows,
+        IEnumerable<string> columns
+    ) =>
+        string.Join(
+            '\n',
+            rows.Select(row => string.Join(',', columns.Select(column => row[column])))
+                .Prepend(string.Join(',', columns))
+        ) + '\n';
 
     /// <summary>Counts the rows that lack a value of some feature.</summary>
-    public int CountWithoutFeatures(IEnumerable<Dictionary<string, string>> rows) => rows.Count(_withoutFeatures.Contains);
+    public int CountWithoutFeatures(IEnumerable<Dictionary<string, string>> rows) =>
+        rows.Count(_withoutFeatures.Contains);
 
     /// <summary>Imports the tables and publishes the views.</summary>
     public async Task CreateAsync(CombinationSession session)
     {
         var columns = _rows[0].Keys;
-        await session.RunAsync("dataset", "import", "mix", await session.WriteAsync(Csv(First, columns), "csv"), "--split-by", "part");
-        await session.RunAsync("dataset", "append", "mix", await session.WriteAsync(Csv(Appended, columns), "csv"));
-        await session.RunAsync("dataset", "import", "mix-weather", await session.WriteAsync(string.Join('\n', _weather), "csv"));
-        await session.RunAsync("dataset", "import", "mix-cities", await session.WriteAsync("city,coast\noslo,sea\nbern,inland\nriga,sea\n", "csv"));
+        await session.RunAsync(
+            "dataset",
+            "import",
+            "mix",
+            await session.WriteAsync(Csv(First, columns), "csv"),
+            "--split-by",
+            "part"
+        );
+        await session.RunAsync(
+            "dataset",
+            "append",
+            "mix",
+            await session.WriteAsync(Csv(Appended, columns), "csv")
+        );
+        await session.RunAsync(
+            "dataset",
+            "import",
+            "mix-weather",
+            await session.WriteAsync(string.Join('\n', _weather), "csv")
+        );
+        await session.RunAsync(
+            "dataset",
+            "import",
+            "mix-cities",
+            await session.WriteAsync("city,coast\noslo,sea\nbern,inland\nriga,sea\n", "csv")
+        );
 
         foreach (
             var (view, document) in new[]
             {
                 ("mix-weather", "{ dataset: mix-weather, keys: [city], time: day, ttl: 20h }"),
                 ("mix-cities", "{ dataset: mix-cities, keys: [city] }"),
-                ("mix-recent", "{ dataset: mix, keys: [city], time: at, features: [{ name: recent_fare, value: fare, aggregation: mean, window: 3d }] }"),
+                (
+                    "mix-recent",
+                    "{ dataset: mix, keys: [city], time: at, features: [{ name: recent_fare, value: fare, aggregation: mean, window: 3d }] }"
+                ),
             }
         )
         {
-            await session.RunAsync("feature", "save", view, await session.WriteAsync(document, "yaml"));
+            await session.RunAsync(
+                "feature",
+                "save",
+                view,
+                await session.WriteAsync(document, "yaml")
+            );
             await session.RunAsync("feature", "publish", view);
         }
     }
@@ -73,12 +113,14 @@ internal sealed class MixTables
 
         var row = new Dictionary<string, string>
         {
-            ["at"] = date.AddHours(random.Next(6, 18)).ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture),
+            ["at"] = date.AddHours(random.Next(6, 18))
+                .ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture),
             ["city"] = city,
             ["km"] = $"{km}",
             ["вес"] = $"{weight}",
             ["длина"] = $"{random.Next(1, 10)}",
-            ["note"] = $"{(isUrgent ? "urgent" : "ordinary")} parcel for {Cities[random.Next(Cities.Length)]}",
+            ["note"] =
+                $"{(isUrgent ? "urgent" : "ordinary")} parcel for {Cities[random.Next(Cities.Length)]}",
             ["fare"] = $"{km + (3 * weight) + random.Next(10)}",
             ["late"] = Noisy(km + (5 * weight) > 75),
             ["wet"] = Noisy(rain == 1),

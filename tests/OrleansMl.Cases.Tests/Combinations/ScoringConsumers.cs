@@ -19,11 +19,20 @@ internal static class ScoringConsumers
         params string[] more
     )
     {
-        var run = await session.RunAsync(["predict", version, "--file", await session.WriteTestJsonAsync(kind), .. more]);
+        var run = await session.RunAsync([
+            "predict",
+            version,
+            "--file",
+            await session.WriteTestJsonAsync(kind),
+            .. more,
+        ]);
         var response = Read<PredictionResponse>(run.Json);
         return new Outcome(version)
         {
-            Predictions = ValuesOf(kind, response.Predictions.Select(prediction => prediction.Outputs)),
+            Predictions = ValuesOf(
+                kind,
+                response.Predictions.Select(prediction => prediction.Outputs)
+            ),
             Features = () => response.Features,
         };
     }
@@ -37,16 +46,30 @@ internal static class ScoringConsumers
     public static async Task<Outcome> PredictFileAsync(CombinationSession session, ModelKind kind)
     {
         var output = await session.WriteAsync("", "csv");
-        var run = await session.RunAsync("predict", VersionOf(kind), "--file", await session.WriteTestFileAsync(), "--output", output);
+        var run = await session.RunAsync(
+            "predict",
+            VersionOf(kind),
+            "--file",
+            await session.WriteTestFileAsync(),
+            "--output",
+            output
+        );
 
-        var lines = (await File.ReadAllLinesAsync(output, Token)).Select(line => line.Split(',')).ToList();
+        var lines = (await File.ReadAllLinesAsync(output, Token))
+            .Select(line => line.Split(','))
+            .ToList();
         return new Outcome(VersionOf(kind))
         {
             Predictions =
             [
                 .. kind
                     .Targets.Select(target => Array.IndexOf(lines[0], $"predicted_{target.Tensor}"))
-                    .Select(place => lines.Skip(1).Select(cells => JsonSerializer.Deserialize<double>(cells[place])).ToArray()),
+                    .Select(place =>
+                        lines
+                            .Skip(1)
+                            .Select(cells => JsonSerializer.Deserialize<double>(cells[place]))
+                            .ToArray()
+                    ),
             ],
             Features = () => FeaturesOf(run.Json),
         };
@@ -54,19 +77,31 @@ internal static class ScoringConsumers
 
     public static async Task<Outcome> BatchAsync(CombinationSession session, ModelKind kind)
     {
-        var job = $"{{ model: {VersionOf(kind)}, dataset: mix@1, split: test, output: {kind.Model}-scored }}";
-        var run = await session.RunAsync("batch", await session.WriteAsync(job, "yaml"), "--follow");
+        var job =
+            $"{{ model: {VersionOf(kind)}, dataset: mix@1, split: test, output: {kind.Model}-scored }}";
+        var run = await session.RunAsync(
+            "batch",
+            await session.WriteAsync(job, "yaml"),
+            "--follow"
+        );
 
-        var scored = Read<DatasetPreview>((await session.RunAsync("dataset", "rows", $"{kind.Model}-scored", "--limit", "100")).Json);
+        var scored = Read<DatasetPreview>(
+            (
+                await session.RunAsync("dataset", "rows", $"{kind.Model}-scored", "--limit", "100")
+            ).Json
+        );
         return new Outcome(VersionOf(kind))
         {
             Predictions = ValuesOf(kind, scored.Rows.Select(row => row.Values)),
-            Features = () => run.Json.TryGetProperty("notes", out var notes) ? FeaturesOf(notes) : null,
+            Features = () =>
+                run.Json.TryGetProperty("notes", out var notes) ? FeaturesOf(notes) : null,
         };
     }
 
-    public static async Task<Outcome> EvaluateFileAsync(CombinationSession session, ModelKind kind) =>
-        await EvaluateAsync(session, kind, await session.WriteTestFileAsync());
+    public static async Task<Outcome> EvaluateFileAsync(
+        CombinationSession session,
+        ModelKind kind
+    ) => await EvaluateAsync(session, kind, await session.WriteTestFileAsync());
 
     public static Task<Outcome> EvaluateDatasetAsync(CombinationSession session, ModelKind kind) =>
         EvaluateAsync(session, kind, "--dataset", "mix@1");
@@ -74,31 +109,63 @@ internal static class ScoringConsumers
     public static Task<Outcome> EvaluateCheckAsync(CombinationSession session, ModelKind kind) =>
         EvaluateAsync(session, kind, "--dataset", "mix@1", "--check");
 
-    public static async Task<Outcome> EvaluateTaskAsync(CombinationSession session, ModelKind kind) =>
-        OutcomeOf(kind, await SubmitAsync(session, "evaluate", $"{{ model: {VersionOf(kind)}, dataset: mix@1 }}"));
+    public static async Task<Outcome> EvaluateTaskAsync(
+        CombinationSession session,
+        ModelKind kind
+    ) =>
+        OutcomeOf(
+            kind,
+            await SubmitAsync(
+                session,
+                "evaluate",
+                $"{{ model: {VersionOf(kind)}, dataset: mix@1 }}"
+            )
+        );
 
     // Without a dataset it scores the training's own rows, which for a model with features are already joined.
     public static async Task<Outcome> PromoteTaskAsync(CombinationSession session, ModelKind kind)
     {
         var dataset = kind.IsImported ? ", dataset: mix@1" : "";
-        var result = await SubmitAsync(session, "promote", $"{{ model: {VersionOf(kind)}, alias: next{dataset} }}");
+        var result = await SubmitAsync(
+            session,
+            "promote",
+            $"{{ model: {VersionOf(kind)}, alias: next{dataset} }}"
+        );
         return OutcomeOf(kind, result.GetProperty("comparison"));
     }
 
     public static async Task<Outcome> MonitorAsync(CombinationSession session, ModelKind kind)
     {
-        using var set = await session.Http.PutAsJsonAsync($"/api/v1/models/{kind.Model}/serving", new { policy = new { watch = new { } } }, Token);
+        using var set = await session.Http.PutAsJsonAsync(
+            $"/api/v1/models/{kind.Model}/serving",
+            new { policy = new { watch = new { } } },
+            Token
+        );
         set.EnsureSuccessStatusCode();
         await JsonRowsAsync(session, kind);
 
         // Silos report their counts every few seconds.
         for (var attempt = 0; attempt < 600; attempt++)
         {
-            var watch = Read<WatchSnapshot>((await session.RunAsync("model", "watch", kind.Model)).Json);
-            if (watch.Versions.FirstOrDefault(version => version.Version == 1)?.Total is { } total && total.Rows == session.Tables.Test.Count)
+            var watch = Read<WatchSnapshot>(
+                (await session.RunAsync("model", "watch", kind.Model)).Json
+            );
+            if (
+                watch.Versions.FirstOrDefault(version => version.Version == 1)?.Total is { } total
+                && total.Rows == session.Tables.Test.Count
+            )
                 return new Outcome(VersionOf(kind))
                 {
-                    Means = [.. kind.Targets.Select(target => total.Features.Single(feature => feature.Output && feature.Name == target.Tensor).Mean!.Value)],
+                    Means =
+                    [
+                        .. kind.Targets.Select(target =>
+                            total
+                                .Features.Single(feature =>
+                                    feature.Output && feature.Name == target.Tensor
+                                )
+                                .Mean!.Value
+                        ),
+                    ],
                 };
             await Task.Delay(TimeSpan.FromMilliseconds(250), TimeProvider.System, Token);
         }
@@ -107,21 +174,54 @@ internal static class ScoringConsumers
 
     private static string VersionOf(ModelKind kind) => $"{kind.Model}@1";
 
-    private static async Task<Outcome> EvaluateAsync(CombinationSession session, ModelKind kind, params string[] source)
+    private static async Task<Outcome> EvaluateAsync(
+        CombinationSession session,
+        ModelKind kind,
+        params string[] source
+    )
     {
         List<JsonElement> reports = [];
         foreach (var target in kind.Targets)
-            reports.Add((await session.RunAsync(["evaluate", VersionOf(kind), .. source, "--target", target.Name])).Json);
+            reports.Add(
+                (
+                    await session.RunAsync([
+                        "evaluate",
+                        VersionOf(kind),
+                        .. source,
+                        "--target",
+                        target.Name,
+                    ])
+                ).Json
+            );
 
         return new Outcome(VersionOf(kind))
         {
-            Metrics = [.. kind.Targets.Zip(reports, (target, report) => report.GetProperty("metrics").GetProperty(target.Metric).GetDouble())],
+            Metrics =
+            [
+                .. kind.Targets.Zip(
+                    reports,
+                    (target, report) =>
+                        report.GetProperty("metrics").GetProperty(target.Metric).GetDouble()
+                ),
+            ],
             Features = () => FeaturesOf(reports[0]),
         };
     }
 
-    private static async Task<JsonElement> SubmitAsync(CombinationSession session, string task, string document) =>
-        (await session.RunAsync("work", "submit", task, await session.WriteAsync(document, "yaml"), "--follow")).Json.GetProperty("result");
+    private static async Task<JsonElement> SubmitAsync(
+        CombinationSession session,
+        string task,
+        string document
+    ) =>
+        (
+            await session.RunAsync(
+                "work",
+                "submit",
+                task,
+                await session.WriteAsync(document, "yaml"),
+                "--follow"
+            )
+        ).Json.GetProperty("result");
 
     private static Outcome OutcomeOf(ModelKind kind, JsonElement json)
     {
@@ -131,7 +231,9 @@ internal static class ScoringConsumers
             Metrics =
             [
                 .. kind.Targets.Select(target =>
-                    comparison.Slices.Single(slice => (slice.Output ?? target.Name) == target.Name).Metrics[target.IsBinary ? "logLoss" : "meanAbsoluteError"]
+                    comparison
+                        .Slices.Single(slice => (slice.Output ?? target.Name) == target.Name)
+                        .Metrics[target.IsBinary ? "logLoss" : "meanAbsoluteError"]
                 ),
             ],
             Features = () => comparison.Features,
@@ -139,8 +241,17 @@ internal static class ScoringConsumers
     }
 
     private static FeatureJoinSummary? FeaturesOf(JsonElement owner) =>
-        owner.TryGetProperty("features", out var features) ? Read<FeatureJoinSummary>(features) : null;
+        owner.TryGetProperty("features", out var features)
+            ? Read<FeatureJoinSummary>(features)
+            : null;
 
-    private static List<double[]> ValuesOf(ModelKind kind, IEnumerable<IReadOnlyDictionary<string, JsonElement>> rows) =>
-        [.. kind.Targets.Select(target => rows.Select(row => row[target.Tensor].GetDouble()).ToArray())];
+    private static List<double[]> ValuesOf(
+        ModelKind kind,
+        IEnumerable<IReadOnlyDictionary<string, JsonElement>> rows
+    ) =>
+        [
+            .. kind.Targets.Select(target =>
+                rows.Select(row => row[target.Tensor].GetDouble()).ToArray()
+            ),
+        ];
 }

@@ -13,29 +13,52 @@ internal static class TrainingConsumers
     public static async Task<Outcome> TrainingAsync(CombinationSession session, ModelKind kind) =>
         Tested(kind, await session.GetVersionAsync(kind.Model, "1"));
 
-    public static async Task<Outcome> CrossValidationAsync(CombinationSession session, ModelKind kind)
+    public static async Task<Outcome> CrossValidationAsync(
+        CombinationSession session,
+        ModelKind kind
+    )
     {
         var run = await session.TrainAsync(kind.Configuration(kind.Model, more: Folds));
-        return CrossValidated(kind, await session.GetVersionAsync(kind.Model, $"{run.Version!.Value.Version}"));
+        return CrossValidated(
+            kind,
+            await session.GetVersionAsync(kind.Model, $"{run.Version!.Value.Version}")
+        );
     }
 
     public static async Task<Outcome> SearchAsync(CombinationSession session, ModelKind kind)
     {
-        var search = $"{{ trials: 1, ensemble: 1, past: false, budget: 10m, training: {kind.Configuration(kind.Model, more: Folds)} }}";
-        var run = await session.RunAsync("search", "start", await session.WriteAsync(search, "yaml"));
+        var search =
+            $"{{ trials: 1, ensemble: 1, past: false, budget: 10m, training: {kind.Configuration(kind.Model, more: Folds)} }}";
+        var run = await session.RunAsync(
+            "search",
+            "start",
+            await session.WriteAsync(search, "yaml")
+        );
 
         var state = Read<SearchState>(run.Json.GetProperty("result"));
         var version = await session.GetVersionAsync(kind.Model, $"{state.Version!.Value.Version}");
-        return Tested(kind, version) with { CrossValidated = MetricsOf(kind, state.Trials.Single().Metrics) };
+        return Tested(kind, version) with
+        {
+            CrossValidated = MetricsOf(kind, state.Trials.Single().Metrics),
+        };
     }
 
     public static async Task<Outcome> NewRowsAsync(CombinationSession session, ModelKind kind)
     {
-        var run = await session.TrainAsync(kind.Configuration(kind.Model, datasetVersion: 2, $"start_from: {kind.Model}@1, rows: new, replay: 0"));
+        var run = await session.TrainAsync(
+            kind.Configuration(
+                kind.Model,
+                datasetVersion: 2,
+                $"start_from: {kind.Model}@1, rows: new, replay: 0"
+            )
+        );
 
         var version = await session.GetVersionAsync(kind.Model, $"{run.Version!.Value.Version}");
         Assert.Equal(session.Tables.Appended.Count, EvaluationOf(version, "train").Examples);
-        Assert.Contains(EvaluationOf(version, "test").Metrics.Keys, metric => metric.EndsWith("forgetting", StringComparison.Ordinal));
+        Assert.Contains(
+            EvaluationOf(version, "test").Metrics.Keys,
+            metric => metric.EndsWith("forgetting", StringComparison.Ordinal)
+        );
         return Tested(kind, version);
     }
 
@@ -55,11 +78,21 @@ internal static class TrainingConsumers
         new($"{version.Id}") { Metrics = MetricsOf(kind, EvaluationOf(version, "test").Metrics) };
 
     private static Outcome CrossValidated(ModelKind kind, ModelVersionSnapshot version) =>
-        Tested(kind, version) with { CrossValidated = MetricsOf(kind, EvaluationOf(version, "cross_validation").Metrics) };
+        Tested(kind, version) with
+        {
+            CrossValidated = MetricsOf(kind, EvaluationOf(version, "cross_validation").Metrics),
+        };
 
     private static Evaluation EvaluationOf(ModelVersionSnapshot version, string split) =>
         version.Evaluations.Single(evaluation => evaluation.Split == split);
 
-    private static List<double> MetricsOf(ModelKind kind, IReadOnlyDictionary<string, double> metrics) =>
-        [.. kind.Targets.Select(target => metrics[kind.Targets.Length == 1 ? target.Metric : $"{target.Name}_{target.Metric}"])];
+    private static List<double> MetricsOf(
+        ModelKind kind,
+        IReadOnlyDictionary<string, double> metrics
+    ) =>
+        [
+            .. kind.Targets.Select(target =>
+                metrics[kind.Targets.Length == 1 ? target.Metric : $"{target.Name}_{target.Metric}"]
+            ),
+        ];
 }

@@ -12,6 +12,28 @@ public sealed class RunsClientTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task A_submission_with_features_waits_for_a_join_that_outlasts_the_timeouts()
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+        var clock = new ManualClock();
+        gateway.On(
+            "POST",
+            "/api/v1/runs",
+            (context, _) =>
+            {
+                clock.Advance(TimeSpan.FromMinutes(10));
+                return FakeGateway.Json(context, Run(TrainingRunPhase.Queued));
+            }
+        );
+        using var client = Client(clock, gateway);
+
+        var run = await client.Runs.SubmitAsync("{ model: m, features: [weather] }", RunId, Token);
+
+        Assert.Equal(TrainingRunPhase.Queued, run.Phase);
+        Assert.Single(gateway.Requests);
+    }
+
+    [Fact]
     public async Task A_watch_goes_on_after_a_broken_connection_from_the_last_event()
     {
         await using var gateway = await FakeGateway.StartAsync();

@@ -8,7 +8,12 @@ namespace OrleansMl.Core.Tests.Serving;
 /// <summary>Release 0.2.0 stored no data requirement, and named the time column only in the description of the joined rows.</summary>
 public sealed class DataRequirementTests
 {
-    private static readonly FeatureOrigin Rain = new() { View = "rain@1", Name = "rain", Keys = ["city"] };
+    private static readonly FeatureOrigin Rain = new()
+    {
+        View = "rain@1",
+        Name = "rain",
+        Keys = ["city"],
+    };
 
     private static readonly DatasetManifest Joined = new()
     {
@@ -26,7 +31,10 @@ public sealed class DataRequirementTests
     [Theory]
     [InlineData("dataset: trips, time: \"driver's start\", features: [rain]", "trips@2")]
     [InlineData("dataset: late-rows", "late-rows@4")]
-    public void A_released_version_gets_its_source_and_time_from_its_training_rows(string data, string source)
+    public void A_released_version_gets_its_source_and_time_from_its_training_rows(
+        string data,
+        string source
+    )
     {
         var version = new ModelVersionSnapshot
         {
@@ -35,11 +43,22 @@ public sealed class DataRequirementTests
             Lineage = new ModelLineage
             {
                 Dataset = Joined.Id,
-                Config = $"{{ model: late, {data}, input_features: all, output_features: [{{ name: late, type: binary }}] }}",
+                Config =
+                    $"{{ model: late, {data}, input_features: all, output_features: [{{ name: late, type: binary }}] }}",
             },
             Signature = new ModelSignature
             {
-                Inputs = [new TensorSignature { Name = "rain_mm", Column = "rain (mm)", Datatype = "FP32", Shape = [-1, 1], Feature = Rain }],
+                Inputs =
+                [
+                    new TensorSignature
+                    {
+                        Name = "rain_mm",
+                        Column = "rain (mm)",
+                        Datatype = "FP32",
+                        Shape = [-1, 1],
+                        Feature = Rain,
+                    },
+                ],
                 Outputs = [],
             },
         };
@@ -47,6 +66,16 @@ public sealed class DataRequirementTests
         var requirement = DataResolver.Derive(version, Joined);
 
         Assert.Equal((source, "driver's start"), ($"{requirement.Source}", requirement.Time));
-        Assert.Equal([new InputSource { Input = "rain_mm", Column = "rain (mm)", Feature = Rain }], requirement.Inputs);
+        Assert.Equal(
+            [
+                new InputSource
+                {
+                    Input = "rain_mm",
+                    Column = "rain (mm)",
+                    Feature = Rain,
+                },
+            ],
+            requirement.Inputs
+        );
     }
 }

@@ -96,6 +96,13 @@ public sealed class AccessTests(GatewayCluster cluster)
     [InlineData("reader", "PUT", "/api/v1/models/access-m/aliases/champion", 403)]
     [InlineData("predictor", "GET", "/api/v1/models/access-m", 403)]
     [InlineData("predictor", "POST", "/v2/models/access-m/infer", 400)]
+    [InlineData(
+        "predictor",
+        "POST",
+        "/api/v1/models/access-m/predict/dataset?dataset=access-d",
+        403
+    )]
+    [InlineData("trainer", "POST", "/api/v1/models/access-m/predict/dataset?dataset=access-d", 404)]
     [InlineData("predictor", "DELETE", "/api/v1/datasets/access-d", 403)]
     [InlineData("trainer", "POST", "/api/v1/runs/access-r/cancel", 404)]
     [InlineData("trainer", "PUT", "/api/v1/models/access-m/aliases/champion", 403)]

@@ -51,11 +51,20 @@ public sealed partial class ModelRoutes(
     }
 
     /// <summary>Returns a snapshot that knows a version by its number, if the registry has it. The cached one lags while a new version is warmed up.</summary>
-    public async ValueTask<RouteSnapshot> IncludeAsync(RouteSnapshot snapshot, int version, CancellationToken cancellationToken)
+    public async ValueTask<RouteSnapshot> IncludeAsync(
+        RouteSnapshot snapshot,
+        int version,
+        CancellationToken cancellationToken
+    )
     {
         ArgumentNullException.ThrowIfNull(snapshot);
-        return await source.FindAsync(snapshot.Model.Name, cancellationToken) is { } model && model.LatestVersion >= version
-            ? snapshot with { Model = model }
+        return
+            await source.FindAsync(snapshot.Model.Name, cancellationToken) is { } model
+            && model.LatestVersion >= version
+            ? snapshot with
+            {
+                Model = model,
+            }
             : snapshot;
     }
 
