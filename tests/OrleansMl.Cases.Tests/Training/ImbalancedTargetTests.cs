@@ -144,7 +144,18 @@ public sealed class ImbalancedTargetTests(CasesSilo silo)
             )
         );
 
-        (await silo.Oml("dataset", "import", "threshold-auto", table)).Done();
+        (
+            await silo.Oml(
+                "dataset",
+                "import",
+                "threshold-auto",
+                table,
+                "--validation",
+                "0",
+                "--test",
+                "0"
+            )
+        ).Done();
         var file = await WriteAsync(
             "threshold-search.yaml",
             "{ dataset: threshold-auto, targets: [risk], threshold: { precision: 0.9 }, optimize: [pr_auc], trials: 1 }"
