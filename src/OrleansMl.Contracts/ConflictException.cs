@@ -1,18 +1,18 @@
 namespace OrleansMl.Contracts;
 
-/// <summary>The ask contradicts what is there: a version in use, a stale expectation, a name taken.</summary>
+/// <summary>The request conflicts with the current state, for example a version in use, an outdated expected value or a duplicate name.</summary>
 [GenerateSerializer]
 [Alias("oml.ConflictException")]
 public sealed class ConflictException : Exception
 {
-    /// <summary>Makes the error with an empty message.</summary>
+    /// <summary>Creates the exception with an empty message.</summary>
     public ConflictException() { }
 
-    /// <summary>Makes the error with a message for the caller.</summary>
+    /// <summary>Creates the exception with a message for the caller.</summary>
     public ConflictException(string message)
         : base(message) { }
 
-    /// <summary>Makes the error with a message for the caller and what was behind it.</summary>
+    /// <summary>Creates the exception with a message for the caller and an inner exception.</summary>
     public ConflictException(string message, Exception innerException)
         : base(message, innerException) { }
 }

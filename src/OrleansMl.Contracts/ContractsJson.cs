@@ -3,10 +3,10 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts;
 
-/// <summary>The one JSON form of the contracts: camelCase, enums as text, ids as text, nulls left out. The gateway writes it, the client and the grains' storage read it.</summary>
+/// <summary>The JSON format of the contracts: camelCase, enums and ids as strings, nulls omitted. The gateway writes it; the client and grain storage read it.</summary>
 public static class ContractsJson
 {
-    /// <summary>Frozen options.</summary>
+    /// <summary>The read-only serializer options.</summary>
     public static JsonSerializerOptions Options { get; } = Create();
 
     private static JsonSerializerOptions Create()

@@ -1,18 +1,18 @@
 namespace OrleansMl.Contracts;
 
-/// <summary>The named thing does not exist.</summary>
+/// <summary>The named resource does not exist.</summary>
 [GenerateSerializer]
 [Alias("oml.NotFoundException")]
 public sealed class NotFoundException : Exception
 {
-    /// <summary>Makes the error with an empty message.</summary>
+    /// <summary>Creates the exception with an empty message.</summary>
     public NotFoundException() { }
 
-    /// <summary>Makes the error with a message for the caller.</summary>
+    /// <summary>Creates the exception with a message for the caller.</summary>
     public NotFoundException(string message)
         : base(message) { }
 
-    /// <summary>Makes the error with a message for the caller and what was behind it.</summary>
+    /// <summary>Creates the exception with a message for the caller and an inner exception.</summary>
     public NotFoundException(string message, Exception innerException)
         : base(message, innerException) { }
 }

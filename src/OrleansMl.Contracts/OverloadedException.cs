@@ -1,22 +1,22 @@
 namespace OrleansMl.Contracts;
 
-/// <summary>A bounded queue is full; come back later.</summary>
+/// <summary>A bounded queue is full; retry later.</summary>
 [GenerateSerializer]
 [Alias("oml.OverloadedException")]
 public sealed class OverloadedException : Exception
 {
-    /// <summary>Makes the error with an empty message.</summary>
+    /// <summary>Creates the exception with an empty message.</summary>
     public OverloadedException() { }
 
-    /// <summary>Makes the error with a message for the caller.</summary>
+    /// <summary>Creates the exception with a message for the caller.</summary>
     public OverloadedException(string message)
         : base(message) { }
 
-    /// <summary>Makes the error with a message for the caller and what was behind it.</summary>
+    /// <summary>Creates the exception with a message for the caller and an inner exception.</summary>
     public OverloadedException(string message, Exception innerException)
         : base(message, innerException) { }
 
-    /// <summary>After how long a retry may succeed, as far as is known; null: the gateway's default.</summary>
+    /// <summary>The estimated delay after which a retry may succeed; null uses the gateway's default.</summary>
     [Id(0)]
     public TimeSpan? RetryAfter { get; init; }
 }

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts;
 
-/// <summary>Writes an id as its text, in values and in dictionary keys, and reads it back with its parser.</summary>
+/// <summary>Serializes an id as a string, in values and dictionary keys, and deserializes it with the id's parser.</summary>
 public sealed class ParsableJsonConverter<T> : JsonConverter<T>
     where T : IParsable<T>
 {

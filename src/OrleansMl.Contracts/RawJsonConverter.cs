@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts;
 
-/// <summary>Writes a text that is JSON as the JSON that it is.</summary>
+/// <summary>Writes a string that contains JSON as raw JSON.</summary>
 internal sealed class RawJsonConverter : JsonConverter<string>
 {
     public override string Read(

@@ -4,14 +4,14 @@ namespace OrleansMl.Contracts;
 
 /// <summary>
 /// The rule for names of datasets, models and runs: 1 to 100 characters, lower-case letters, digits, <c>.</c>, <c>_</c>
-/// and <c>-</c>, beginning with a letter or digit. They stand in URLs, file names and grain keys unescaped.
+/// and <c>-</c>, beginning with a letter or digit. Names need no escaping in URLs, file names and grain keys.
 /// </summary>
 public static class ResourceName
 {
-    /// <summary>The most characters that a name has.</summary>
+    /// <summary>The maximum length of a name, in characters.</summary>
     public const int MaxLength = 100;
 
-    /// <summary>Whether the text is a valid name.</summary>
+    /// <summary>Checks whether a string is a valid name.</summary>
     public static bool IsValid([NotNullWhen(true)] string? name)
     {
         if (name is not { Length: > 0 and <= MaxLength } || !char.IsAsciiLetterOrDigit(name[0]))
@@ -28,8 +28,8 @@ public static class ResourceName
         return true;
     }
 
-    /// <summary>Returns the name, or throws an error that names the thing, the rule and what came.</summary>
-    /// <exception cref="FormatException">The name breaks the rule.</exception>
+    /// <summary>Returns the name if it is valid; otherwise throws an exception that states the resource type, the rule and the actual value.</summary>
+    /// <exception cref="FormatException">The name violates the rule.</exception>
     public static string Check(string? name, string what) =>
         IsValid(name)
             ? name

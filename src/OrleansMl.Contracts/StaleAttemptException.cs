@@ -1,18 +1,18 @@
 namespace OrleansMl.Contracts;
 
-/// <summary>An older attempt tried to write; a newer one holds the run.</summary>
+/// <summary>An outdated attempt tried to write while a newer attempt owns the run.</summary>
 [GenerateSerializer]
 [Alias("oml.StaleAttemptException")]
 public sealed class StaleAttemptException : Exception
 {
-    /// <summary>Makes the error with an empty message.</summary>
+    /// <summary>Creates the exception with an empty message.</summary>
     public StaleAttemptException() { }
 
-    /// <summary>Makes the error with a message for the caller.</summary>
+    /// <summary>Creates the exception with a message for the caller.</summary>
     public StaleAttemptException(string message)
         : base(message) { }
 
-    /// <summary>Makes the error with a message for the caller and what was behind it.</summary>
+    /// <summary>Creates the exception with a message for the caller and an inner exception.</summary>
     public StaleAttemptException(string message, Exception innerException)
         : base(message, innerException) { }
 }

@@ -1,26 +1,26 @@
 namespace OrleansMl.Contracts;
 
-/// <summary>The thing exists but can't serve now: still loading, its silo is leaving, its storage is away.</summary>
+/// <summary>The resource exists but is temporarily unavailable: it is still loading, its silo is leaving or its storage is offline.</summary>
 [GenerateSerializer]
 [Alias("oml.UnavailableException")]
 public sealed class UnavailableException : Exception
 {
-    /// <summary>Makes the error with an empty message.</summary>
+    /// <summary>Creates the exception with an empty message.</summary>
     public UnavailableException() { }
 
-    /// <summary>Makes the error with a message for the caller.</summary>
+    /// <summary>Creates the exception with a message for the caller.</summary>
     public UnavailableException(string message)
         : base(message) { }
 
-    /// <summary>Makes the error with a message for the caller and what was behind it.</summary>
+    /// <summary>Creates the exception with a message for the caller and an inner exception.</summary>
     public UnavailableException(string message, Exception innerException)
         : base(message, innerException) { }
 
-    /// <summary>After how long a retry may succeed, as far as is known; null: the gateway's default.</summary>
+    /// <summary>The estimated delay after which a retry may succeed; null uses the gateway's default.</summary>
     [Id(0)]
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>Whether the timeout of the call, its own or by default, left no time to begin it.</summary>
+    /// <summary>Whether the call's explicit or default timeout left no time to start it.</summary>
     [Id(1)]
     public bool IsTimeout { get; init; }
 }

@@ -3,10 +3,10 @@ using System.Globalization;
 
 namespace OrleansMl.Contracts;
 
-/// <summary>What ids of versions have in common: <c>name@version</c>, versions from 1.</summary>
+/// <summary>Shared handling of version ids, which have the form <c>name@version</c> with versions from 1.</summary>
 internal static class VersionText
 {
-    /// <summary>Returns the version, or throws an error that names the thing.</summary>
+    /// <summary>Returns the version if it is valid; otherwise throws an exception that names the resource.</summary>
     public static int Check(string name, int version, string what) =>
         version >= 1
             ? version

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Artifacts;
 
-/// <summary>Names immutable bytes by their SHA-256: 64 lower-case hexadecimal digits.</summary>
+/// <summary>Identifies immutable content by its SHA-256 hash: 64 lower-case hexadecimal digits.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ArtifactId")]
 [JsonConverter(typeof(ParsableJsonConverter<ArtifactId>))]
@@ -19,7 +19,7 @@ public readonly record struct ArtifactId : IParsable<ArtifactId>
     [Id(0)]
     public string Hex { get; }
 
-    /// <summary>The id of a digest of 32 bytes.</summary>
+    /// <summary>Creates an id from a 32-byte digest.</summary>
     /// <exception cref="ArgumentException">The digest is not 32 bytes long.</exception>
     public static ArtifactId FromDigest(ReadOnlySpan<byte> sha256) =>
         sha256.Length == SHA256.HashSizeInBytes
@@ -29,11 +29,11 @@ public readonly record struct ArtifactId : IParsable<ArtifactId>
                 nameof(sha256)
             );
 
-    /// <summary>The id of these bytes.</summary>
+    /// <summary>Computes the id of the given content.</summary>
     public static ArtifactId Of(ReadOnlySpan<byte> content) => FromDigest(SHA256.HashData(content));
 
-    /// <summary>Reads 64 lower-case hexadecimal digits.</summary>
-    /// <exception cref="FormatException">The text is something else.</exception>
+    /// <summary>Parses 64 lower-case hexadecimal digits.</summary>
+    /// <exception cref="FormatException">The string has another format.</exception>
     public static ArtifactId Parse(string s, IFormatProvider? provider = null) =>
         TryParse(s, provider, out var id)
             ? id
@@ -41,7 +41,7 @@ public readonly record struct ArtifactId : IParsable<ArtifactId>
                 $"'{s}' is not an artifact id: expected 64 lower-case hexadecimal digits."
             );
 
-    /// <summary>Reads 64 lower-case hexadecimal digits; false when the text is something else.</summary>
+    /// <summary>Parses 64 lower-case hexadecimal digits; returns false if the string has another format.</summary>
     public static bool TryParse(
         [NotNullWhen(true)] string? s,
         IFormatProvider? provider,

@@ -1,43 +1,43 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>What differs between rows and what was expected of them.</summary>
+/// <summary>The ways in which rows can violate a dataset's expectations.</summary>
 [GenerateSerializer]
 [Alias("oml.AnomalyKind")]
 public enum AnomalyKind
 {
-    /// <summary>A column isn't there.</summary>
+    /// <summary>An expected column is missing.</summary>
     MissingColumn = 0,
 
-    /// <summary>A column was not there before.</summary>
+    /// <summary>A column is new.</summary>
     NewColumn = 1,
 
-    /// <summary>A column holds another kind of values.</summary>
+    /// <summary>A column's type has changed.</summary>
     Kind = 2,
 
-    /// <summary>More rows lack a value.</summary>
+    /// <summary>A column has more missing values than expected.</summary>
     MissingValues = 3,
 
-    /// <summary>Values came that a column never had.</summary>
+    /// <summary>A column contains previously unseen values.</summary>
     UnknownValues = 4,
 
-    /// <summary>Values lie beyond a column's bounds.</summary>
+    /// <summary>Values are outside a column's expected range.</summary>
     Range = 5,
 
-    /// <summary>A column's values don't all differ any more.</summary>
+    /// <summary>A column that is expected to be unique contains duplicates.</summary>
     Repeated = 6,
 
-    /// <summary>Rows break a condition.</summary>
+    /// <summary>Rows violate a condition.</summary>
     Condition = 7,
 
-    /// <summary>A column's values are spread otherwise.</summary>
+    /// <summary>A column's distribution has shifted.</summary>
     Distribution = 8,
 
-    /// <summary>Columns that went together do so no longer.</summary>
+    /// <summary>Columns that were correlated no longer are.</summary>
     Relation = 9,
 
-    /// <summary>Rows came twice.</summary>
+    /// <summary>The data contains duplicate rows.</summary>
     RepeatedRows = 10,
 
-    /// <summary>There are fewer rows than there must be.</summary>
+    /// <summary>There are fewer rows than the required minimum.</summary>
     FewRows = 11,
 }

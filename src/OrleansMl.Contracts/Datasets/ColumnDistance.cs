@@ -1,17 +1,17 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>How far a column's values are from those that it had before.</summary>
+/// <summary>The distance between a column's current and previous distributions.</summary>
 public sealed record ColumnDistance
 {
     /// <summary>The column.</summary>
     public required string Column { get; init; }
 
-    /// <summary>The largest difference of any one category's or bin's share, 0 to 1.</summary>
+    /// <summary>The largest difference in the relative frequency of any category or bin, 0 to 1.</summary>
     public required double LInfinity { get; init; }
 
-    /// <summary>The Jensen-Shannon divergence to the base 2: 0, the same, to 1.</summary>
+    /// <summary>The base-2 Jensen-Shannon divergence, from 0 (identical) to 1.</summary>
     public required double JensenShannonDivergence { get; init; }
 
-    /// <summary>The population stability index; 0: the same.</summary>
+    /// <summary>The population stability index; 0 for identical distributions.</summary>
     public required double Psi { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>What one column of a dataset holds.</summary>
+/// <summary>The data type of a dataset column.</summary>
 [GenerateSerializer]
 [Alias("oml.ColumnKind")]
 public enum ColumnKind
@@ -8,21 +8,21 @@ public enum ColumnKind
     /// <summary>A 64-bit floating-point number; a missing value is null.</summary>
     Number = 0,
 
-    /// <summary>A 64-bit whole number.</summary>
+    /// <summary>A 64-bit integer.</summary>
     Integer = 1,
 
     /// <summary>True or false.</summary>
     Boolean = 2,
 
-    /// <summary>UTF-8 text, also the values of a category.</summary>
+    /// <summary>A UTF-8 string, also used for categorical values.</summary>
     Text = 3,
 
-    /// <summary>Pixels, 8 bits each, in the order height, width, channels; <see cref="DatasetColumn.Shape"/> gives the three.</summary>
+    /// <summary>8-bit pixels in height, width, channels order; <see cref="DatasetColumn.Shape"/> gives the three dimensions.</summary>
     Image = 4,
 
-    /// <summary>32-bit floating-point numbers, as many as <see cref="DatasetColumn.Shape"/> says.</summary>
+    /// <summary>A vector of 32-bit floating-point numbers; <see cref="DatasetColumn.Shape"/> gives its length.</summary>
     Vector = 5,
 
-    /// <summary>A day, or a day with a time: microseconds since 1970-01-01 00:00 in no time zone. At midnight it is the day alone.</summary>
+    /// <summary>A date with an optional time: microseconds since 1970-01-01 00:00, without a time zone. Midnight denotes a date without a time.</summary>
     Date = 6,
 }

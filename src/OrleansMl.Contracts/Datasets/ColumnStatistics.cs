@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>What is known of one column over the rows of one split. For images, over all pixels scaled to [0, 1].</summary>
+/// <summary>Statistics of one column in one split. For images, they cover all pixels, scaled to [0, 1].</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ColumnStatistics")]
 public sealed record ColumnStatistics
@@ -13,7 +13,7 @@ public sealed record ColumnStatistics
     [Id(1)]
     public required long Count { get; init; }
 
-    /// <summary>Rows without one.</summary>
+    /// <summary>Rows with a missing value.</summary>
     [Id(2)]
     public long Missing { get; init; }
 
@@ -37,23 +37,23 @@ public sealed record ColumnStatistics
     [Id(7)]
     public IReadOnlyList<ValueCount> Values { get; init; } = [];
 
-    /// <summary>There were more distinct values than the importer keeps.</summary>
+    /// <summary>Whether the column had more distinct values than the importer keeps.</summary>
     [Id(8)]
     public bool ValuesTruncated { get; init; }
 
     /// <summary>
-    /// Points of the cumulative distribution, smallest value first, the last the largest with the count of values seen here (of a
-    /// vector, some elements a row). Numbers, integers, dates, images and vectors only, and none where a data set has
+    /// Points of the cumulative distribution in ascending order. The last is the largest value, with the number of values examined (for
+    /// a vector, some elements of each row). Numbers, integers, dates, images and vectors only; empty if the dataset has
     /// too many columns.
     /// </summary>
     [Id(9)]
     public IReadOnlyList<QuantilePoint> Quantiles { get; init; } = [];
 
-    /// <summary>Integers and dates: the smallest value as text, with every digit: <c>9007199254740993</c>, <c>2024-01-15</c>.</summary>
+    /// <summary>For integers and dates: the smallest value as a string, at full precision: <c>9007199254740993</c>, <c>2024-01-15</c>.</summary>
     [Id(10)]
     public string? MinimumText { get; init; }
 
-    /// <summary>Integers and dates: the largest value as text.</summary>
+    /// <summary>For integers and dates: the largest value as a string.</summary>
     [Id(11)]
     public string? MaximumText { get; init; }
 }

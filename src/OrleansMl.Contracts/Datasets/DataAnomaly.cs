@@ -1,35 +1,35 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>One thing in which rows differ from what was expected of them.</summary>
+/// <summary>One difference between rows and the dataset's expectations.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DataAnomaly")]
 public sealed record DataAnomaly
 {
-    /// <summary>What kind of thing.</summary>
+    /// <summary>The kind of anomaly.</summary>
     [Id(0)]
     public required AnomalyKind Kind { get; init; }
 
-    /// <summary>The column; null: it concerns whole rows.</summary>
+    /// <summary>The affected column; null if the anomaly concerns entire rows.</summary>
     [Id(1)]
     public string? Column { get; init; }
 
-    /// <summary>One sentence with the figures.</summary>
+    /// <summary>A one-sentence description with the measurements.</summary>
     [Id(2)]
     public required string Text { get; init; }
 
-    /// <summary>What was measured; what it is follows from the kind.</summary>
+    /// <summary>The measured value; its meaning depends on the anomaly's kind.</summary>
     [Id(3)]
     public double? Figure { get; init; }
 
-    /// <summary>What it may be at the most, or at the least for a relation and for few rows.</summary>
+    /// <summary>The allowed maximum, or the required minimum for relation and row count anomalies.</summary>
     [Id(4)]
     public double? Limit { get; init; }
 
-    /// <summary>Some of the values, with their places where these are known.</summary>
+    /// <summary>Example values, with their locations if known.</summary>
     [Id(5)]
     public IReadOnlyList<string> Examples { get; init; } = [];
 
-    /// <summary>Whether it keeps the rows back; else it is only told.</summary>
+    /// <summary>Whether the anomaly blocks the rows; otherwise it is only reported.</summary>
     [Id(6)]
     public bool Blocks { get; init; }
 }

@@ -1,21 +1,21 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>What came of checking a data set version's new rows.</summary>
+/// <summary>The result of validating the new rows of a dataset version.</summary>
 public sealed record DataReport
 {
-    /// <summary>The version; null: the rows had none yet.</summary>
+    /// <summary>The validated version; null if the rows did not belong to a version yet.</summary>
     public DatasetVersionId? Dataset { get; init; }
 
-    /// <summary>The version that they were compared with; null: none.</summary>
+    /// <summary>The version that the rows were compared with; null if there was none.</summary>
     public DatasetVersionId? Against { get; init; }
 
-    /// <summary>How many rows were checked: those that the version brought.</summary>
+    /// <summary>The number of rows validated: the rows that the version added.</summary>
     public required long Rows { get; init; }
 
-    /// <summary>Whether an anomaly keeps them back.</summary>
+    /// <summary>Whether an anomaly blocks the rows.</summary>
     public bool IsBlocked => Anomalies.Any(anomaly => anomaly.Blocks);
 
-    /// <summary>Why nothing must be made of the rows; null: an anomaly at the most that is only told.</summary>
+    /// <summary>The reason why the rows must not be used; null if no anomaly blocks them.</summary>
     public string? Refusal =>
         IsBlocked
             ? string.Join(
@@ -24,9 +24,9 @@ public sealed record DataReport
             )
             : null;
 
-    /// <summary>What differs, those that block first.</summary>
+    /// <summary>The anomalies, blocking ones first.</summary>
     public IReadOnlyList<DataAnomaly> Anomalies { get; init; } = [];
 
-    /// <summary>How far each column is from before.</summary>
+    /// <summary>Each column's distance from its previous distribution.</summary>
     public IReadOnlyList<ColumnDistance> Columns { get; init; } = [];
 }

@@ -9,11 +9,11 @@ public sealed record DatasetColumn
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>What it holds.</summary>
+    /// <summary>The column's data type.</summary>
     [Id(1)]
     public required ColumnKind Kind { get; init; }
 
-    /// <summary>Image: height, width, channels. Vector: its length. Else empty.</summary>
+    /// <summary>Height, width and channels for an image; the length for a vector; otherwise empty.</summary>
     [Id(2)]
     public IReadOnlyList<int> Shape { get; init; } = [];
 
@@ -21,11 +21,11 @@ public sealed record DatasetColumn
     [Id(3)]
     public bool Nullable { get; init; }
 
-    /// <summary>Boolean: how the source spells false and true, in this order (<c>no</c>, <c>yes</c>); empty: <c>false</c> and <c>true</c>. Labels of a category keep this spelling.</summary>
+    /// <summary>For booleans: the source's spellings of false and true, in that order (<c>no</c>, <c>yes</c>); empty means <c>false</c> and <c>true</c>. Category labels keep this spelling.</summary>
     [Id(4)]
     public IReadOnlyList<string> TruthWords { get; init; } = [];
 
-    /// <summary>The feature that it was taken from, as it was known at each row's moment; null: it is the table's own.</summary>
+    /// <summary>The feature that filled the column in a point-in-time join; null if the column belongs to the source table.</summary>
     [Id(5)]
     public FeatureOrigin? Feature { get; init; }
 }

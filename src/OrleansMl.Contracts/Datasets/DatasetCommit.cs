@@ -1,15 +1,15 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>The ask to make a version of shards already in the artifact store.</summary>
+/// <summary>A request to create a dataset version from shards that are already in the artifact store.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetCommit")]
 public sealed record DatasetCommit
 {
-    /// <summary>Chosen by the caller: the same id gets the first answer again.</summary>
+    /// <summary>An idempotency key chosen by the caller: repeating it returns the original response.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 
-    /// <summary>The version that it extends, which must be the newest; null starts afresh.</summary>
+    /// <summary>The version to append to, which must be the latest; null starts from scratch.</summary>
     [Id(1)]
     public int? AppendTo { get; init; }
 
@@ -25,39 +25,39 @@ public sealed record DatasetCommit
     [Id(4)]
     public required SplitPolicy Splits { get; init; }
 
-    /// <summary>Over the whole version, the parent's rows included.</summary>
+    /// <summary>Statistics of the entire version, including the parent's rows.</summary>
     [Id(5)]
     public required IReadOnlyList<SplitStatistics> Statistics { get; init; }
 
-    /// <summary>Where it came from, for people.</summary>
+    /// <summary>A human-readable description of the data's source.</summary>
     [Id(6)]
     public string Source { get; init; } = "";
 
-    /// <summary>For a model's answers: how they were made.</summary>
+    /// <summary>The lineage of a version that holds a model's predictions.</summary>
     [Id(7)]
     public DatasetLineage? Lineage { get; init; }
 
-    /// <summary>What was decided about the files while they were read, a sentence an entry.</summary>
+    /// <summary>The parsing decisions made while reading the files, one sentence per entry.</summary>
     [Id(8)]
     public IReadOnlyList<string> Reading { get; init; } = [];
 
-    /// <summary>The same as options, for files that are appended.</summary>
+    /// <summary>The parsing decisions as options, for files that are appended later.</summary>
     [Id(9)]
     public TableOptions? Form { get; init; }
 
-    /// <summary>The files that it was read from; null: it was made otherwise, or their bytes are not known.</summary>
+    /// <summary>The source files; null if the version was created another way or their content is unknown.</summary>
     [Id(10)]
     public DatasetOrigin? Origin { get; init; }
 
-    /// <summary>How far it has a topic's events; null: as the version that it extends.</summary>
+    /// <summary>The position up to which a topic's events are included; null keeps the parent version's position.</summary>
     [Id(11)]
     public DatasetEvents? Events { get; init; }
 
-    /// <summary>How many of the last files of the version that it extends the new ones take the place of; they have the same rows and more.</summary>
+    /// <summary>The number of the parent's last shards that the new shards replace. The new shards contain the same rows and more.</summary>
     [Id(12)]
     public int Rewrites { get; init; }
 
-    /// <summary>What a check of the new rows found; null: they were not checked.</summary>
+    /// <summary>The result of validating the new rows; null if they were not validated.</summary>
     [Id(13)]
     public DatasetVerdict? Verdict { get; init; }
 

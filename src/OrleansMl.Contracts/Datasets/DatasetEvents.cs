@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>A topic whose events a dataset gets, and how far it has them.</summary>
+/// <summary>The topic whose events a dataset ingests, and the position reached.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetEvents")]
 public sealed record DatasetEvents
@@ -9,7 +9,7 @@ public sealed record DatasetEvents
     [Id(0)]
     public required string Topic { get; init; }
 
-    /// <summary>The first position of each partition that it doesn't have, with commas.</summary>
+    /// <summary>The first position not yet ingested in each partition, separated by commas.</summary>
     [Id(1)]
     public required string Next { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>Something that needs a dataset version: a run or a model version.</summary>
+/// <summary>A reference from a run or model version that prevents the deletion of a dataset version.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetHold")]
 public sealed record DatasetHold
@@ -9,7 +9,7 @@ public sealed record DatasetHold
     [Id(0)]
     public required string Holder { get; init; }
 
-    /// <summary>The version it needs.</summary>
+    /// <summary>The held version.</summary>
     [Id(1)]
     public required int Version { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>An immutable dataset version: what it holds and where. New data makes a new version.</summary>
+/// <summary>The contents and storage locations of an immutable dataset version. New data creates a new version.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetManifest")]
 public sealed record DatasetManifest
@@ -17,7 +17,7 @@ public sealed record DatasetManifest
     [Id(2)]
     public required IReadOnlyList<DatasetColumn> Schema { get; init; }
 
-    /// <summary>The files, in order; those of which SinceVersion is this version are new since the parent.</summary>
+    /// <summary>The files, in order. A shard whose SinceVersion equals this version was added since the parent.</summary>
     [Id(3)]
     public required IReadOnlyList<DatasetShard> Shards { get; init; }
 
@@ -25,11 +25,11 @@ public sealed record DatasetManifest
     [Id(4)]
     public required SplitPolicy Splits { get; init; }
 
-    /// <summary>A split an entry.</summary>
+    /// <summary>The statistics, one entry per split.</summary>
     [Id(5)]
     public required IReadOnlyList<SplitStatistics> Statistics { get; init; }
 
-    /// <summary>Rows in all.</summary>
+    /// <summary>The total number of rows.</summary>
     [Id(6)]
     public required long Rows { get; init; }
 
@@ -37,35 +37,35 @@ public sealed record DatasetManifest
     [Id(7)]
     public required long Bytes { get; init; }
 
-    /// <summary>Where it came from, for people.</summary>
+    /// <summary>A human-readable description of the data's source.</summary>
     [Id(8)]
     public string Source { get; init; } = "";
 
-    /// <summary>When it was made.</summary>
+    /// <summary>When the version was created.</summary>
     [Id(9)]
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>For a model's answers: how they were made.</summary>
+    /// <summary>The lineage of a version that holds a model's predictions.</summary>
     [Id(10)]
     public DatasetLineage? Lineage { get; init; }
 
-    /// <summary>What was decided about the files while they were read (separator, decimal mark, kinds, what counts as missing), a sentence an entry, for people.</summary>
+    /// <summary>The parsing decisions made while reading the files (separator, decimal mark, column types, missing-value markers), one human-readable sentence per entry.</summary>
     [Id(11)]
     public IReadOnlyList<string> Reading { get; init; } = [];
 
-    /// <summary>The same as options: what the files of an append leave open is read as here.</summary>
+    /// <summary>The parsing decisions as options. They are the defaults for appended files.</summary>
     [Id(12)]
     public TableOptions? Form { get; init; }
 
-    /// <summary>The files that it was read from; null: it was made otherwise, or their bytes are not known.</summary>
+    /// <summary>The source files; null if the version was created another way or their content is unknown.</summary>
     [Id(13)]
     public DatasetOrigin? Origin { get; init; }
 
-    /// <summary>How far it has a topic's events; null: it gets none.</summary>
+    /// <summary>The position up to which a topic's events are included; null if the dataset ingests no events.</summary>
     [Id(14)]
     public DatasetEvents? Events { get; init; }
 
-    /// <summary>What a check of the new rows found before they came in. Whether the version is blocked now stands in <see cref="DatasetSnapshot.Verdicts"/>.</summary>
+    /// <summary>The anomalies found by validating the new rows before import. <see cref="DatasetSnapshot.Verdicts"/> shows whether the version is currently blocked.</summary>
     [Id(15)]
     public IReadOnlyList<DataAnomaly> Anomalies { get; init; } = [];
 }

@@ -3,20 +3,20 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>What a version was made of, and how.</summary>
+/// <summary>The sources of a dataset version and how it was created.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetOrigin")]
 public sealed record DatasetOrigin
 {
-    /// <summary>SHA-256 over the reader, the files and the options: the same again has the same.</summary>
+    /// <summary>The SHA-256 of the reader, the files and the options. Identical imports have the same hash.</summary>
     [Id(0)]
     public required string Hash { get; init; }
 
-    /// <summary>The files. They are not kept.</summary>
+    /// <summary>The source files. Their content is not stored.</summary>
     [Id(1)]
     public IReadOnlyList<ArtifactId> Files { get; init; } = [];
 
-    /// <summary>Dataset versions that it was joined of; empty: it was read from files.</summary>
+    /// <summary>The dataset versions that were joined to create this one; empty if it was read from files.</summary>
     [Id(2)]
     public IReadOnlyList<DatasetVersionId> Datasets { get; init; } = [];
 

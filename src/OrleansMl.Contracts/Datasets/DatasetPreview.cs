@@ -6,7 +6,7 @@ public sealed record DatasetPreview
     /// <summary>The version.</summary>
     public required DatasetVersionId Dataset { get; init; }
 
-    /// <summary>Rows passed over.</summary>
+    /// <summary>The number of rows skipped.</summary>
     public long Offset { get; init; }
 
     /// <summary>The rows.</summary>

@@ -8,6 +8,6 @@ public sealed record DatasetPreviewRow
     /// <summary><c>train</c>, <c>validation</c> or <c>test</c>.</summary>
     public required string Split { get; init; }
 
-    /// <summary>Column to value: a number, boolean, text or null; a date as <c>2024-01-15</c> or <c>2024-01-15 09:07:00</c>; a vector as an array; an image as nested arrays, height × width × channels, of 0 to 255.</summary>
+    /// <summary>Values by column: a number, boolean, string or null; a date as <c>2024-01-15</c> or <c>2024-01-15 09:07:00</c>; a vector as an array; an image as nested arrays, height × width × channels, of 0 to 255.</summary>
     public required IReadOnlyDictionary<string, JsonElement> Values { get; init; }
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>One Parquet file of rows. Its last column <c>__split</c> (INT32) gives each row's split: 0 train, 1 validation, 2 test. Rows of text files have their line in <c>__line</c> (INT64) and the file in <c>__file</c> (STRING) before it.</summary>
+/// <summary>One Parquet file of rows. Its last column <c>__split</c> (INT32) gives each row's split: 0 train, 1 validation, 2 test. For rows from text files, it is preceded by the line number in <c>__line</c> (INT64) and the file in <c>__file</c> (STRING).</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetShard")]
 public sealed record DatasetShard
@@ -11,19 +11,19 @@ public sealed record DatasetShard
     [Id(0)]
     public required Artifacts.ArtifactId Artifact { get; init; }
 
-    /// <summary>Its rows.</summary>
+    /// <summary>The number of rows.</summary>
     [Id(1)]
     public required long Rows { get; init; }
 
-    /// <summary>Its size.</summary>
+    /// <summary>The size in bytes.</summary>
     [Id(2)]
     public required long Bytes { get; init; }
 
-    /// <summary>The dataset version that brought it.</summary>
+    /// <summary>The dataset version that added the shard.</summary>
     [Id(3)]
     public required int SinceVersion { get; init; }
 
-    /// <summary>For rows that were joined with features: the version of the source dataset that brought them.</summary>
+    /// <summary>For rows that were joined with features: the version of the source dataset that added them.</summary>
     [Id(10)]
     public int? SourceVersion { get; init; }
 

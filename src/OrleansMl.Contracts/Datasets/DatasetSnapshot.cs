@@ -2,12 +2,12 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>What readers get of a dataset.</summary>
+/// <summary>The current state of a dataset.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetSnapshot")]
 public sealed record DatasetSnapshot
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The dataset's name.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
@@ -15,11 +15,11 @@ public sealed record DatasetSnapshot
     [Id(1)]
     public required int LatestVersion { get; init; }
 
-    /// <summary>The versions there are.</summary>
+    /// <summary>The existing versions.</summary>
     [Id(2)]
     public required IReadOnlyList<int> Versions { get; init; }
 
-    /// <summary>Who needs which version.</summary>
+    /// <summary>The holds that prevent versions from being deleted.</summary>
     [Id(3)]
     public IReadOnlyList<DatasetHold> Holds { get; init; } = [];
 
@@ -27,11 +27,11 @@ public sealed record DatasetSnapshot
     [Id(4)]
     public DatasetManifest? Latest { get; init; }
 
-    /// <summary>What new rows are expected to be, YAML; null: they are not checked.</summary>
+    /// <summary>The expectations for new rows, as YAML; null if rows are not validated.</summary>
     [Id(5)]
     public string? Expectations { get; init; }
 
-    /// <summary>What was decided about versions that were checked.</summary>
+    /// <summary>The verdicts on validated versions.</summary>
     [Id(6)]
     public IReadOnlyList<DatasetVerdict> Verdicts { get; init; } = [];
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>What was decided about a data set version: a blocked one is kept, but neither the newest nor appended to.</summary>
+/// <summary>The decision to block or accept a dataset version. A blocked version is stored, but is neither used as the latest version nor appended to.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetVerdict")]
 public sealed record DatasetVerdict
@@ -9,23 +9,23 @@ public sealed record DatasetVerdict
     [Id(0)]
     public required int Version { get; init; }
 
-    /// <summary>Whether it is kept back.</summary>
+    /// <summary>Whether the version is blocked.</summary>
     [Id(1)]
     public required bool IsBlocked { get; init; }
 
-    /// <summary>What its check found, those that block first.</summary>
+    /// <summary>The anomalies found by validation, blocking ones first.</summary>
     [Id(2)]
     public IReadOnlyList<DataAnomaly> Anomalies { get; init; } = [];
 
-    /// <summary>Why somebody decided otherwise.</summary>
+    /// <summary>The reason given for overriding the validation result.</summary>
     [Id(3)]
     public string Reason { get; init; } = "";
 
-    /// <summary>Who did; empty: the check.</summary>
+    /// <summary>The caller who overrode the result; empty if validation decided.</summary>
     [Id(4)]
     public string By { get; init; } = "";
 
-    /// <summary>When.</summary>
+    /// <summary>When the decision was made.</summary>
     [Id(5)]
     public DateTimeOffset At { get; init; }
 }

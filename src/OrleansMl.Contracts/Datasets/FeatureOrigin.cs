@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>Where a column's or an input's values come from: who asks a model may leave them out and give the keys.</summary>
+/// <summary>The feature that supplies a column or model input. A prediction request may omit the value and send the entity keys instead.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureOrigin")]
 public sealed record FeatureOrigin
@@ -9,11 +9,11 @@ public sealed record FeatureOrigin
     [Id(0)]
     public required string View { get; init; }
 
-    /// <summary>The feature's name there.</summary>
+    /// <summary>The feature's name in the view.</summary>
     [Id(1)]
     public required string Name { get; init; }
 
-    /// <summary>The columns with the view's keys, in its order.</summary>
+    /// <summary>The columns that hold the view's entity keys, in the view's key order.</summary>
     [Id(2)]
     public required IReadOnlyList<string> Keys { get; init; }
 

@@ -5,11 +5,11 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.QuantilePoint")]
 public sealed record QuantilePoint
 {
-    /// <summary>A value that occurs.</summary>
+    /// <summary>A value that occurs in the column.</summary>
     [Id(0)]
     public required double Value { get; init; }
 
-    /// <summary>Values at or below it.</summary>
+    /// <summary>The number of values less than or equal to this value.</summary>
     [Id(1)]
     public required long Rank { get; init; }
 }

@@ -1,16 +1,16 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>How rows were put into splits.</summary>
+/// <summary>The method of assigning rows to splits.</summary>
 [GenerateSerializer]
 [Alias("oml.SplitKind")]
 public enum SplitKind
 {
-    /// <summary>By a hash of the row's content and the seed: the same row is in the same split whatever stands around it.</summary>
+    /// <summary>By a hash of the row's content and the seed. A row's split does not depend on the other rows.</summary>
     Hash = 0,
 
     /// <summary>By a random sequence from the seed and the row's position.</summary>
     Random = 1,
 
-    /// <summary>The source said it: separate files, or a column.</summary>
+    /// <summary>Specified by the source, through separate files or a column.</summary>
     Given = 2,
 }

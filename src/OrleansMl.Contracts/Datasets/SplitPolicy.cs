@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>How to put rows into the splits train, validation and test.</summary>
+/// <summary>How to assign rows to the train, validation and test splits.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SplitPolicy")]
 public sealed record SplitPolicy
@@ -13,19 +13,19 @@ public sealed record SplitPolicy
     [Id(1)]
     public long Seed { get; init; } = 42;
 
-    /// <summary>Share of the rows (of those not given as test) that validate, 0 to below 1.</summary>
+    /// <summary>The fraction of rows used for validation (excluding rows that the source marks as test rows), from 0 to less than 1.</summary>
     [Id(2)]
     public double Validation { get; init; } = 0.1;
 
-    /// <summary>Share of the rows that test, 0 to below 1; unused when the source names its test rows.</summary>
+    /// <summary>The fraction of rows used for testing, from 0 to less than 1; ignored if the source specifies its test rows.</summary>
     [Id(3)]
     public double Test { get; init; } = 0.1;
 
-    /// <summary>Column whose values keep their shares in every split.</summary>
+    /// <summary>The column to stratify by: its values keep their proportions in every split.</summary>
     [Id(4)]
     public string? StratifyBy { get; init; }
 
-    /// <summary>Given: the column that names each row's split.</summary>
+    /// <summary>For splits specified by the source: the column that names each row's split.</summary>
     [Id(5)]
     public string? Column { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>The rows of one split and what is known of their columns.</summary>
+/// <summary>The row count and column statistics of one split.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SplitStatistics")]
 public sealed record SplitStatistics
@@ -9,11 +9,11 @@ public sealed record SplitStatistics
     [Id(0)]
     public required string Split { get; init; }
 
-    /// <summary>Rows in it.</summary>
+    /// <summary>The number of rows in the split.</summary>
     [Id(1)]
     public required long Rows { get; init; }
 
-    /// <summary>One entry a column of the schema, in its order.</summary>
+    /// <summary>One entry per column, in schema order.</summary>
     [Id(2)]
     public required IReadOnlyList<ColumnStatistics> Columns { get; init; }
 }

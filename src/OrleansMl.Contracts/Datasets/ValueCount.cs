@@ -5,11 +5,11 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.ValueCount")]
 public sealed record ValueCount
 {
-    /// <summary>The value as text; whole numbers and booleans in invariant form.</summary>
+    /// <summary>The value as a string; integers and booleans use the invariant format.</summary>
     [Id(0)]
     public required string Value { get; init; }
 
-    /// <summary>Rows that have it.</summary>
+    /// <summary>The number of rows with this value.</summary>
     [Id(1)]
     public required long Count { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>The HTTP ask to block a dataset version, or to let a blocked one through.</summary>
+/// <summary>The HTTP request to block or unblock a dataset version.</summary>
 public sealed record VerdictRequest
 {
-    /// <summary>Whether it is blocked from now on.</summary>
+    /// <summary>True to block the version, false to unblock it.</summary>
     public required bool IsBlocked { get; init; }
 
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the decision.</summary>
     public required string Reason { get; init; }
 }

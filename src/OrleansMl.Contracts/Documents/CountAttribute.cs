@@ -1,20 +1,20 @@
 namespace OrleansMl.Contracts.Documents;
 
-/// <summary>How many entries a list or map has.</summary>
-/// <param name="least">The least.</param>
-/// <param name="most">The most.</param>
+/// <summary>Limits the number of entries in a list or map.</summary>
+/// <param name="least">The minimum number of entries.</param>
+/// <param name="most">The maximum number of entries.</param>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class CountAttribute(int least, int most) : Attribute
 {
-    /// <summary>The least.</summary>
+    /// <summary>The minimum number of entries.</summary>
     public int Least => least;
 
-    /// <summary>The most.</summary>
+    /// <summary>The maximum number of entries.</summary>
     public int Most => most;
 
-    /// <summary>What a map's keys are: <c>label names</c>.</summary>
+    /// <summary>A description of a map's keys, such as <c>label names</c>.</summary>
     public string Keys { get; init; } = "names";
 
-    /// <summary>The most entries of each list in a map of lists.</summary>
+    /// <summary>The maximum number of entries of each list in a map of lists.</summary>
     public int MostEach { get; init; }
 }

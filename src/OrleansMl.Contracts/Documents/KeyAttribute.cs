@@ -1,35 +1,35 @@
 namespace OrleansMl.Contracts.Documents;
 
 /// <summary>
-/// A key of a document, declared once, on the property that holds its value: the reader, the JSON Schema and the reference follow from
-/// it. The property's initializer is the default, <c>required</c> says that the key must be there. On a type: a flag that must be
-/// among its keys and says whether there is such a thing at all.
+/// Declares a document key on the property that holds its value. The parser, the JSON Schema and the reference are derived from it.
+/// The property's initializer is the default, and <c>required</c> makes the key mandatory. On a type, it declares a mandatory
+/// boolean key that enables or disables the entire section.
 /// </summary>
-/// <param name="text">One sentence for people.</param>
+/// <param name="text">A one-sentence description of the key.</param>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Class, AllowMultiple = true)]
 public sealed class KeyAttribute(string text) : Attribute
 {
-    /// <summary>One sentence for people.</summary>
+    /// <summary>A one-sentence description of the key.</summary>
     public string Text => text;
 
-    /// <summary>As it stands in the document; null: the property's name in snake_case.</summary>
+    /// <summary>The key's name in the document; null uses the property's name in snake_case.</summary>
     public string? Name { get; init; }
 
     /// <summary>An earlier spelling of the key that documents may still use; null: there is none.</summary>
     public string? Alias { get; init; }
 
-    /// <summary>What it means when the key is left out, where that depends on something else than the initializer.</summary>
+    /// <summary>The meaning of omitting the key, if the initializer does not determine it.</summary>
     public string? Unset { get; init; }
 
-    /// <summary>The words of the mapping's first key, separated by spaces, with which this key may stand there; null: any.</summary>
+    /// <summary>The values of the mapping's first key, separated by spaces, for which this key is allowed; null for all values.</summary>
     public string? For { get; init; }
 
-    /// <summary>Whether the key must be there with the words of <see cref="For"/>.</summary>
+    /// <summary>Whether the key is required for the values listed in <see cref="For"/>.</summary>
     public bool Required { get; init; }
 
-    /// <summary>Whether the word <c>none</c> is among a first key's, and meant where it is left out: there is no such thing as the mapping.</summary>
+    /// <summary>Whether this key, the first of its mapping, accepts <c>none</c> and defaults to it. <c>none</c> disables the entire mapping.</summary>
     public bool OrNone { get; init; }
 
-    /// <summary>The type whose keys stand below this one, where the property's type is a base of several; it is made where the key is left out.</summary>
+    /// <summary>The concrete type that defines the nested keys, if the property's type is a base type. It is instantiated when the key is omitted.</summary>
     public Type? As { get; init; }
 }

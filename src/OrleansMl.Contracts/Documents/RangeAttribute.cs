@@ -1,24 +1,24 @@
 namespace OrleansMl.Contracts.Documents;
 
-/// <summary>The numbers that a property takes, or each entry of its list; times in seconds. Documents, serving policies and options are checked by it.</summary>
-/// <param name="least">The least.</param>
-/// <param name="most">The most.</param>
+/// <summary>The allowed range of a numeric property, or of each entry of a list; durations are in seconds. Used to validate documents, serving policies and options.</summary>
+/// <param name="least">The lower bound.</param>
+/// <param name="most">The upper bound.</param>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class RangeAttribute(double least, double most) : Attribute
 {
-    /// <summary>The least.</summary>
+    /// <summary>The lower bound.</summary>
     public double Least => least;
 
-    /// <summary>The most.</summary>
+    /// <summary>The upper bound.</summary>
     public double Most => most;
 
-    /// <summary>Whether the least itself is too little.</summary>
+    /// <summary>Whether the lower bound is exclusive.</summary>
     public bool Above { get; init; }
 
-    /// <summary>Whether the most itself is too much.</summary>
+    /// <summary>Whether the upper bound is exclusive.</summary>
     public bool Below { get; init; }
 
-    /// <summary>Whether the number lies within.</summary>
+    /// <summary>Checks whether a number is within the range.</summary>
     public bool Contains(double value) =>
         double.IsFinite(value)
         && (Above ? value > least : value >= least)

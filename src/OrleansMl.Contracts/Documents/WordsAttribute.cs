@@ -1,10 +1,10 @@
 namespace OrleansMl.Contracts.Documents;
 
-/// <summary>The words that a property takes; without it, an enum's names in snake_case.</summary>
-/// <param name="words">The words, in the order in which people are told them.</param>
+/// <summary>Lists the allowed values of a property. Without this attribute, an enum allows its member names in snake_case.</summary>
+/// <param name="words">The allowed values, in display order.</param>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class WordsAttribute(params string[] words) : Attribute
 {
-    /// <summary>The words.</summary>
+    /// <summary>The allowed values.</summary>
     public IReadOnlyList<string> Words => words;
 }

@@ -7,15 +7,15 @@ namespace OrleansMl.Contracts.Features;
 [Alias("oml.FeatureDescription")]
 public sealed record FeatureDescription
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The feature's name.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>What it is.</summary>
+    /// <summary>The feature's data type.</summary>
     [Id(1)]
     public required ColumnKind Kind { get; init; }
 
-    /// <summary>How it is computed, for people; empty: it is a column.</summary>
+    /// <summary>A human-readable description of how the feature is computed; empty if it is a source column.</summary>
     [Id(2)]
     public string Text { get; init; } = "";
 }

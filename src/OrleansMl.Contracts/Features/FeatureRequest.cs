@@ -1,19 +1,19 @@
 namespace OrleansMl.Contracts.Features;
 
-/// <summary>Asks for features of some keys.</summary>
+/// <summary>A request for the feature values of some entities.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureRequest")]
 public sealed record FeatureRequest
 {
-    /// <summary>Which: <c>view</c> for all of a view's, or <c>view:feature</c>; either with a version, <c>view@2</c>.</summary>
+    /// <summary>The features: <c>view</c> for all features of a view, or <c>view:feature</c>. Either form accepts a version, as in <c>view@2</c>.</summary>
     [Id(0)]
     public required IReadOnlyList<string> Features { get; init; }
 
-    /// <summary>Whose: the keys' values by their names, a mapping each.</summary>
+    /// <summary>The entities, each as a map from key name to key value.</summary>
     [Id(1)]
     public required IReadOnlyList<IReadOnlyDictionary<string, string>> Rows { get; init; }
 
-    /// <summary>As they were known at this moment; null: now.</summary>
+    /// <summary>The point in time at which to read the values; null for the current time.</summary>
     [Id(2)]
     public DateTimeOffset? At { get; init; }
 }

@@ -5,15 +5,15 @@ namespace OrleansMl.Contracts.Features;
 [Alias("oml.FeatureViewSnapshot")]
 public sealed record FeatureViewSnapshot
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The view's name.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The version; a change of what it gives makes the next one.</summary>
+    /// <summary>The version number. A change to the view's features creates the next version.</summary>
     [Id(1)]
     public required int Version { get; init; }
 
-    /// <summary>All versions that are there, oldest first.</summary>
+    /// <summary>All existing versions, oldest first.</summary>
     [Id(2)]
     public IReadOnlyList<int> Versions { get; init; } = [];
 
@@ -21,23 +21,23 @@ public sealed record FeatureViewSnapshot
     [Id(3)]
     public required string Document { get; init; }
 
-    /// <summary>What the values are.</summary>
+    /// <summary>The view's description.</summary>
     [Id(4)]
     public string Description { get; init; } = "";
 
-    /// <summary>Who looks after it.</summary>
+    /// <summary>The view's owner.</summary>
     [Id(5)]
     public string Owner { get; init; } = "";
 
-    /// <summary>Where they come from: <c>dataset carriers</c>, <c>topic clicks</c>, <c>view …</c>, <c>model …</c>.</summary>
+    /// <summary>The source of the values: <c>dataset carriers</c>, <c>topic clicks</c>, <c>view …</c>, <c>model …</c>.</summary>
     [Id(6)]
     public string Source { get; init; } = "";
 
-    /// <summary>Columns that say whose values they are.</summary>
+    /// <summary>The entity key columns.</summary>
     [Id(7)]
     public IReadOnlyList<string> Keys { get; init; } = [];
 
-    /// <summary>What it gives.</summary>
+    /// <summary>The view's features.</summary>
     [Id(8)]
     public IReadOnlyList<FeatureDescription> Features { get; init; } = [];
 
@@ -45,15 +45,15 @@ public sealed record FeatureViewSnapshot
     [Id(9)]
     public DateTimeOffset SavedAt { get; init; }
 
-    /// <summary>By whom.</summary>
+    /// <summary>The caller who saved the version.</summary>
     [Id(10)]
     public string SavedBy { get; init; } = "";
 
-    /// <summary>The version of the view or model that it is computed of, as it was when it was saved; null: its values are a table's.</summary>
+    /// <summary>The version of the source view or model, resolved when this version was saved; null if the source is a table.</summary>
     [Id(12)]
     public string? Of { get; init; }
 
-    /// <summary>What answers are given from; null: it is not published yet, or computed when it is asked for.</summary>
+    /// <summary>The data from which requests are served; null if the view is not published yet or is computed on demand.</summary>
     [Id(11)]
     public PublishedFeatures? Published { get; init; }
 }

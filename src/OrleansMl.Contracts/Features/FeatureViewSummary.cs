@@ -1,27 +1,27 @@
 namespace OrleansMl.Contracts.Features;
 
-/// <summary>A feature view in a list: the catalogue's summary, JSON by <see cref="ContractsJson"/>.</summary>
+/// <summary>A feature view's summary in the catalogue, serialized with <see cref="ContractsJson"/>.</summary>
 public sealed record FeatureViewSummary
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The view's name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Its newest version.</summary>
+    /// <summary>The latest version.</summary>
     public required int Version { get; init; }
 
-    /// <summary>What the values are.</summary>
+    /// <summary>The view's description.</summary>
     public string Description { get; init; } = "";
 
-    /// <summary>Who looks after it.</summary>
+    /// <summary>The view's owner.</summary>
     public string Owner { get; init; } = "";
 
-    /// <summary>Where they come from.</summary>
+    /// <summary>The source of the values.</summary>
     public string Source { get; init; } = "";
 
-    /// <summary>Columns that say whose values they are.</summary>
+    /// <summary>The entity key columns.</summary>
     public IReadOnlyList<string> Keys { get; init; } = [];
 
-    /// <summary>Names of what it gives.</summary>
+    /// <summary>The names of the view's features.</summary>
     public IReadOnlyList<string> Features { get; init; } = [];
 
     /// <summary>When the version was saved.</summary>

@@ -3,17 +3,17 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Features;
 
-/// <summary>A feature view by its name: values by key and time, computed once, the same for training and for answers.</summary>
+/// <summary>A feature view, keyed by name: values by entity key and time, computed once and shared by training and serving.</summary>
 [Alias("oml.IFeatureViewGrain")]
 [ClientAccess(Permission.None)]
 public interface IFeatureViewGrain : IGrainWithStringKey
 {
-    /// <summary>Makes the view, or changes it; durable when this returns. What it gives is published soon after.</summary>
-    /// <param name="document">The view, YAML or JSON.</param>
-    /// <param name="by">Who asks.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="InvalidInputException">The document is wrong, or doesn't fit its source.</exception>
-    /// <exception cref="NotFoundException">Its source isn't there.</exception>
+    /// <summary>Creates or updates the view; the change is durable when this returns. Its features are published shortly afterwards.</summary>
+    /// <param name="document">The view's definition, YAML or JSON.</param>
+    /// <param name="by">The caller's name.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidInputException">The document is invalid or does not match its source.</exception>
+    /// <exception cref="NotFoundException">The source does not exist.</exception>
     [Alias("Save")]
     [ClientAccess(Permission.Train, ClientScope.None, Action = "feature.save", Kind = "feature")]
     Task<FeatureViewSnapshot> SaveAsync(
@@ -22,22 +22,22 @@ public interface IFeatureViewGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>A version (null: the newest), or null when there is none.</summary>
+    /// <summary>Returns a version (null for the latest), or null if it does not exist.</summary>
     [AlwaysInterleave]
     [Alias("Get")]
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.None)]
     Task<FeatureViewSnapshot?> GetAsync(int? version, CancellationToken cancellationToken);
 
-    /// <summary>Features of some keys, of this view and of others; on the silo where the grain is.</summary>
-    /// <exception cref="InvalidInputException">A feature or key isn't there.</exception>
-    /// <exception cref="UnavailableException">A view isn't published yet.</exception>
+    /// <summary>Reads feature values of some entities from this view and other views, on the silo that hosts the grain.</summary>
+    /// <exception cref="InvalidInputException">A feature or key does not exist.</exception>
+    /// <exception cref="UnavailableException">A view is not published yet.</exception>
     [AlwaysInterleave]
     [Alias("Read")]
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.None)]
     Task<FeatureResponse> ReadAsync(FeatureRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Deletes the view; nothing happens when there is none.</summary>
-    /// <exception cref="ConflictException">A model that is served, or another view, needs it.</exception>
+    /// <summary>Deletes the view; does nothing if it does not exist.</summary>
+    /// <exception cref="ConflictException">A served model or another view depends on the view.</exception>
     [Alias("Delete")]
     [ClientAccess(
         Permission.Operate,

@@ -1,27 +1,27 @@
 namespace OrleansMl.Contracts.Features;
 
-/// <summary>What a view's answers are given from.</summary>
+/// <summary>The published data from which a feature view is served.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PublishedFeatures")]
 public sealed record PublishedFeatures
 {
-    /// <summary>The snapshot that it came with; answers name the newest of all views.</summary>
+    /// <summary>The snapshot in which the data was published. Responses report the latest snapshot across all views.</summary>
     [Id(0)]
     public required long Snapshot { get; init; }
 
-    /// <summary>The dataset's version, <c>name@version</c>; a topic's newer events count, too.</summary>
+    /// <summary>The dataset version, <c>name@version</c>. For a topic, newer events are also included.</summary>
     [Id(1)]
     public string Dataset { get; init; } = "";
 
-    /// <summary>When it was published.</summary>
+    /// <summary>When the data was published.</summary>
     [Id(2)]
     public DateTimeOffset At { get; init; }
 
-    /// <summary>Keys with values.</summary>
+    /// <summary>The number of entity keys with values.</summary>
     [Id(3)]
     public long Keys { get; init; }
 
-    /// <summary>Rows that they come from.</summary>
+    /// <summary>The number of source rows.</summary>
     [Id(4)]
     public long Rows { get; init; }
 
@@ -29,15 +29,15 @@ public sealed record PublishedFeatures
     [Id(5)]
     public long Bytes { get; init; }
 
-    /// <summary>The newest row's moment; null: there is none.</summary>
+    /// <summary>The timestamp of the latest row; null if there is none.</summary>
     [Id(6)]
     public DateTimeOffset? Newest { get; init; }
 
-    /// <summary>Since when nothing new came for longer than the view says it may; null: it is fresh, or doesn't say.</summary>
+    /// <summary>When the view became stale by receiving no new data within its freshness limit; null if it is fresh or has no limit.</summary>
     [Id(7)]
     public DateTimeOffset? StaleSince { get; init; }
 
-    /// <summary>Why the newest data couldn't be published; null: it was.</summary>
+    /// <summary>The error that prevented the latest data from being published; null if it was published.</summary>
     [Id(8)]
     public string? Error { get; init; }
 

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Flows;
 
-/// <summary>The ask to run a flow for what was before it: versions of a dataset, or times of its schedule.</summary>
+/// <summary>A request to run a flow for past dataset versions or schedule times.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FlowBackfill")]
 public sealed record FlowBackfill
 {
-    /// <summary>A dataset whose versions are causes; null: times are.</summary>
+    /// <summary>The dataset whose versions trigger the runs; null uses schedule times.</summary>
     [Id(0)]
     public string? Dataset { get; init; }
 
@@ -17,15 +17,15 @@ public sealed record FlowBackfill
     [Id(2)]
     public int? LastVersion { get; init; }
 
-    /// <summary>The first time.</summary>
+    /// <summary>The start of the time range.</summary>
     [Id(3)]
     public DateTimeOffset? From { get; init; }
 
-    /// <summary>The last time; null: now.</summary>
+    /// <summary>The end of the time range; null for the current time.</summary>
     [Id(4)]
     public DateTimeOffset? Until { get; init; }
 
-    /// <summary>Runs at a time.</summary>
+    /// <summary>The maximum number of concurrent runs.</summary>
     [Id(5)]
     public int Parallel { get; init; } = 1;
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Flows;
 
-/// <summary>What a flow would do.</summary>
+/// <summary>The result of checking a flow without running it.</summary>
 public sealed record FlowCheck
 {
-    /// <summary>Its steps in an order in which they can be done, each with what it waits for.</summary>
+    /// <summary>The steps in a valid execution order, each with its dependencies.</summary>
     public required IReadOnlyDictionary<string, IReadOnlyList<string>> Steps { get; init; }
 
-    /// <summary>The next times at which it runs.</summary>
+    /// <summary>The next scheduled run times.</summary>
     public IReadOnlyList<DateTimeOffset> Next { get; init; } = [];
 }

@@ -1,17 +1,17 @@
 namespace OrleansMl.Contracts.Flows;
 
-/// <summary>How far a flow's run is, and what came of it.</summary>
+/// <summary>The progress and results of a flow run.</summary>
 public sealed record FlowRun
 {
     /// <summary>The flow.</summary>
     public required string Flow { get; init; }
 
-    /// <summary>Its revision.</summary>
+    /// <summary>The flow's revision.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>What it runs for: a time, <c>data/parcels@3</c>, <c>by hand</c>.</summary>
+    /// <summary>The run's trigger: a schedule time, <c>data/parcels@3</c> or <c>by hand</c>.</summary>
     public required string Cause { get; init; }
 
-    /// <summary>Its steps, in the document's order.</summary>
+    /// <summary>The steps, in document order.</summary>
     public IReadOnlyList<FlowStep> Steps { get; init; } = [];
 }

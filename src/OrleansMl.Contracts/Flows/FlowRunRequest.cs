@@ -2,18 +2,18 @@ using System.Text.Json;
 
 namespace OrleansMl.Contracts.Flows;
 
-/// <summary>The ask to run a flow by hand.</summary>
+/// <summary>A request to run a flow manually.</summary>
 public sealed record FlowRunRequest
 {
-    /// <summary>Values in place of the document's.</summary>
+    /// <summary>Values that override the document's values.</summary>
     public IReadOnlyDictionary<string, string>? Values { get; init; }
 
-    /// <summary>An event that it runs for: its <c>id</c>, <c>key</c>, <c>type</c> and <c>data</c>.</summary>
+    /// <summary>The triggering event, with its <c>id</c>, <c>key</c>, <c>type</c> and <c>data</c>.</summary>
     public JsonElement? Event { get; init; }
 
-    /// <summary>A step from which it begins anew: with those that need it; the others' results are the earlier run's.</summary>
+    /// <summary>The step to rerun, together with the steps that depend on it. The other steps reuse the earlier run's results.</summary>
     public string? From { get; init; }
 
-    /// <summary>The earlier run; null: the newest.</summary>
+    /// <summary>The earlier run; null for the latest.</summary>
     public string? Of { get; init; }
 }

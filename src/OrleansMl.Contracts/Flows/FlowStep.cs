@@ -5,30 +5,30 @@ namespace OrleansMl.Contracts.Flows;
 /// <summary>A step of a flow's run.</summary>
 public sealed record FlowStep
 {
-    /// <summary>Its name; of one that is done for each item of a list, with the item's place behind it: <c>score[2]</c>.</summary>
+    /// <summary>The step's name. A step that runs for each item of a list has the item's index appended: <c>score[2]</c>.</summary>
     public required string Name { get; init; }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The step's phase.</summary>
     public FlowStepPhase Phase { get; init; }
 
-    /// <summary>What does it: <c>work/ID</c>, <c>run/ID</c>, <c>job/ID</c>.</summary>
+    /// <summary>The task, training run or scoring job that executes the step: <c>work/ID</c>, <c>run/ID</c> or <c>job/ID</c>.</summary>
     public string? By { get; init; }
 
-    /// <summary>Whether the same was done before, so that its result was only looked up.</summary>
+    /// <summary>Whether the result was reused from an identical earlier execution.</summary>
     public bool WasThere { get; init; }
 
-    /// <summary>What came of it, as later steps may name it.</summary>
+    /// <summary>The step's result, which later steps can reference.</summary>
     public JsonElement? Result { get; init; }
 
-    /// <summary>Why it failed, was refused or was skipped, or what else is to be said of it.</summary>
+    /// <summary>The reason why the step failed, was rejected or was skipped, or another note about it.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Tries that failed.</summary>
+    /// <summary>The number of failed attempts.</summary>
     public int Tries { get; init; }
 
-    /// <summary>When it began.</summary>
+    /// <summary>When the step started.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>When it ended.</summary>
+    /// <summary>When the step ended.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 }

@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Flows;
 
-/// <summary>How far a flow's step is; from <see cref="Succeeded"/> on it has ended.</summary>
+/// <summary>The phase of a flow step. <see cref="Succeeded"/> and later values are terminal.</summary>
 public enum FlowStepPhase
 {
-    /// <summary>Waits for others, or for its turn.</summary>
+    /// <summary>Waiting for other steps or for its turn to run.</summary>
     Waiting = 0,
 
-    /// <summary>Is being done.</summary>
+    /// <summary>The step is running.</summary>
     Running = 1,
 
-    /// <summary>Is done.</summary>
+    /// <summary>The step succeeded.</summary>
     Succeeded = 2,
 
-    /// <summary>Was not to be done: its condition didn't hold, or what it waited for came to something else.</summary>
+    /// <summary>The step did not run: its condition was false, or a dependency did not have the required outcome.</summary>
     Skipped = 3,
 
-    /// <summary>Found a reason why nothing must follow from it, such as rows that can't be right.</summary>
+    /// <summary>The step found a reason to stop dependent steps, such as invalid rows.</summary>
     Refused = 4,
 
-    /// <summary>Could not be done.</summary>
+    /// <summary>The step failed.</summary>
     Failed = 5,
 }

@@ -2,24 +2,24 @@ using OrleansMl.Contracts.Serving.Schedules;
 
 namespace OrleansMl.Contracts.Flows;
 
-/// <summary>A flow in a list: the catalogue's summary, JSON by <see cref="ContractsJson"/>.</summary>
+/// <summary>A flow's summary in the catalogue, serialized with <see cref="ContractsJson"/>.</summary>
 public sealed record FlowSummary
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The flow's name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Whether nothing begins by itself.</summary>
+    /// <summary>Whether the flow is paused, so that no run starts automatically.</summary>
     public bool IsPaused { get; init; }
 
-    /// <summary>The next time at which it runs; null: it doesn't go by the clock.</summary>
+    /// <summary>The next scheduled run time; null if the flow does not run on a schedule.</summary>
     public DateTimeOffset? Next { get; init; }
 
-    /// <summary>What else it waits for.</summary>
+    /// <summary>The triggers other than the schedule.</summary>
     public IReadOnlyList<string> Awaited { get; init; } = [];
 
-    /// <summary>What became of the newest cause.</summary>
+    /// <summary>The outcome of the latest trigger.</summary>
     public ScheduleFiring? LastFiring { get; init; }
 
-    /// <summary>When it was made.</summary>
+    /// <summary>When the flow was created.</summary>
     public DateTimeOffset CreatedAt { get; init; }
 }

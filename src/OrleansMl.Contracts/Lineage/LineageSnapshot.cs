@@ -1,14 +1,14 @@
 namespace OrleansMl.Contracts.Lineage;
 
-/// <summary>What a thing was made of, and that in turn; or what was made of it.</summary>
+/// <summary>The transitive upstream or downstream lineage of a resource.</summary>
 public sealed record LineageSnapshot
 {
-    /// <summary>The thing.</summary>
+    /// <summary>The resource.</summary>
     public required string Thing { get; init; }
 
     /// <summary>The steps, nearest first.</summary>
     public required IReadOnlyList<Derivation> Steps { get; init; }
 
-    /// <summary>Whether there are more steps than one answer has.</summary>
+    /// <summary>Whether there are more steps than fit in one response.</summary>
     public bool More { get; init; }
 }

@@ -9,23 +9,23 @@ public sealed record AliasChange
     [Id(0)]
     public required string Alias { get; init; }
 
-    /// <summary>The version that had it.</summary>
+    /// <summary>The version that the alias previously pointed to.</summary>
     [Id(1)]
     public int? From { get; init; }
 
-    /// <summary>The version that has it; null: removed.</summary>
+    /// <summary>The version that the alias was moved to; null if it was removed.</summary>
     [Id(2)]
     public int? To { get; init; }
 
-    /// <summary>When.</summary>
+    /// <summary>When the alias was moved.</summary>
     [Id(3)]
     public DateTimeOffset At { get; init; }
 
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the move.</summary>
     [Id(4)]
     public string Reason { get; init; } = "";
 
-    /// <summary>Who.</summary>
+    /// <summary>The caller who moved the alias.</summary>
     [Id(5)]
     public string By { get; init; } = "";
 }

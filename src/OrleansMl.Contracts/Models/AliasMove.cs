@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>The ask to point an alias somewhere.</summary>
+/// <summary>A request to move or remove an alias.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AliasMove")]
 public sealed record AliasMove
 {
-    /// <summary>Chosen by the caller: the same id gets the first answer again.</summary>
+    /// <summary>An idempotency key chosen by the caller: repeating it returns the original response.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 
@@ -17,15 +17,15 @@ public sealed record AliasMove
     [Id(2)]
     public int? Version { get; init; }
 
-    /// <summary>When given: moved only if the alias points there now (0: nowhere).</summary>
+    /// <summary>If given, the alias moves only if it currently points to this version; 0 means that it must be unset.</summary>
     [Id(3)]
     public int? Expected { get; init; }
 
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the move.</summary>
     [Id(4)]
     public string Reason { get; init; } = "";
 
-    /// <summary>Who.</summary>
+    /// <summary>The caller who made the request.</summary>
     [Id(5)]
     public string By { get; init; } = "";
 }

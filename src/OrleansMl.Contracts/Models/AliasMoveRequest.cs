@@ -1,20 +1,20 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>The HTTP ask to point an alias at a version.</summary>
+/// <summary>The HTTP request to point an alias at a version.</summary>
 public sealed record AliasMoveRequest
 {
     /// <summary>The version's number.</summary>
     public required int Version { get; init; }
 
-    /// <summary>When given: moved only if the alias points there now (0: nowhere).</summary>
+    /// <summary>If given, the alias moves only if it currently points to this version; 0 means that it must be unset.</summary>
     public int? Expected { get; init; }
 
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the move.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Chosen by the caller: the same id gets the first answer again.</summary>
+    /// <summary>An idempotency key chosen by the caller: repeating it returns the original response.</summary>
     public string? CommandId { get; init; }
 
-    /// <summary>Moved even though a serving silo could not load the version.</summary>
+    /// <summary>Whether to move the alias even if a serving silo could not load the version.</summary>
     public bool Force { get; init; }
 }

@@ -21,7 +21,7 @@ public sealed record DecisionThreshold
     [Id(3)]
     public required string Reason { get; init; }
 
-    /// <summary>Why the value does not do what the configuration asked for, or cannot be trusted; null when all is well.</summary>
+    /// <summary>The reason why the threshold misses the configured target or is unreliable; null if there is no problem.</summary>
     [Id(4)]
     public string? Warning { get; init; }
 }

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>A model by its name: its versions' numbers and its aliases.</summary>
+/// <summary>A model with its version numbers and aliases, keyed by name.</summary>
 [Alias("oml.IModelGrain")]
 [ClientAccess(Permission.None)]
 public interface IModelGrain : IGrainWithStringKey
@@ -14,17 +14,17 @@ public interface IModelGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>The model, or null when there is none of this name.</summary>
+    /// <summary>Returns the model, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Key)]
     [Alias("Get")]
     Task<ModelSnapshot?> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>A version by number, or null.</summary>
+    /// <summary>Returns a version by number, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Key)]
     [Alias("GetVersion")]
     Task<ModelVersionSnapshot?> GetVersionAsync(int version, CancellationToken cancellationToken);
 
-    /// <summary>The number behind <c>latest</c>, an alias or a number as text; null when there is none. An empty text is <c>champion</c> if that alias exists, else the newest.</summary>
+    /// <summary>Resolves <c>latest</c>, an alias or a numeric string to a version number; returns null if there is no match. An empty string resolves to <c>champion</c> if that alias exists, otherwise to the latest version.</summary>
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Key)]
     [Alias("Resolve")]
     Task<int?> ResolveAsync(string reference, CancellationToken cancellationToken);
@@ -37,13 +37,13 @@ public interface IModelGrain : IGrainWithStringKey
     Task<ModelSnapshot> MoveAliasAsync(AliasMove move, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Keeps calls without a version with the version that answers them now, under the alias <c>champion</c>: newer ones no longer get them by being
-    /// the newest. Nothing happens where that is so already, or there is no version yet.
+    /// Points the alias <c>champion</c> at the version that currently serves requests without a version, so that newer versions no longer receive
+    /// them automatically. Does nothing if that is already the case or the model has no version.
     /// </summary>
     [Alias("KeepChampion")]
     Task KeepChampionAsync(string reason, string by, CancellationToken cancellationToken);
 
-    /// <summary>Sets who decides about its versions.</summary>
+    /// <summary>Sets the model's review rules.</summary>
     /// <exception cref="NotFoundException">No such model.</exception>
     [Alias("SetReview")]
     Task<ModelSnapshot> SetReviewAsync(
@@ -52,7 +52,7 @@ public interface IModelGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Proposes a version for the alias <c>champion</c>. One that waits or is approved already stays so.</summary>
+    /// <summary>Proposes a version for the alias <c>champion</c>. A pending or approved proposal is left unchanged.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     [Alias("Propose")]
     Task<ModelSnapshot> ProposeAsync(
@@ -62,9 +62,9 @@ public interface IModelGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Approves a proposed version or declines it. The alias doesn't move by this.</summary>
+    /// <summary>Approves or declines a proposed version, without moving the alias.</summary>
     /// <exception cref="NotFoundException">The version was not proposed.</exception>
-    /// <exception cref="ConflictException">It is not for the caller to decide, or was decided otherwise.</exception>
+    /// <exception cref="ConflictException">The caller may not decide, or a different decision was already made.</exception>
     [Alias("Decide")]
     Task<ModelSnapshot> DecideAsync(
         int version,

@@ -7,11 +7,11 @@ namespace OrleansMl.Contracts.Models;
 [ClientAccess(Permission.None)]
 public interface IModelVersionGrain : IGrainWithStringKey
 {
-    /// <summary>Writes the record; the same again does nothing.</summary>
+    /// <summary>Writes the record; repeating the call has no effect.</summary>
     [Alias("Create")]
     Task CreateAsync(ModelVersionSnapshot version, CancellationToken cancellationToken);
 
-    /// <summary>The record, or null.</summary>
+    /// <summary>Returns the record, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Key)]
     [Alias("Get")]
     Task<ModelVersionSnapshot?> GetAsync(CancellationToken cancellationToken);

@@ -1,12 +1,12 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>Two versions of a model on the same rows.</summary>
+/// <summary>A comparison of two model versions on the same rows.</summary>
 public sealed record ModelComparison
 {
     /// <summary>The version.</summary>
     public required ModelVersionId Model { get; init; }
 
-    /// <summary>What it is compared with; null: there is nothing yet.</summary>
+    /// <summary>The version to compare with; null if there is none yet.</summary>
     public ModelVersionId? Against { get; init; }
 
     /// <summary>How the rows got the features of <see cref="Model"/>; null: it uses no feature view.</summary>
@@ -21,12 +21,12 @@ public sealed record ModelComparison
     /// <summary>The same for the version that it is compared with.</summary>
     public IReadOnlyList<Serving.Jobs.ImputedColumn>? AgainstImputed { get; init; }
 
-    /// <summary>Whose rows.</summary>
+    /// <summary>The dataset version that the rows come from.</summary>
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
-    /// <summary>Rows that the other one answers and this version does not; they are in no slice.</summary>
+    /// <summary>The number of rows that the other version can score but this version cannot. They are excluded from all slices.</summary>
     public long Unanswered { get; init; }
 
-    /// <summary>For each output all rows first, then the slices.</summary>
+    /// <summary>The scores of each output: first on all rows, then on each slice.</summary>
     public required IReadOnlyList<SliceScore> Slices { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>What a model's versions can, on the rows that each version of their dataset brought: what new data did, and what was forgotten.</summary>
+/// <summary>The scores of a model's versions on the rows added by each dataset version, showing the effect of new data and any forgetting.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelHistory")]
 public sealed record ModelHistory
@@ -9,7 +9,7 @@ public sealed record ModelHistory
     [Id(0)]
     public required string Model { get; init; }
 
-    /// <summary>The score that is compared: the first output's accuracy, or r2 of a number.</summary>
+    /// <summary>The compared metric: the first output's accuracy, or r2 for a numeric output.</summary>
     [Id(1)]
     public required string Metric { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>What one version can.</summary>
+/// <summary>The scores of one model version.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelHistoryVersion")]
 public sealed record ModelHistoryVersion
@@ -9,11 +9,11 @@ public sealed record ModelHistoryVersion
     [Id(0)]
     public required int Version { get; init; }
 
-    /// <summary>The version that its training went on from.</summary>
+    /// <summary>The version from which training was warm-started.</summary>
     [Id(1)]
     public ModelVersionId? Parent { get; init; }
 
-    /// <summary>What it was trained on.</summary>
+    /// <summary>The dataset version that the model was trained on.</summary>
     [Id(2)]
     public Datasets.DatasetVersionId? Dataset { get; init; }
 
@@ -21,15 +21,15 @@ public sealed record ModelHistoryVersion
     [Id(3)]
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>Its score on all rows that judge it.</summary>
+    /// <summary>The score on all evaluation rows.</summary>
     [Id(4)]
     public double? Score { get; init; }
 
-    /// <summary>By how much it is worse than its parent on the rows that the parent knew.</summary>
+    /// <summary>The drop in score relative to the parent, on the rows that the parent already knew.</summary>
     [Id(5)]
     public double? Forgetting { get; init; }
 
-    /// <summary>Its scores by the dataset versions that brought the rows, with those of its parent.</summary>
+    /// <summary>The scores of this version and its parent, grouped by the dataset versions that added the rows.</summary>
     [Id(6)]
     public IReadOnlyList<Training.EvaluationPart> Parts { get; init; } = [];
 }

@@ -1,27 +1,27 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>Where a version comes from.</summary>
+/// <summary>The origin of a model version.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelLineage")]
 public sealed record ModelLineage
 {
-    /// <summary>Trained on.</summary>
+    /// <summary>The dataset version that the model was trained on.</summary>
     [Id(0)]
     public Datasets.DatasetVersionId? Dataset { get; init; }
 
-    /// <summary>Trained by.</summary>
+    /// <summary>The training run that produced the version.</summary>
     [Id(1)]
     public Training.TrainingRunId? Run { get; init; }
 
-    /// <summary>The attempt of it.</summary>
+    /// <summary>The attempt of that run.</summary>
     [Id(2)]
     public int? Attempt { get; init; }
 
-    /// <summary>The YAML it was trained with.</summary>
+    /// <summary>The training configuration, as YAML.</summary>
     [Id(3)]
     public string? Config { get; init; }
 
-    /// <summary>The version that training went on from.</summary>
+    /// <summary>The version from which training was warm-started.</summary>
     [Id(4)]
     public ModelVersionId? Parent { get; init; }
 
@@ -29,7 +29,7 @@ public sealed record ModelLineage
     [Id(5)]
     public string? Source { get; init; }
 
-    /// <summary>Whether the data decided what <see cref="Config"/> leaves open; else it was as release 0.1.0 has it.</summary>
+    /// <summary>Whether settings omitted from <see cref="Config"/> were inferred from the data; otherwise the defaults of release 0.1.0 applied.</summary>
     [Id(6)]
     public bool DataDecides { get; init; }
 

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>The ask to register a version; its files are already in the artifact store.</summary>
+/// <summary>A request to register a version whose files are already in the artifact store.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelRegistration")]
 public sealed record ModelRegistration
 {
-    /// <summary>Chosen by the caller: the same id gets the first answer again.</summary>
+    /// <summary>An idempotency key chosen by the caller: repeating it returns the original response.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 
@@ -13,23 +13,23 @@ public sealed record ModelRegistration
     [Id(1)]
     public required Artifacts.ArtifactId Onnx { get; init; }
 
-    /// <summary>Weights to go on training from, safetensors.</summary>
+    /// <summary>The weights for further training, in safetensors format.</summary>
     [Id(2)]
     public Artifacts.ArtifactId? Weights { get; init; }
 
-    /// <summary>What it takes and gives.</summary>
+    /// <summary>The model's inputs and outputs.</summary>
     [Id(3)]
     public required ModelSignature Signature { get; init; }
 
-    /// <summary>Where it comes from.</summary>
+    /// <summary>The version's origin.</summary>
     [Id(4)]
     public required ModelLineage Lineage { get; init; }
 
-    /// <summary>Scores.</summary>
+    /// <summary>The evaluation results.</summary>
     [Id(5)]
     public IReadOnlyList<Training.Evaluation> Evaluations { get; init; } = [];
 
-    /// <summary>Conditions, all of which move the alias; none: it stays.</summary>
+    /// <summary>The conditions that must all hold for the alias to move. If empty, the alias does not move.</summary>
     [Id(6)]
     public IReadOnlyList<string> PromotionRules { get; init; } = [];
 
@@ -37,27 +37,27 @@ public sealed record ModelRegistration
     [Id(7)]
     public string PromotionAlias { get; init; } = "champion";
 
-    /// <summary>Who asked.</summary>
+    /// <summary>The caller who made the request.</summary>
     [Id(8)]
     public string RegisteredBy { get; init; } = "";
 
-    /// <summary>For a pipeline: its document, of which <see cref="Onnx"/> names the bytes. A model's versions are all pipelines or none is.</summary>
+    /// <summary>For a pipeline: its document, whose bytes <see cref="Onnx"/> identifies. A model's versions are either all pipelines or all ordinary models.</summary>
     [Id(9)]
     public string? Pipeline { get; init; }
 
-    /// <summary>When given: registered only if this is the newest version now; 0: there is none.</summary>
+    /// <summary>If given, the version is registered only if this is the current latest version; 0 means that no version may exist.</summary>
     [Id(10)]
     public int? ExpectedLatest { get; init; }
 
-    /// <summary>Inputs with the outputs that the trained model itself gave for them: what a silo compares before it serves the version. Imported versions have none.</summary>
+    /// <summary>The golden sample: inputs with the trained model's own outputs, which a silo verifies before serving the version. Imported versions have none.</summary>
     [Id(11)]
     public Artifacts.ArtifactId? Golden { get; init; }
 
-    /// <summary>What people should know of the version, a sentence each.</summary>
+    /// <summary>Notes about the version, one sentence each.</summary>
     [Id(12)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>Of an imported version: why its calls never run together, as it was found when the version was registered; empty: they may. Null: it was not tried then, and every silo that loads the version tries it.</summary>
+    /// <summary>For an imported version: the reason, found at registration, why its requests cannot be batched; empty if they can. Null if this was not checked at registration; each silo then checks on load.</summary>
     [Id(13)]
     public string? Unbatched { get; init; }
 

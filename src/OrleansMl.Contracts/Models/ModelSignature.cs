@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>What a model takes and gives.</summary>
+/// <summary>The inputs and outputs of a model.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelSignature")]
 public sealed record ModelSignature
 {
-    /// <summary>Inputs, raw features.</summary>
+    /// <summary>The inputs, as raw features.</summary>
     [Id(0)]
     public required IReadOnlyList<TensorSignature> Inputs { get; init; }
 
@@ -13,7 +13,7 @@ public sealed record ModelSignature
     [Id(1)]
     public required IReadOnlyList<TensorSignature> Outputs { get; init; }
 
-    /// <summary>Labels by class index, for a model that classifies.</summary>
+    /// <summary>The labels by class index, for a classifier.</summary>
     [Id(2)]
     public IReadOnlyList<string> ClassLabels { get; init; } = [];
 

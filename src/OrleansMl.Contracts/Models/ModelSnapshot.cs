@@ -1,21 +1,21 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>What readers get of a model.</summary>
+/// <summary>The current state of a model.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelSnapshot")]
 public sealed record ModelSnapshot
 {
     private const string Champion = "champion";
 
-    /// <summary>Its name.</summary>
+    /// <summary>The model's name.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>Newest version.</summary>
+    /// <summary>The latest version.</summary>
     [Id(1)]
     public required int LatestVersion { get; init; }
 
-    /// <summary>Alias to version.</summary>
+    /// <summary>The version of each alias.</summary>
     [Id(2)]
     public required IReadOnlyDictionary<string, int> Aliases { get; init; }
 
@@ -31,11 +31,11 @@ public sealed record ModelSnapshot
     [Id(5)]
     public bool IsPipeline { get; init; }
 
-    /// <summary>The newest version that takes the calls that come without one, where the very newest does not: what <c>latest</c> means in a traffic section. Null: the newest.</summary>
+    /// <summary>The newest version that serves requests without a version, if that is not the latest version. It is the meaning of <c>latest</c> in a traffic section. Null means the latest version.</summary>
     [Id(6)]
     public int? Shared { get; init; }
 
-    /// <summary>Who decides about its versions.</summary>
+    /// <summary>The rules for approving the model's versions.</summary>
     [Id(7)]
     public ReviewRules Review { get; init; } = new();
 
@@ -43,7 +43,7 @@ public sealed record ModelSnapshot
     [Id(8)]
     public IReadOnlyList<VersionProposal> Proposals { get; init; } = [];
 
-    /// <summary>Where a version is on its way.</summary>
+    /// <summary>Returns the review stage of a version.</summary>
     public VersionStage StageOf(int version) =>
         Aliases.GetValueOrDefault(Champion) == version ? VersionStage.Production
         : Proposals.Any(proposal => proposal.Version == version && proposal.IsApproved != false)
@@ -52,7 +52,7 @@ public sealed record ModelSnapshot
         : WasChampion(version) ? VersionStage.Retired
         : VersionStage.Experiment;
 
-    /// <summary>Whether a version may have the alias <c>champion</c>: it was approved, or has had it.</summary>
+    /// <summary>Checks whether a version may receive the alias <c>champion</c>: it was approved or has had the alias before.</summary>
     public bool MayServe(int version) =>
         !Review.IsRequired
         || WasChampion(version)

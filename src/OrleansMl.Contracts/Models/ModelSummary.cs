@@ -1,15 +1,15 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>A model in a list: the catalogue's summary, JSON by <see cref="ContractsJson"/>.</summary>
+/// <summary>A model's summary in the catalogue, serialized with <see cref="ContractsJson"/>.</summary>
 public sealed record ModelSummary
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The model's name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Newest version.</summary>
+    /// <summary>The latest version.</summary>
     public required int LatestVersion { get; init; }
 
-    /// <summary>Alias to version.</summary>
+    /// <summary>The version of each alias.</summary>
     public required IReadOnlyDictionary<string, int> Aliases { get; init; }
 
     /// <summary>When its first version was registered.</summary>

@@ -9,8 +9,8 @@ namespace OrleansMl.Contracts.Models;
 [JsonConverter(typeof(ParsableJsonConverter<ModelVersionId>))]
 public readonly record struct ModelVersionId : IParsable<ModelVersionId>
 {
-    /// <summary>Makes an id of a valid name and a version of 1 or more.</summary>
-    /// <exception cref="FormatException">The name breaks <see cref="ResourceName"/>'s rules or the version is below 1.</exception>
+    /// <summary>Creates an id from a valid name and a version of 1 or more.</summary>
+    /// <exception cref="FormatException">The name violates the rules of <see cref="ResourceName"/>, or the version is below 1.</exception>
     public ModelVersionId(string name, int version)
     {
         Name = ResourceName.Check(name, "model");
@@ -25,8 +25,8 @@ public readonly record struct ModelVersionId : IParsable<ModelVersionId>
     [Id(1)]
     public int Version { get; }
 
-    /// <summary>Reads <c>name@version</c>.</summary>
-    /// <exception cref="FormatException">The text is not of that form.</exception>
+    /// <summary>Parses <c>name@version</c>.</summary>
+    /// <exception cref="FormatException">The string has another format.</exception>
     public static ModelVersionId Parse(string s, IFormatProvider? provider = null) =>
         TryParse(s, provider, out var id)
             ? id
@@ -34,7 +34,7 @@ public readonly record struct ModelVersionId : IParsable<ModelVersionId>
                 $"'{s}' is not a model version: expected name@version, for example churn@7."
             );
 
-    /// <summary>Reads <c>name@version</c>; false when the text is not of that form.</summary>
+    /// <summary>Parses <c>name@version</c>; returns false if the string has another format.</summary>
     public static bool TryParse(
         [NotNullWhen(true)] string? s,
         IFormatProvider? provider,

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>What readers get of a version.</summary>
+/// <summary>The record of a model version.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelVersionSnapshot")]
 public sealed record ModelVersionSnapshot
@@ -13,23 +13,23 @@ public sealed record ModelVersionSnapshot
     [Id(1)]
     public required Artifacts.ArtifactId Onnx { get; init; }
 
-    /// <summary>Weights to go on training from.</summary>
+    /// <summary>The weights for further training, in safetensors format.</summary>
     [Id(2)]
     public Artifacts.ArtifactId? Weights { get; init; }
 
-    /// <summary>What it takes and gives.</summary>
+    /// <summary>The model's inputs and outputs.</summary>
     [Id(3)]
     public required ModelSignature Signature { get; init; }
 
-    /// <summary>Where it comes from.</summary>
+    /// <summary>The version's origin.</summary>
     [Id(4)]
     public required ModelLineage Lineage { get; init; }
 
-    /// <summary>Scores.</summary>
+    /// <summary>The evaluation results.</summary>
     [Id(5)]
     public IReadOnlyList<Training.Evaluation> Evaluations { get; init; } = [];
 
-    /// <summary>Whether it took an alias when it was registered.</summary>
+    /// <summary>The promotion decision made when the version was registered.</summary>
     [Id(6)]
     public Training.PromotionDecision? Promotion { get; init; }
 
@@ -37,23 +37,23 @@ public sealed record ModelVersionSnapshot
     [Id(7)]
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>Who asked.</summary>
+    /// <summary>The caller who made the request.</summary>
     [Id(8)]
     public string RegisteredBy { get; init; } = "";
 
-    /// <summary>For a pipeline: its document, YAML or JSON; <see cref="Onnx"/> names its bytes. Null for a model of its own.</summary>
+    /// <summary>For a pipeline: its document, YAML or JSON, whose bytes <see cref="Onnx"/> identifies. Null for an ordinary model.</summary>
     [Id(9)]
     public string? Pipeline { get; init; }
 
-    /// <summary>Inputs with the outputs that the trained model itself gave for them: what a silo compares before it serves the version. Imported versions have none.</summary>
+    /// <summary>The golden sample: inputs with the trained model's own outputs, which a silo verifies before serving the version. Imported versions have none.</summary>
     [Id(10)]
     public Artifacts.ArtifactId? Golden { get; init; }
 
-    /// <summary>What people should know of it, a sentence each: those of its training, and an alias that stayed because callers would notice.</summary>
+    /// <summary>Notes about the version, one sentence each: training notes, and any alias that was not moved because callers would be affected.</summary>
     [Id(11)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>Of an imported version: why its calls never run together, as it was found when the version was registered; empty: they may. Null: it was not tried then, and every silo that loads the version tries it.</summary>
+    /// <summary>For an imported version: the reason, found at registration, why its requests cannot be batched; empty if they can. Null if this was not checked at registration; each silo then checks on load.</summary>
     [Id(12)]
     public string? Unbatched { get; init; }
 

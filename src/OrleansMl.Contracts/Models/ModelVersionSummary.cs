@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>A model version in a list: the catalogue's summary, JSON by <see cref="ContractsJson"/>.</summary>
+/// <summary>A model version's summary in the catalogue, serialized with <see cref="ContractsJson"/>.</summary>
 public sealed record ModelVersionSummary
 {
     /// <summary>Name and version.</summary>
@@ -9,10 +9,10 @@ public sealed record ModelVersionSummary
     /// <summary><c>classification</c>, <c>binary</c>, <c>regression</c> or <c>unknown</c>.</summary>
     public required string Task { get; init; }
 
-    /// <summary>Trained on.</summary>
+    /// <summary>The dataset version that the model was trained on.</summary>
     public Datasets.DatasetVersionId? Dataset { get; init; }
 
-    /// <summary>Trained by.</summary>
+    /// <summary>The training run that produced the version.</summary>
     public Training.TrainingRunId? Run { get; init; }
 
     /// <summary>For an import: where the file came from; at most 500 characters.</summary>
@@ -25,12 +25,12 @@ public sealed record ModelVersionSummary
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>Whether it took the alias when it was registered; null without rules.</summary>
+    /// <summary>Whether the version received the alias at registration; null if there were no promotion rules.</summary>
     public bool? Promoted { get; init; }
 
     /// <summary>When it was registered.</summary>
     public required DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>Who asked.</summary>
+    /// <summary>The caller who made the request.</summary>
     public string RegisteredBy { get; init; } = "";
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>What was decided about a version that was to take an alias.</summary>
+/// <summary>The decision on whether to promote a version to an alias.</summary>
 public sealed record PromotedVersion
 {
     /// <summary>The version.</summary>
@@ -9,15 +9,15 @@ public sealed record PromotedVersion
     /// <summary>The alias.</summary>
     public required string Alias { get; init; }
 
-    /// <summary>Whether the version has it now.</summary>
+    /// <summary>Whether the alias now points to the version.</summary>
     public required bool IsPromoted { get; init; }
 
-    /// <summary>Why, with the figures.</summary>
+    /// <summary>The reason for the decision, with the metrics.</summary>
     public required string Reason { get; init; }
 
-    /// <summary>How it did beside the one before; null: it was not compared.</summary>
+    /// <summary>The comparison with the previous version; null if none was made.</summary>
     public ModelComparison? Comparison { get; init; }
 
-    /// <summary>Whether the same versions on the same rows come to the same again.</summary>
+    /// <summary>Whether the decision is reproducible for the same versions and rows.</summary>
     public bool IsLasting { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>The HTTP ask to propose a version, or to decide about one.</summary>
+/// <summary>The HTTP request to propose, approve or decline a version.</summary>
 public sealed record ProposalRequest
 {
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the proposal or decision.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Of an approval: the alias is left where it is, for a canary or a flow to move.</summary>
+    /// <summary>For an approval: whether to leave the alias in place, so that a canary or a flow can move it.</summary>
     public bool KeepsAlias { get; init; }
 }

@@ -2,23 +2,23 @@ using System.Collections.ObjectModel;
 
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>How a model does on some rows, beside another one on the same.</summary>
+/// <summary>A model's scores on a slice of rows, compared with another model's scores on the same rows.</summary>
 public sealed record SliceScore
 {
-    /// <summary>Which rows; <c>all</c>: every one.</summary>
+    /// <summary>The slice; <c>all</c> for all rows.</summary>
     public required string Slice { get; init; }
 
-    /// <summary>Which output, of a model that has several; else null.</summary>
+    /// <summary>The output, for a model with several outputs; otherwise null.</summary>
     public string? Output { get; init; }
 
-    /// <summary>How many.</summary>
+    /// <summary>The number of rows.</summary>
     public required long Rows { get; init; }
 
     /// <summary>The model's metrics.</summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The other's.</summary>
+    /// <summary>The other model's metrics.</summary>
     public IReadOnlyDictionary<string, double> Against { get; init; } =
         new Dictionary<string, double>();
 
@@ -29,15 +29,15 @@ public sealed record SliceScore
         init;
     }
 
-    /// <summary>By how much its mean loss a row is less: the negative logarithm of what came true, of numbers the squared error, of a quantile the pinball loss; null: there is no other.</summary>
+    /// <summary>The reduction in mean loss per row relative to the other model: log loss for classes, squared error for numbers, pinball loss for a quantile. Null if there is no other model.</summary>
     public double? Gain { get; init; }
 
-    /// <summary>What of it chance may bring, at 95 %: a gain beyond is one.</summary>
+    /// <summary>The 95% margin of sampling noise. A gain above it is statistically significant.</summary>
     public double? Noise { get; init; }
 
-    /// <summary>Whether it is better by more than the noise.</summary>
+    /// <summary>Whether the model is significantly better: the gain exceeds the noise.</summary>
     public bool IsBetter => Gain > Noise;
 
-    /// <summary>Whether it is worse by more than the noise.</summary>
+    /// <summary>Whether the model is significantly worse: the negative gain exceeds the noise.</summary>
     public bool IsWorse => -Gain > Noise;
 }

@@ -18,40 +18,40 @@ public sealed record TensorSignature
     public required IReadOnlyList<long> Shape { get; init; }
 
     /// <summary>
-    /// Whether a caller may leave values of this input out: null in JSON; in tensors NaN (FP32, FP64), <see cref="long.MinValue"/> (INT64) or an
-    /// empty text (BYTES). No other datatype, and no output, allows it.
+    /// Whether this input accepts missing values: null in JSON; in tensors NaN (FP32, FP64), <see cref="long.MinValue"/> (INT64) or an
+    /// empty string (BYTES). Other datatypes and outputs never allow missing values.
     /// </summary>
     [Id(3)]
     public bool AllowsMissing { get; init; }
 
-    /// <summary>Of an input or output that was trained here: the data set's column, where it has another name.</summary>
+    /// <summary>For a model trained in OrleansMl: the dataset column of this input or output, if its name differs.</summary>
     [Id(4)]
     public string? Column { get; init; }
 
-    /// <summary>Of an input that was trained here: what its column held, by which texts, files and JSON are read for it; null: go by the datatype.</summary>
+    /// <summary>For a model trained in OrleansMl: the type of the input's column, which determines how strings, files and JSON are parsed; null uses the datatype.</summary>
     [Id(5)]
     public Datasets.ColumnKind? Kind { get; init; }
 
-    /// <summary>Of a category that was trained here: the values that training saw, most frequent first; empty where it isn't one, or has too many to list.</summary>
+    /// <summary>For a categorical column of a model trained in OrleansMl: the values seen in training, most frequent first. Empty for other columns, or if there are too many to list.</summary>
     [Id(6)]
     public IReadOnlyList<string> Values { get; init; } = [];
 
     /// <summary>
-    /// Of an imported model: the names that its file gives to the dimensions of <see cref="Shape"/>, empty for those that have none. Dimensions of one
-    /// name have one length in a call. Null: trained here, where every first dimension is the rows, or imported by a release that did not read them.
+    /// For an imported model: the names of the dimensions of <see cref="Shape"/>, empty for unnamed ones. Dimensions with the same name must have the same
+    /// length in a request. Null for a model trained in OrleansMl, whose first dimension is always the rows, or imported by a release that did not read the names.
     /// </summary>
     [Id(7)]
     public IReadOnlyList<string>? Dimensions { get; init; }
 
-    /// <summary>Whether the model's file declares no shape at all: any number of dimensions may come. <see cref="Shape"/> is empty then, as that of a scalar is.</summary>
+    /// <summary>Whether the model file declares no shape, so that any rank is allowed. <see cref="Shape"/> is then empty, as it is for a scalar.</summary>
     [Id(8)]
     public bool AnyRank { get; init; }
 
-    /// <summary>Whether the input has a default in the model and may be left out of a call.</summary>
+    /// <summary>Whether the input has a default in the model and may be omitted from a request.</summary>
     [Id(9)]
     public bool Optional { get; init; }
 
-    /// <summary>Of an input that was trained on a feature: where its value comes from when a caller gives none, but the keys.</summary>
+    /// <summary>For an input that was trained on a feature: the feature to look up when a request contains only the entity keys.</summary>
     [Id(10)]
     public Datasets.FeatureOrigin? Feature { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>A version that was proposed for the alias <c>champion</c>, and what was said of it.</summary>
+/// <summary>A proposal to give a version the alias <c>champion</c>, and the decision on it.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.VersionProposal")]
 public sealed record VersionProposal
@@ -9,31 +9,31 @@ public sealed record VersionProposal
     [Id(0)]
     public required int Version { get; init; }
 
-    /// <summary>Who proposed it.</summary>
+    /// <summary>The caller who proposed the version.</summary>
     [Id(1)]
     public string By { get; init; } = "";
 
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the proposal.</summary>
     [Id(2)]
     public string Reason { get; init; } = "";
 
-    /// <summary>When.</summary>
+    /// <summary>When the version was proposed.</summary>
     [Id(3)]
     public DateTimeOffset At { get; init; }
 
-    /// <summary>Whether it was approved; null: it waits.</summary>
+    /// <summary>Whether the proposal was approved; null while it is pending.</summary>
     [Id(4)]
     public bool? IsApproved { get; init; }
 
-    /// <summary>Who decided.</summary>
+    /// <summary>The caller who made the decision.</summary>
     [Id(5)]
     public string DecidedBy { get; init; } = "";
 
-    /// <summary>Why so.</summary>
+    /// <summary>The reason for the decision.</summary>
     [Id(6)]
     public string DecisionReason { get; init; } = "";
 
-    /// <summary>When it was decided.</summary>
+    /// <summary>When the decision was made.</summary>
     [Id(7)]
     public DateTimeOffset? DecidedAt { get; init; }
 }

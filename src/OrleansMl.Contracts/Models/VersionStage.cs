@@ -1,17 +1,17 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>Where a version is on its way.</summary>
+/// <summary>The review stage of a model version.</summary>
 public enum VersionStage
 {
-    /// <summary>It was trained or imported.</summary>
+    /// <summary>The version was trained or imported.</summary>
     Experiment,
 
-    /// <summary>It was proposed, and perhaps approved, and doesn't answer callers yet.</summary>
+    /// <summary>The version was proposed, and possibly approved, but does not serve requests yet.</summary>
     Candidate,
 
-    /// <summary>It has the alias <c>champion</c>.</summary>
+    /// <summary>The version has the alias <c>champion</c>.</summary>
     Production,
 
-    /// <summary>It had the alias.</summary>
+    /// <summary>The version previously had the alias.</summary>
     Retired,
 }

@@ -1,19 +1,19 @@
 namespace OrleansMl.Contracts.Operations;
 
-/// <summary>One error at a place of a text.</summary>
+/// <summary>An error at a specific location in a document.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ApiErrorDetail")]
 public sealed record ApiErrorDetail
 {
-    /// <summary>Its line, from 1; 0 when it has no place.</summary>
+    /// <summary>The 1-based line; 0 if the error has no location.</summary>
     [Id(0)]
     public int Line { get; init; }
 
-    /// <summary>Its column, from 1; 0 when it has no place.</summary>
+    /// <summary>The 1-based column; 0 if the error has no location.</summary>
     [Id(1)]
     public int Column { get; init; }
 
-    /// <summary>What is wrong there.</summary>
+    /// <summary>The error message.</summary>
     [Id(2)]
     public required string Message { get; init; }
 }

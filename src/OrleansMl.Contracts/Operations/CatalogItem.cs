@@ -2,18 +2,18 @@ using System.Text.Json;
 
 namespace OrleansMl.Contracts.Operations;
 
-/// <summary>One thing in a list.</summary>
+/// <summary>One resource in a catalogue list.</summary>
 public sealed record CatalogItem
 {
-    /// <summary>Its name or id.</summary>
+    /// <summary>The resource's name or id.</summary>
     public required string Key { get; init; }
 
-    /// <summary>Its phase or state; empty when it has none.</summary>
+    /// <summary>The resource's phase or state; empty if it has none.</summary>
     public string Status { get; init; } = "";
 
-    /// <summary>When it was made.</summary>
+    /// <summary>When the resource was created.</summary>
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>The small JSON object that it keeps of itself for lists.</summary>
+    /// <summary>The resource's summary, a small JSON object.</summary>
     public JsonElement Summary { get; init; }
 }

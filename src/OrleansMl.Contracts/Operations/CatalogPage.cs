@@ -3,13 +3,13 @@ namespace OrleansMl.Contracts.Operations;
 /// <summary>A page of a list, newest first.</summary>
 public sealed record CatalogPage
 {
-    /// <summary>The things.</summary>
+    /// <summary>The items on this page.</summary>
     public required IReadOnlyList<CatalogItem> Items { get; init; }
 
-    /// <summary>How many were passed over.</summary>
+    /// <summary>The number of items skipped.</summary>
     public int Offset { get; init; }
 
-    /// <summary>The most that a page has.</summary>
+    /// <summary>The maximum number of items per page.</summary>
     public int Limit { get; init; }
 
     /// <summary>The next page's offset; null on the last one.</summary>

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Operations;
 
-/// <summary>The cluster at a glance.</summary>
+/// <summary>An overview of the cluster.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ClusterStatus")]
 public sealed record ClusterStatus
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The cluster's id.</summary>
     [Id(0)]
     public required string ClusterId { get; init; }
 
@@ -13,7 +13,7 @@ public sealed record ClusterStatus
     [Id(1)]
     public required string Version { get; init; }
 
-    /// <summary>All silos that are not long dead.</summary>
+    /// <summary>All silos, except those that have been dead for a long time.</summary>
     [Id(2)]
     public required IReadOnlyList<SiloSnapshot> Silos { get; init; }
 
@@ -25,19 +25,19 @@ public sealed record ClusterStatus
     [Id(4)]
     public required IReadOnlyDictionary<string, long> Runs { get; init; }
 
-    /// <summary>How many datasets.</summary>
+    /// <summary>The number of datasets.</summary>
     [Id(5)]
     public required long Datasets { get; init; }
 
-    /// <summary>How many models.</summary>
+    /// <summary>The number of models.</summary>
     [Id(6)]
     public required long Models { get; init; }
 
-    /// <summary>How many model versions.</summary>
+    /// <summary>The number of model versions.</summary>
     [Id(7)]
     public required long ModelVersions { get; init; }
 
-    /// <summary>Whether an upgrade is open: silos of the last release may still run, and nothing is written that they can't read.</summary>
+    /// <summary>Whether an upgrade is open: silos of the previous release may still run, and nothing is written that they cannot read.</summary>
     [Id(8)]
     public bool Upgrading { get; init; }
 }

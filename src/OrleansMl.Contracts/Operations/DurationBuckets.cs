@@ -2,16 +2,16 @@ using System.Globalization;
 
 namespace OrleansMl.Contracts.Operations;
 
-/// <summary>Bounds of histograms of times, each as much larger than the one before: a percentile is as exact for microseconds as for minutes.</summary>
+/// <summary>Logarithmically spaced bucket bounds for duration histograms, so that percentiles have the same relative accuracy for microseconds and minutes.</summary>
 public static class DurationBuckets
 {
-    /// <summary>How many keep any percentile within 5 %, for times that are all alike, too.</summary>
+    /// <summary>The number of buckets per decade that keeps every percentile within 5%, even if all durations are equal.</summary>
     public const int PerDecade = 50;
 
-    /// <summary>Bounds from one power of ten to another, both included.</summary>
-    /// <param name="shortest">The exponent of the least bound: −6 are microseconds where the unit is a second.</param>
-    /// <param name="longest">The exponent of the largest.</param>
-    /// <param name="perDecade">Bounds for each factor of ten.</param>
+    /// <summary>Returns the bounds between two powers of ten, both inclusive.</summary>
+    /// <param name="shortest">The exponent of the smallest bound: −6 is a microsecond if the unit is seconds.</param>
+    /// <param name="longest">The exponent of the largest bound.</param>
+    /// <param name="perDecade">The number of bounds per factor of ten.</param>
     public static double[] Between(int shortest, int longest, int perDecade = PerDecade)
     {
         var bounds = new double[(longest - shortest) * perDecade + 1];

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Operations;
 
-/// <summary>A silo as operators see it.</summary>
+/// <summary>The status of a silo, for operators.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SiloSnapshot")]
 public sealed record SiloSnapshot
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The silo's name.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
@@ -13,7 +13,7 @@ public sealed record SiloSnapshot
     [Id(1)]
     public required string Address { get; init; }
 
-    /// <summary>Orleans' membership status, for example Active; of one that is gone Left when it stopped on purpose, and Dead when the others declared it dead.</summary>
+    /// <summary>The Orleans membership status, for example Active. A departed silo is Left if it stopped deliberately, or Dead if other silos declared it dead.</summary>
     [Id(2)]
     public required string Status { get; init; }
 
@@ -38,7 +38,7 @@ public sealed record SiloSnapshot
     [Id(7)]
     public string? GatewayUrl { get; init; }
 
-    /// <summary>The software's version with the first digits of its commit, where that is known; null: of release 0.1.0, which does not tell, or gone.</summary>
+    /// <summary>The software version, with the abbreviated commit hash if known. Null if the silo has departed or runs release 0.1.0, which does not report it.</summary>
     [Id(8)]
     public string? Version { get; init; }
 }

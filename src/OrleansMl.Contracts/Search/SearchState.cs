@@ -5,10 +5,10 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Contracts.Search;
 
-/// <summary>What a search has found so far; in the end, its result.</summary>
+/// <summary>The progress of a hyperparameter search, and its result once it ends.</summary>
 public sealed record SearchState
 {
-    /// <summary>What it learns from.</summary>
+    /// <summary>The dataset version to train on.</summary>
     public required DatasetVersionId Dataset { get; init; }
 
     /// <summary>The join of that dataset with the feature views, on which trials train; null without features.</summary>
@@ -20,54 +20,54 @@ public sealed record SearchState
     /// <summary>The version's scores on the test split, which no trial saw; null if the dataset has none.</summary>
     public Evaluation? Test { get; init; }
 
-    /// <summary>The model that the best is registered under.</summary>
+    /// <summary>The model under which the best result is registered.</summary>
     public required string Model { get; init; }
 
-    /// <summary>What is to be good, the first one first.</summary>
+    /// <summary>The metrics to optimize, the primary metric first.</summary>
     public required IReadOnlyList<string> Metrics { get; init; }
 
-    /// <summary>Parts that a trial answers in the end.</summary>
+    /// <summary>The number of cross-validation folds on which a complete trial is evaluated.</summary>
     public required int Folds { get; init; }
 
-    /// <summary>Rows that models may learn from.</summary>
+    /// <summary>The number of rows available for training.</summary>
     public long Rows { get; init; }
 
-    /// <summary>Whether numbers are predicted, and not classes.</summary>
+    /// <summary>Whether the task is regression rather than classification.</summary>
     public bool HasNumbers { get; init; }
 
-    /// <summary>Trials at a time.</summary>
+    /// <summary>The number of concurrent trials.</summary>
     public required int Parallel { get; init; }
 
-    /// <summary>By space, what was best on tables like this one in earlier searches, and is tried early.</summary>
+    /// <summary>The best configurations of earlier searches on similar datasets, by search space. They are tried early.</summary>
     public IReadOnlyDictionary<
         string,
         IReadOnlyList<IReadOnlyDictionary<string, string>>
     > Past { get; init; } =
         new Dictionary<string, IReadOnlyList<IReadOnlyDictionary<string, string>>>();
 
-    /// <summary>By their numbers.</summary>
+    /// <summary>The trials, ordered by number.</summary>
     public IReadOnlyList<SearchTrial> Trials { get; init; } = [];
 
-    /// <summary>Seconds that it has worked.</summary>
+    /// <summary>The seconds spent on the search.</summary>
     public double Seconds { get; init; }
 
-    /// <summary>The trials that became the model, and how much each counts.</summary>
+    /// <summary>The trials that form the final model, with their weights.</summary>
     public IReadOnlyDictionary<int, int> Chosen { get; init; } = new Dictionary<int, int>();
 
-    /// <summary>The configuration that was chosen: it trains as it is.</summary>
+    /// <summary>The chosen configuration, which can be trained without changes.</summary>
     public string Configuration { get; init; } = "";
 
-    /// <summary>The run that trained it.</summary>
+    /// <summary>The run that trained the chosen configuration.</summary>
     public string? Run { get; init; }
 
-    /// <summary>The version that it registered.</summary>
+    /// <summary>The model version that the run registered.</summary>
     public ModelVersionId? Version { get; init; }
 
-    /// <summary>That version's scores on rows that it hadn't learnt.</summary>
+    /// <summary>The registered version's scores on held-out rows.</summary>
     public IReadOnlyDictionary<string, double> Scores { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>How far they lie apart over the parts.</summary>
+    /// <summary>The spread of the scores across folds.</summary>
     public IReadOnlyDictionary<string, double> Spread { get; init; } =
         new Dictionary<string, double>();
 
@@ -81,11 +81,11 @@ public sealed record SearchState
     /// <summary>The dependence between rows that the intervals allow for; null without intervals.</summary>
     public string? IntervalMethod { get; init; }
 
-    /// <summary>What constant answers reach.</summary>
+    /// <summary>The scores of a baseline that predicts a constant.</summary>
     public IReadOnlyDictionary<string, double> Baseline { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>What people should know.</summary>
+    /// <summary>Notes about the search.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>The findings of the leakage and sanity checks of the final model; null until it is trained.</summary>

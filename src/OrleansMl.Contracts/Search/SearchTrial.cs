@@ -3,55 +3,55 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Contracts.Search;
 
-/// <summary>One way to train that a search tries.</summary>
+/// <summary>One hyperparameter configuration evaluated by a search.</summary>
 public sealed record SearchTrial
 {
-    /// <summary>From 1, in the order in which they were thought of.</summary>
+    /// <summary>The trial's number, from 1, in sampling order.</summary>
     public required int Number { get; init; }
 
-    /// <summary>Which of the search's spaces it comes from.</summary>
+    /// <summary>The search space that the trial was sampled from.</summary>
     public required string Space { get; init; }
 
-    /// <summary>What was tried, YAML by key.</summary>
+    /// <summary>The sampled hyperparameter values as YAML, by key.</summary>
     public required IReadOnlyDictionary<string, string> Values { get; init; }
 
-    /// <summary>Parts of the rows that it has answered.</summary>
+    /// <summary>The number of folds evaluated so far.</summary>
     public int Folds { get; init; }
 
-    /// <summary>Whether it got as far as it was to.</summary>
+    /// <summary>Whether the trial ran to completion.</summary>
     public bool IsDone { get; init; }
 
-    /// <summary>Whether it was left at a rung, as others were better there.</summary>
+    /// <summary>Whether the trial was pruned at a rung because other trials scored better.</summary>
     public bool IsLeft { get; init; }
 
-    /// <summary>Why nothing came of it.</summary>
+    /// <summary>The reason why the trial failed.</summary>
     public string? Error { get; init; }
 
-    /// <summary>Its scores: the means over the parts.</summary>
+    /// <summary>The trial's scores, averaged over the folds.</summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>How far the parts' scores lie apart.</summary>
+    /// <summary>The spread of the scores across folds.</summary>
     public IReadOnlyDictionary<string, double> Spread { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The constant answers' scores on the same rows.</summary>
+    /// <summary>The scores of a baseline that predicts a constant, on the same rows.</summary>
     public IReadOnlyDictionary<string, double> Baseline { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>Seconds that it took.</summary>
+    /// <summary>The trial's duration in seconds.</summary>
     public double Seconds { get; init; }
 
-    /// <summary>Trees or epochs that were enough, on average; 0: it had no say in that.</summary>
+    /// <summary>The average number of trees or epochs that sufficed; 0 if the trial did not determine it.</summary>
     public double Length { get; init; }
 
-    /// <summary>Its answers to all rows.</summary>
+    /// <summary>The trial's held-out predictions for all rows.</summary>
     public ArtifactId? HeldOut { get; init; }
 
-    /// <summary>Where it goes on from.</summary>
+    /// <summary>The checkpoint from which the trial resumes.</summary>
     public ArtifactId? Checkpoint { get; init; }
 
-    /// <summary>Whether nothing more comes of it.</summary>
+    /// <summary>Whether the trial has completed, been pruned or failed.</summary>
     [JsonIgnore]
     public bool IsEnded => IsDone || IsLeft || Error is not null;
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>What a slot needs to run an attempt.</summary>
+/// <summary>The information that a slot needs to run an attempt.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptAssignment")]
 public sealed record AttemptAssignment
@@ -13,15 +13,15 @@ public sealed record AttemptAssignment
     [Id(1)]
     public required int Attempt { get; init; }
 
-    /// <summary>What to train.</summary>
+    /// <summary>The run's spec.</summary>
     [Id(2)]
     public required TrainingRunSpec Spec { get; init; }
 
-    /// <summary>What to train on.</summary>
+    /// <summary>The dataset version to train on.</summary>
     [Id(3)]
     public required Datasets.DatasetManifest Dataset { get; init; }
 
-    /// <summary>The checkpoint to go on from.</summary>
+    /// <summary>The checkpoint to resume from.</summary>
     [Id(4)]
     public CheckpointReference? ResumeFrom { get; init; }
 

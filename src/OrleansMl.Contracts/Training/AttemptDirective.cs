@@ -1,16 +1,16 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>What an attempt is to do next.</summary>
+/// <summary>The instruction returned to an attempt.</summary>
 [GenerateSerializer]
 [Alias("oml.AttemptDirective")]
 public enum AttemptDirective
 {
-    /// <summary>Go on.</summary>
+    /// <summary>Continue training.</summary>
     Continue = 0,
 
     /// <summary>Stop: the run was cancelled.</summary>
     Cancel = 1,
 
-    /// <summary>Stop: a newer attempt holds the run; nothing was written.</summary>
+    /// <summary>Stop: a newer attempt owns the run, and nothing was written.</summary>
     Stale = 2,
 }

@@ -9,19 +9,19 @@ public sealed record AttemptEnd
     [Id(0)]
     public required int Attempt { get; init; }
 
-    /// <summary>Why.</summary>
+    /// <summary>The attempt's outcome.</summary>
     [Id(1)]
     public required AttemptOutcome Outcome { get; init; }
 
-    /// <summary>What went wrong, for people.</summary>
+    /// <summary>A human-readable error message.</summary>
     [Id(2)]
     public string Error { get; init; } = "";
 
-    /// <summary>The worker's last lines, at most 50.</summary>
+    /// <summary>The last lines of the worker's log, at most 50.</summary>
     [Id(3)]
     public IReadOnlyList<string> LogTail { get; init; } = [];
 
-    /// <summary>The error's code, as docs/reference/http-api.md has them.</summary>
+    /// <summary>The error code, as listed in docs/reference/http-api.md.</summary>
     [Id(4)]
     public string? Code { get; init; }
 }

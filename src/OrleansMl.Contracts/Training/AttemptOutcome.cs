@@ -5,13 +5,13 @@ namespace OrleansMl.Contracts.Training;
 [Alias("oml.AttemptOutcome")]
 public enum AttemptOutcome
 {
-    /// <summary>Not yet.</summary>
+    /// <summary>The attempt has not ended yet.</summary>
     Running = 0,
 
-    /// <summary>It delivered a model.</summary>
+    /// <summary>The attempt produced a model.</summary>
     Succeeded = 1,
 
-    /// <summary>The worker reported an error that another try may not have.</summary>
+    /// <summary>The worker reported an error that may not recur on a retry.</summary>
     Error = 2,
 
     /// <summary>The worker process ended without a result.</summary>
@@ -20,7 +20,7 @@ public enum AttemptOutcome
     /// <summary>The worker sent no heartbeat in time and was killed.</summary>
     Hung = 4,
 
-    /// <summary>The worker grew past its limit and was killed.</summary>
+    /// <summary>The worker exceeded its memory limit and was killed.</summary>
     OutOfMemory = 5,
 
     /// <summary>Its silo died, left or stopped renewing the slot's lease.</summary>
@@ -32,6 +32,6 @@ public enum AttemptOutcome
     /// <summary>The run was cancelled.</summary>
     Cancelled = 8,
 
-    /// <summary>The spec or data can't be trained on: another try would fail alike.</summary>
+    /// <summary>The spec or data is invalid for training; a retry would fail in the same way.</summary>
     InvalidInput = 9,
 }

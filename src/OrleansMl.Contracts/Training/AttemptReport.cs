@@ -9,11 +9,11 @@ public sealed record AttemptReport
     [Id(0)]
     public required int Attempt { get; init; }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The attempt's progress.</summary>
     [Id(1)]
     public required TrainingProgress Progress { get; init; }
 
-    /// <summary>New points, at most 1,000.</summary>
+    /// <summary>New metric points, at most 1,000.</summary>
     [Id(2)]
     public IReadOnlyList<MetricPoint> Points { get; init; } = [];
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The model that an attempt made, its files already in the artifact store.</summary>
+/// <summary>The model that an attempt produced. Its files are already in the artifact store.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptResult")]
 public sealed record AttemptResult
@@ -9,7 +9,7 @@ public sealed record AttemptResult
     [Id(0)]
     public required int Attempt { get; init; }
 
-    /// <summary>The ONNX file, preprocessing inside.</summary>
+    /// <summary>The ONNX file, including preprocessing.</summary>
     [Id(1)]
     public required Artifacts.ArtifactId Onnx { get; init; }
 
@@ -17,7 +17,7 @@ public sealed record AttemptResult
     [Id(2)]
     public required Artifacts.ArtifactId Weights { get; init; }
 
-    /// <summary>What it takes and gives.</summary>
+    /// <summary>The model's inputs and outputs.</summary>
     [Id(3)]
     public required Models.ModelSignature Signature { get; init; }
 
@@ -25,19 +25,19 @@ public sealed record AttemptResult
     [Id(4)]
     public required IReadOnlyList<Evaluation> Evaluations { get; init; }
 
-    /// <summary>Where it ended.</summary>
+    /// <summary>The progress at the end of training.</summary>
     [Id(5)]
     public required TrainingProgress Progress { get; init; }
 
-    /// <summary>Seconds of training, all attempts that led here.</summary>
+    /// <summary>The seconds of training across all attempts that led to this result.</summary>
     [Id(6)]
     public double TrainingSeconds { get; init; }
 
-    /// <summary>Inputs with the outputs that the trained model itself gave for them.</summary>
+    /// <summary>The golden sample: inputs with the trained model's own outputs.</summary>
     [Id(7)]
     public Artifacts.ArtifactId? Golden { get; init; }
 
-    /// <summary>What people should know of the training, a sentence each.</summary>
+    /// <summary>Notes about the training, one sentence each.</summary>
     [Id(8)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>One try of a run on one slot.</summary>
+/// <summary>One execution of a run on one slot.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptSnapshot")]
 public sealed record AttemptSnapshot
 {
-    /// <summary>Counts from 1; the fencing token.</summary>
+    /// <summary>The attempt's number, from 1, which is also its fencing token.</summary>
     [Id(0)]
     public required int Number { get; init; }
 
@@ -13,7 +13,7 @@ public sealed record AttemptSnapshot
     [Id(1)]
     public required string Slot { get; init; }
 
-    /// <summary>How it ended.</summary>
+    /// <summary>The attempt's outcome.</summary>
     [Id(2)]
     public AttemptOutcome Outcome { get; init; }
 
@@ -21,19 +21,19 @@ public sealed record AttemptSnapshot
     [Id(3)]
     public DateTimeOffset StartedAt { get; init; }
 
-    /// <summary>When it ended.</summary>
+    /// <summary>When the attempt ended.</summary>
     [Id(4)]
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>The step of the checkpoint it began from; 0 is the beginning.</summary>
+    /// <summary>The step of the checkpoint that the attempt resumed from; 0 if it started from scratch.</summary>
     [Id(5)]
     public long FromStep { get; init; }
 
-    /// <summary>What went wrong.</summary>
+    /// <summary>The error message.</summary>
     [Id(6)]
     public string? Error { get; init; }
 
-    /// <summary>The worker's last lines.</summary>
+    /// <summary>The last lines of the worker's log.</summary>
     [Id(7)]
     public IReadOnlyList<string> LogTail { get; init; } = [];
 }

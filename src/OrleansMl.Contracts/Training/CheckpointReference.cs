@@ -9,11 +9,11 @@ public sealed record CheckpointReference
     [Id(0)]
     public required Artifacts.ArtifactId Artifact { get; init; }
 
-    /// <summary>Steps done when it was written.</summary>
+    /// <summary>The number of steps completed when the checkpoint was written.</summary>
     [Id(1)]
     public required long Step { get; init; }
 
-    /// <summary>Its size.</summary>
+    /// <summary>The size in bytes.</summary>
     [Id(2)]
     public required long Bytes { get; init; }
 

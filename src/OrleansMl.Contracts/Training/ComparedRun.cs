@@ -3,19 +3,19 @@ namespace OrleansMl.Contracts.Training;
 /// <summary>One run of a comparison.</summary>
 public sealed record ComparedRun
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The run's id.</summary>
     public required TrainingRunId Id { get; init; }
 
-    /// <summary>Its name for people.</summary>
+    /// <summary>The run's display name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The model it trains.</summary>
+    /// <summary>The model that the run trains.</summary>
     public required string Model { get; init; }
 
-    /// <summary>The version it registered.</summary>
+    /// <summary>The model version that the run registered.</summary>
     public Models.ModelVersionId? Version { get; init; }
 
-    /// <summary>Where it stands.</summary>
+    /// <summary>The run's phase.</summary>
     public TrainingRunPhase Phase { get; init; }
 
     /// <summary>Rows scored.</summary>
@@ -24,6 +24,6 @@ public sealed record ComparedRun
     /// <summary>Seconds spent in attempts.</summary>
     public double TrainingSeconds { get; init; }
 
-    /// <summary>Metric name to value.</summary>
+    /// <summary>The metric values, by name.</summary>
     public required IReadOnlyDictionary<string, double> Metrics { get; init; }
 }

@@ -15,7 +15,7 @@ public sealed record Evaluation
     [Id(1)]
     public required long Examples { get; init; }
 
-    /// <summary>Metric name to value.</summary>
+    /// <summary>The metric values, by name.</summary>
     [Id(2)]
     public required IReadOnlyDictionary<string, double> Metrics { get; init; }
 
@@ -28,8 +28,8 @@ public sealed record Evaluation
     public IReadOnlyList<IReadOnlyList<long>> ConfusionMatrix { get; init; } = [];
 
     /// <summary>
-    /// What a model that ignores its inputs reaches on the same rows, by metric name: it always gives the training rows' most frequent class
-    /// (for log loss, their shares) or their mean. Empty where none was scored.
+    /// The scores of a baseline that ignores its inputs, on the same rows, by metric name. It predicts the most frequent training class
+    /// (for log loss, the class frequencies) or the training mean. Empty if no baseline was scored.
     /// </summary>
     [Id(5)]
     public IReadOnlyDictionary<string, double> Baseline { get; init; } =
@@ -44,20 +44,20 @@ public sealed record Evaluation
     public IReadOnlyDictionary<string, bool> BeatsBaseline { get; init; } =
         new Dictionary<string, bool>();
 
-    /// <summary>Where several versions of the dataset brought the rows: the scores by version, and of those from before and since the start of a training that went on.</summary>
+    /// <summary>If the rows come from several dataset versions: the scores per version and, for warm-started training, on the old and the new rows.</summary>
     [Id(7)]
     public IReadOnlyList<EvaluationPart> Parts { get; init; } = [];
 
-    /// <summary>True class to the share of its rows that the version gave right from which the training went on; empty: there was none, or no classes.</summary>
+    /// <summary>The recall per true class of the version from which training was warm-started; empty if there was no such version or there are no classes.</summary>
     [Id(8)]
     public IReadOnlyDictionary<string, double> RecallBefore { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The last dataset version that the training's start had learnt from; rows of later ones were new. Null: it went on from none, or from one of another dataset.</summary>
+    /// <summary>The last dataset version that the parent model was trained on; rows of later versions were new. Null if there was no parent, or it was trained on another dataset.</summary>
     [Id(9)]
     public int? Since { get; init; }
 
-    /// <summary>Of a cross-validation: how far its parts' scores lie apart, as their standard deviation, by metric; the metrics are their means.</summary>
+    /// <summary>For cross-validation: the standard deviation of the scores across folds, by metric. The metrics are the means across folds.</summary>
     [Id(10)]
     public IReadOnlyDictionary<string, double> Spread { get; init; } =
         new Dictionary<string, double>();

@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>
-/// Takes training configurations, with the checks and errors of <c>POST /api/v1/runs</c>. Its key is the id that the run is to have;
-/// <see cref="ITrainingRunGrain"/> with the same key watches and cancels it.
+/// Accepts training configurations, with the same validation and errors as <c>POST /api/v1/runs</c>. Its key is the id of the new run;
+/// use <see cref="ITrainingRunGrain"/> with the same key to watch or cancel the run.
 /// </summary>
 [Alias("oml.ITrainingGrain")]
 [ClientAccess(Permission.None)]
@@ -13,19 +13,19 @@ public interface ITrainingGrain : IGrainWithStringKey
     // A configuration with features is planned on the joined rows, so that the call lasts as long as the join.
     private const string JoinTimeout = "01:00:00";
 
-    /// <summary>Submits a run: durable and queued when this returns. The same id and configuration again are the same run.</summary>
+    /// <summary>Submits a run, which is durable and queued when this returns. Repeating the id and configuration returns the same run.</summary>
     /// <param name="yaml">The configuration.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="InvalidInputException">The configuration is wrong or doesn't fit its dataset: <see cref="InvalidInputException.Details"/> has each error with its place.</exception>
-    /// <exception cref="NotFoundException">Its dataset isn't there.</exception>
-    /// <exception cref="ConflictException">A run of this id has another configuration.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidInputException">The configuration is invalid or does not match its dataset; <see cref="InvalidInputException.Details"/> lists each error with its location.</exception>
+    /// <exception cref="NotFoundException">The dataset does not exist.</exception>
+    /// <exception cref="ConflictException">A run with this id has a different configuration.</exception>
     /// <exception cref="OverloadedException">The queue is full.</exception>
     [Alias("Submit")]
     [ResponseTimeout(JoinTimeout)]
     [ClientAccess(Permission.Train, ClientScope.Checked, Action = "run.submit", Kind = "run")]
     Task<TrainingRunSnapshot> SubmitAsync(string yaml, CancellationToken cancellationToken);
 
-    /// <summary>What a submission would do; nothing changes.</summary>
+    /// <summary>Validates a configuration and describes the run that it would start, without changing anything.</summary>
     /// <inheritdoc cref="SubmitAsync"/>
     [Alias("Check")]
     [ResponseTimeout(JoinTimeout)]

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The one pool of compute slots and the queue for them. Its key is <see cref="Key"/>.</summary>
+/// <summary>The cluster's single pool of compute slots and its queue. Its key is <see cref="Key"/>.</summary>
 [Alias("oml.ITrainingPoolGrain")]
 [ClientAccess(Permission.None)]
 public interface ITrainingPoolGrain : IGrainWithStringKey
@@ -10,7 +10,7 @@ public interface ITrainingPoolGrain : IGrainWithStringKey
     /// <summary>The pool's key.</summary>
     public const string Key = "default";
 
-    /// <summary>Queues a run; durable when this returns. A run that is queued or leased already stays where it is.</summary>
+    /// <summary>Queues a run; the change is durable when this returns. A run that is already queued or has a lease is left unchanged.</summary>
     /// <exception cref="OverloadedException">The queue is full.</exception>
     [Alias("Enqueue")]
     Task EnqueueAsync(
@@ -24,16 +24,16 @@ public interface ITrainingPoolGrain : IGrainWithStringKey
     [Alias("Remove")]
     Task RemoveAsync(TrainingRunId run, CancellationToken cancellationToken);
 
-    /// <summary>The run's place in the queue, 1 is next; null when it does not wait.</summary>
+    /// <summary>Returns the run's position in the queue, where 1 is next; null if it is not queued.</summary>
     [ClientAccess(Permission.Read)]
     [Alias("GetPosition")]
     Task<int?> GetPositionAsync(TrainingRunId run, CancellationToken cancellationToken);
 
-    /// <summary>A train silo's heartbeat, every few seconds.</summary>
+    /// <summary>Receives the heartbeat that each training silo sends every few seconds.</summary>
     [Alias("ReportSlots")]
     Task ReportSlotsAsync(SiloSlotsReport report, CancellationToken cancellationToken);
 
-    /// <summary>Slots and queue.</summary>
+    /// <summary>Returns the slots and the queue.</summary>
     [ClientAccess(Permission.Read)]
     [Alias("Get")]
     Task<TrainingPoolSnapshot> GetAsync(CancellationToken cancellationToken);

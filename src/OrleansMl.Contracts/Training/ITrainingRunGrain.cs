@@ -2,13 +2,13 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>A training run by its id. Readers and submitters call it; so do the slots, with the attempt's number on each report.</summary>
+/// <summary>A training run, keyed by id. Clients call it to submit and read the run; slots call it with the attempt number on each report.</summary>
 [Alias("oml.ITrainingRunGrain")]
 [ClientAccess(Permission.None)]
 public interface ITrainingRunGrain : IGrainWithStringKey
 {
-    /// <summary>Accepts the run: durable and queued when this returns. The same spec again gives the same run; another spec is refused.</summary>
-    /// <exception cref="ConflictException">A run of this id has another spec.</exception>
+    /// <summary>Accepts the run, which is durable and queued when this returns. Repeating the spec returns the same run; a different spec is rejected.</summary>
+    /// <exception cref="ConflictException">A run with this id has a different spec.</exception>
     /// <exception cref="OverloadedException">The queue is full.</exception>
     [Alias("Submit")]
     Task<TrainingRunSnapshot> SubmitAsync(
@@ -16,17 +16,17 @@ public interface ITrainingRunGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>The run, or null when there is none of this id.</summary>
+    /// <summary>Returns the run, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read, ClientScope.Checked)]
     [Alias("Get")]
     Task<TrainingRunSnapshot?> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>The run's events from now on, the present state first; ends when the run has ended.</summary>
+    /// <summary>Streams the run's events, starting with its current state, until the run ends.</summary>
     [ClientAccess(Permission.Read, ClientScope.Checked)]
     [Alias("Watch")]
     IAsyncEnumerable<TrainingEvent> WatchAsync(CancellationToken cancellationToken);
 
-    /// <summary>Stops the run; one that has ended stays as it is.</summary>
+    /// <summary>Cancels the run; has no effect on a run that has ended.</summary>
     [ClientAccess(Permission.Train, ClientScope.Checked, Action = "run.cancel", Kind = "run")]
     [Alias("Cancel")]
     Task<TrainingRunSnapshot> CancelAsync(CancellationToken cancellationToken);
@@ -37,7 +37,7 @@ public interface ITrainingRunGrain : IGrainWithStringKey
     [Alias("Resume")]
     Task<TrainingRunSnapshot> ResumeAsync(CancellationToken cancellationToken);
 
-    /// <summary>Called by the pool that leased a slot: begins the next attempt and gives what the slot needs, or null when the run no longer wants one. The same lease again gives the same attempt.</summary>
+    /// <summary>Begins the next attempt after the pool has leased a slot. Returns the assignment, or null if the run no longer needs a slot. Repeating a lease returns the same attempt.</summary>
     [Alias("BeginAttempt")]
     Task<AttemptAssignment?> BeginAttemptAsync(
         string slot,
@@ -45,11 +45,11 @@ public interface ITrainingRunGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Progress of an attempt.</summary>
+    /// <summary>Reports an attempt's progress.</summary>
     [Alias("Report")]
     Task<AttemptDirective> ReportAsync(AttemptReport report, CancellationToken cancellationToken);
 
-    /// <summary>A checkpoint already in the artifact store; accepted when this returns Continue or Cancel.</summary>
+    /// <summary>Reports a checkpoint that is already in the artifact store. It was accepted if this returns Continue or Cancel.</summary>
     [Alias("ReportCheckpoint")]
     Task<AttemptDirective> ReportCheckpointAsync(
         int attempt,
@@ -57,15 +57,15 @@ public interface ITrainingRunGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>The attempt's model; registers it. The same result again does nothing.</summary>
+    /// <summary>Registers the attempt's final model. Repeating the result has no effect.</summary>
     [Alias("Complete")]
     Task<AttemptDirective> CompleteAsync(AttemptResult result, CancellationToken cancellationToken);
 
-    /// <summary>A version that an attempt makes while it goes on; registers it. The same result again is the same version.</summary>
+    /// <summary>Registers an intermediate version while the attempt continues. Repeating the result does not create another version.</summary>
     [Alias("Publish")]
     Task<AttemptDirective> PublishAsync(AttemptResult result, CancellationToken cancellationToken);
 
-    /// <summary>The attempt ended without a model: queued again, failed, or cancelled, by its outcome.</summary>
+    /// <summary>Reports that an attempt ended without a model. Depending on the outcome, the run is requeued, fails or is cancelled.</summary>
     [Alias("EndAttempt")]
     Task EndAttemptAsync(AttemptEnd end, CancellationToken cancellationToken);
 }

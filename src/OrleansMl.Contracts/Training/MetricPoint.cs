@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>Metrics of one moment of a run.</summary>
+/// <summary>The metrics of a run at one step.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.MetricPoint")]
 public sealed record MetricPoint
 {
-    /// <summary>The optimizer step they were measured after.</summary>
+    /// <summary>The optimizer step after which the metrics were measured.</summary>
     [Id(0)]
     public required long Step { get; init; }
 
@@ -17,7 +17,7 @@ public sealed record MetricPoint
     [Id(2)]
     public required string Series { get; init; }
 
-    /// <summary>Seconds of training before it, over all attempts that count.</summary>
+    /// <summary>The seconds of training before this point, across all attempts that count.</summary>
     [Id(3)]
     public required double ElapsedSeconds { get; init; }
 

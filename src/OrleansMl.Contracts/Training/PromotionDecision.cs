@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>Whether a new version took an alias, and why.</summary>
+/// <summary>Whether a new version was promoted to an alias, and why.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PromotionDecision")]
 public sealed record PromotionDecision
@@ -9,15 +9,15 @@ public sealed record PromotionDecision
     [Id(0)]
     public required string Alias { get; init; }
 
-    /// <summary>Whether it moved.</summary>
+    /// <summary>Whether the alias moved.</summary>
     [Id(1)]
     public required bool Promoted { get; init; }
 
-    /// <summary>Each rule with the figures on both sides.</summary>
+    /// <summary>Each rule with the values of both its sides.</summary>
     [Id(2)]
     public required string Reason { get; init; }
 
-    /// <summary>The version that had it before.</summary>
+    /// <summary>The version that the alias previously pointed to.</summary>
     [Id(3)]
     public int? Previous { get; init; }
 }

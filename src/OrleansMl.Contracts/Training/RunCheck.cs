@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>What a configuration would do if it were submitted; nothing was trained.</summary>
+/// <summary>The result of a dry run of a training configuration; nothing is trained.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.RunCheck")]
 public sealed record RunCheck
@@ -15,7 +15,7 @@ public sealed record RunCheck
     [Id(1)]
     public required string Model { get; init; }
 
-    /// <summary>What would be trained on.</summary>
+    /// <summary>The dataset version that would be used for training.</summary>
     [Id(2)]
     public required DatasetVersionId Dataset { get; init; }
 
@@ -23,23 +23,23 @@ public sealed record RunCheck
     [Id(3)]
     public required IReadOnlyDictionary<string, long> Rows { get; init; }
 
-    /// <summary>What the model would take.</summary>
+    /// <summary>The model's inputs.</summary>
     [Id(4)]
     public required IReadOnlyList<RunCheckFeature> Inputs { get; init; }
 
-    /// <summary>What it would predict.</summary>
+    /// <summary>The model's outputs.</summary>
     [Id(5)]
     public required IReadOnlyList<RunCheckFeature> Outputs { get; init; }
 
-    /// <summary>Numbers that the network would learn.</summary>
+    /// <summary>The number of trainable parameters.</summary>
     [Id(6)]
     public required long Parameters { get; init; }
 
-    /// <summary>The whole configuration, YAML, with every key that was left open and the data decided.</summary>
+    /// <summary>The complete configuration as YAML, including omitted keys that were inferred from the data.</summary>
     [Id(7)]
     public required string Configuration { get; init; }
 
-    /// <summary>What a person should know before, a sentence each: columns that were left out, callers who could not take the new version.</summary>
+    /// <summary>Notes to read before training, one sentence each, such as excluded columns or callers that could not use the new version.</summary>
     [Id(8)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>An input or output as a training would have it.</summary>
+/// <summary>An input or output of the model that a configuration would train.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.RunCheckFeature")]
 public sealed record RunCheckFeature
@@ -17,11 +17,11 @@ public sealed record RunCheckFeature
     [Id(2)]
     public required string Type { get; init; }
 
-    /// <summary>What the data say of it: its range, or how many values it has and which are the most frequent.</summary>
+    /// <summary>A summary of the column's values: the range, or the number of distinct values and the most frequent ones.</summary>
     [Id(3)]
     public required string Values { get; init; }
 
-    /// <summary>An input: numbers that the network gets of it; an output: what it gives.</summary>
+    /// <summary>The number of values that the network receives for an input or produces for an output.</summary>
     [Id(4)]
     public required int Width { get; init; }
 }

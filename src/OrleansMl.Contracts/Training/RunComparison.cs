@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>Runs beside each other, scored on the same rows.</summary>
+/// <summary>A comparison of runs scored on the same rows.</summary>
 public sealed record RunComparison
 {
     /// <summary>The split.</summary>
@@ -9,6 +9,6 @@ public sealed record RunComparison
     /// <summary>The dataset version that all of them used.</summary>
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
-    /// <summary>The runs, in the asked order.</summary>
+    /// <summary>The runs, in request order.</summary>
     public required IReadOnlyList<ComparedRun> Runs { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The ask for a training configuration that fits a dataset.</summary>
+/// <summary>A request to generate a training configuration for a dataset.</summary>
 public sealed record RunTemplateRequest
 {
     /// <summary>The dataset's name, optionally with a version: <c>iris</c>, <c>iris@3</c>.</summary>

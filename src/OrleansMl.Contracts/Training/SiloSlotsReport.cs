@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>A silo's heartbeat to the pool: it renews the leases of the slots it names.</summary>
+/// <summary>A silo's heartbeat to the pool, which renews the leases of the listed slots.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SiloSlotsReport")]
 public sealed record SiloSlotsReport
@@ -9,7 +9,7 @@ public sealed record SiloSlotsReport
     [Id(0)]
     public required string Silo { get; init; }
 
-    /// <summary>Grows with each start of the silo: a lease of an older one is lost.</summary>
+    /// <summary>Increases with each start of the silo. Leases of earlier incarnations are void.</summary>
     [Id(1)]
     public required long Incarnation { get; init; }
 
@@ -17,7 +17,7 @@ public sealed record SiloSlotsReport
     [Id(2)]
     public required IReadOnlyList<SlotReport> Slots { get; init; }
 
-    /// <summary>No new work, please.</summary>
+    /// <summary>Whether the silo is draining and accepts no new tasks.</summary>
     [Id(3)]
     public bool Draining { get; init; }
 
@@ -26,11 +26,11 @@ public sealed record SiloSlotsReport
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>Why the silo takes no new work for now, for example a full disk; null: it does.</summary>
+    /// <summary>The reason why the silo currently accepts no new tasks, for example a full disk; null if it accepts them.</summary>
     [Id(5)]
     public string? Problem { get; init; }
 
-    /// <summary>Slots for work within the silo's process, by kind; release 0.1.0 knew none.</summary>
+    /// <summary>The slots for tasks that run inside the silo's process, by kind. Release 0.1.0 has none.</summary>
     [Id(6)]
     public IReadOnlyList<SlotReport> WorkSlots { get; init; } = [];
 }

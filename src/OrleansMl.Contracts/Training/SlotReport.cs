@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>One slot as its silo sees it.</summary>
+/// <summary>The state of a slot as reported by its silo.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SlotReport")]
 public sealed record SlotReport
@@ -13,15 +13,15 @@ public sealed record SlotReport
     [Id(1)]
     public required string Accelerator { get; init; }
 
-    /// <summary>The run whose attempt it works on.</summary>
+    /// <summary>The run whose attempt the slot is executing.</summary>
     [Id(2)]
     public TrainingRunId? Run { get; init; }
 
-    /// <summary>That attempt; 0 when idle.</summary>
+    /// <summary>The attempt's number; 0 when the slot is idle.</summary>
     [Id(3)]
     public int Attempt { get; init; }
 
-    /// <summary>What it works on where that is no training run: its type and id, <c>work/import-4f7k</c>.</summary>
+    /// <summary>The type and id of the slot's task if it is not a training run, such as <c>work/import-4f7k</c>.</summary>
     [Id(4)]
     public string? Work { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>One slot as the pool sees it.</summary>
+/// <summary>The state of a slot as recorded by the pool.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SlotSnapshot")]
 public sealed record SlotSnapshot
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The slot's id.</summary>
     [Id(0)]
     public required string Slot { get; init; }
 
@@ -13,15 +13,15 @@ public sealed record SlotSnapshot
     [Id(1)]
     public required string Accelerator { get; init; }
 
-    /// <summary>Who holds it.</summary>
+    /// <summary>The run that holds the slot.</summary>
     [Id(2)]
     public TrainingRunId? Run { get; init; }
 
-    /// <summary>That attempt.</summary>
+    /// <summary>The number of that run's attempt.</summary>
     [Id(3)]
     public int Attempt { get; init; }
 
-    /// <summary>Its silo is leaving.</summary>
+    /// <summary>Whether the slot's silo is draining.</summary>
     [Id(4)]
     public bool Draining { get; init; }
 
@@ -29,11 +29,11 @@ public sealed record SlotSnapshot
     [Id(5)]
     public double SecondsSinceHeartbeat { get; init; }
 
-    /// <summary>Why its silo takes no new work for now, for example a full disk; null: it does.</summary>
+    /// <summary>The reason why the silo currently accepts no new tasks, for example a full disk; null if it accepts them.</summary>
     [Id(6)]
     public string? Problem { get; init; }
 
-    /// <summary>The id of the work that holds it where that is no training run.</summary>
+    /// <summary>The id of the task that holds the slot, if it is not a training run.</summary>
     [Id(7)]
     public string? Work { get; init; }
 }

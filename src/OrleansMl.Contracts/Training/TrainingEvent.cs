@@ -1,15 +1,15 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>One thing that a watcher of a run sees.</summary>
+/// <summary>An event sent to the watchers of a run.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingEvent")]
 public sealed record TrainingEvent
 {
-    /// <summary>Grows by one; watch again from the last seen.</summary>
+    /// <summary>Increases by one per event; resume watching from the last number seen.</summary>
     [Id(0)]
     public required long Sequence { get; init; }
 
-    /// <summary>The run after it.</summary>
+    /// <summary>The run's state after the event.</summary>
     [Id(1)]
     public required TrainingRunSnapshot Run { get; init; }
 

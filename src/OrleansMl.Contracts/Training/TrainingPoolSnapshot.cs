@@ -13,11 +13,11 @@ public sealed record TrainingPoolSnapshot
     [Id(1)]
     public required IReadOnlyList<TrainingRunId> Queue { get; init; }
 
-    /// <summary>The most that wait.</summary>
+    /// <summary>The maximum queue length.</summary>
     [Id(2)]
     public int QueueLimit { get; init; }
 
-    /// <summary>Slots that kinds of work have of their own, by kind.</summary>
+    /// <summary>The slots dedicated to each task kind.</summary>
     [Id(3)]
     public IReadOnlyDictionary<string, int> WorkSlots { get; init; } =
         new Dictionary<string, int>();

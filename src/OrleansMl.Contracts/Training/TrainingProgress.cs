@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>How far a run is.</summary>
+/// <summary>The progress of a training run.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingProgress")]
 public sealed record TrainingProgress
@@ -9,19 +9,19 @@ public sealed record TrainingProgress
     [Id(0)]
     public required long Step { get; init; }
 
-    /// <summary>Steps that the spec asks for; fewer are done when it stops early.</summary>
+    /// <summary>The number of steps that the spec requests; early stopping may end the run sooner.</summary>
     [Id(1)]
     public required long TotalSteps { get; init; }
 
-    /// <summary>Epoch under way, from 1.</summary>
+    /// <summary>The current epoch, from 1.</summary>
     [Id(2)]
     public required int Epoch { get; init; }
 
-    /// <summary>Epochs asked for.</summary>
+    /// <summary>The number of epochs requested.</summary>
     [Id(3)]
     public required int Epochs { get; init; }
 
-    /// <summary>Training examples a second in this attempt, evaluation and checkpoints left out.</summary>
+    /// <summary>Training examples per second in this attempt, excluding evaluation and checkpointing.</summary>
     [Id(4)]
     public double ExamplesPerSecond { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>Where a run stands. Queued → Running → Registering → Succeeded; any but the ended ones may become Cancelled or Failed; Cancelled and Failed may be resumed to Queued.</summary>
+/// <summary>The phase of a run. Queued → Running → Registering → Succeeded; any non-terminal phase may become Cancelled or Failed; Cancelled and Failed may be resumed to Queued.</summary>
 [GenerateSerializer]
 [Alias("oml.TrainingRunPhase")]
 public enum TrainingRunPhase
 {
-    /// <summary>Waits for a compute slot.</summary>
+    /// <summary>Waiting for a compute slot.</summary>
     Queued = 0,
 
     /// <summary>An attempt holds a slot.</summary>
@@ -14,10 +14,10 @@ public enum TrainingRunPhase
     /// <summary>Trained; its model version is being registered.</summary>
     Registering = 2,
 
-    /// <summary>Registered.</summary>
+    /// <summary>The model version is registered.</summary>
     Succeeded = 3,
 
-    /// <summary>Gave up; the error says why.</summary>
+    /// <summary>The run failed; its error gives the reason.</summary>
     Failed = 4,
 
     /// <summary>Stopped on request.</summary>

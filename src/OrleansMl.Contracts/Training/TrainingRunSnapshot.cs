@@ -1,19 +1,19 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>What readers get of a run.</summary>
+/// <summary>The current state of a training run.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingRunSnapshot")]
 public sealed record TrainingRunSnapshot
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The run's id.</summary>
     [Id(0)]
     public required TrainingRunId Id { get; init; }
 
-    /// <summary>What was asked.</summary>
+    /// <summary>The run's spec.</summary>
     [Id(1)]
     public required TrainingRunSpec Spec { get; init; }
 
-    /// <summary>Where it stands.</summary>
+    /// <summary>The run's phase.</summary>
     [Id(2)]
     public required TrainingRunPhase Phase { get; init; }
 
@@ -21,19 +21,19 @@ public sealed record TrainingRunSnapshot
     [Id(3)]
     public int Attempt { get; init; }
 
-    /// <summary>1 is next; null when not queued.</summary>
+    /// <summary>The position in the queue, where 1 is next; null if not queued.</summary>
     [Id(4)]
     public int? QueuePosition { get; init; }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The run's progress.</summary>
     [Id(5)]
     public TrainingProgress? Progress { get; init; }
 
-    /// <summary>All tries.</summary>
+    /// <summary>All attempts.</summary>
     [Id(6)]
     public IReadOnlyList<AttemptSnapshot> Attempts { get; init; } = [];
 
-    /// <summary>Those kept, oldest first.</summary>
+    /// <summary>The retained checkpoints, oldest first.</summary>
     [Id(7)]
     public IReadOnlyList<CheckpointReference> Checkpoints { get; init; } = [];
 
@@ -41,19 +41,19 @@ public sealed record TrainingRunSnapshot
     [Id(8)]
     public IReadOnlyList<Evaluation> Evaluations { get; init; } = [];
 
-    /// <summary>The version it registered.</summary>
+    /// <summary>The model version that the run registered.</summary>
     [Id(9)]
     public Models.ModelVersionId? Version { get; init; }
 
-    /// <summary>What became of the alias.</summary>
+    /// <summary>The promotion decision for the registered version.</summary>
     [Id(10)]
     public PromotionDecision? Promotion { get; init; }
 
-    /// <summary>Why it failed.</summary>
+    /// <summary>The reason why the run failed.</summary>
     [Id(11)]
     public string? Error { get; init; }
 
-    /// <summary>When it was accepted.</summary>
+    /// <summary>When the run was accepted.</summary>
     [Id(12)]
     public DateTimeOffset SubmittedAt { get; init; }
 
@@ -61,7 +61,7 @@ public sealed record TrainingRunSnapshot
     [Id(13)]
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>When it ended.</summary>
+    /// <summary>When the run ended.</summary>
     [Id(14)]
     public DateTimeOffset? EndedAt { get; init; }
 
@@ -73,11 +73,11 @@ public sealed record TrainingRunSnapshot
     [Id(16)]
     public Artifacts.ArtifactId? Weights { get; init; }
 
-    /// <summary>A cancel was asked for and is under way.</summary>
+    /// <summary>Whether cancellation was requested and is in progress.</summary>
     [Id(17)]
     public bool CancelRequested { get; init; }
 
-    /// <summary>What people should know of the run, a sentence each: rows that were left out, defaults that the data chose, an alias that stayed.</summary>
+    /// <summary>Notes about the run, one sentence each, such as excluded rows, defaults inferred from the data or an alias that was not moved.</summary>
     [Id(18)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 

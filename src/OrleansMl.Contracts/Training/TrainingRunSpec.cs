@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The immutable ask for a training. The YAML is the truth; the other fields are what the control plane reads of it.</summary>
+/// <summary>An immutable training request. The YAML is authoritative; the other fields are the values that the control plane reads from it.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingRunSpec")]
 public sealed record TrainingRunSpec
@@ -9,7 +9,7 @@ public sealed record TrainingRunSpec
     [Id(0)]
     public required string Config { get; init; }
 
-    /// <summary>A name for people.</summary>
+    /// <summary>The run's display name.</summary>
     [Id(1)]
     public required string Name { get; init; }
 
@@ -21,7 +21,7 @@ public sealed record TrainingRunSpec
     [Id(3)]
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
-    /// <summary><c>cpu</c> or <c>cuda</c>: what the slot must have.</summary>
+    /// <summary>The accelerator that the slot must have: <c>cpu</c> or <c>cuda</c>.</summary>
     [Id(4)]
     public required string Accelerator { get; init; }
 
@@ -29,7 +29,7 @@ public sealed record TrainingRunSpec
     [Id(5)]
     public int MaxAttempts { get; init; } = 3;
 
-    /// <summary>Conditions, all of which move the alias; none: it stays.</summary>
+    /// <summary>The conditions that must all hold for the alias to move. If empty, the alias does not move.</summary>
     [Id(6)]
     public IReadOnlyList<string> PromotionRules { get; init; } = [];
 
@@ -37,7 +37,7 @@ public sealed record TrainingRunSpec
     [Id(7)]
     public string PromotionAlias { get; init; } = "champion";
 
-    /// <summary>Newest checkpoints kept.</summary>
+    /// <summary>The number of most recent checkpoints to keep.</summary>
     [Id(8)]
     public int KeepCheckpoints { get; init; } = 2;
 
@@ -46,27 +46,27 @@ public sealed record TrainingRunSpec
     public IReadOnlyDictionary<string, string> RequiredLabels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>Whether the data decides what the configuration leaves open. False: it is as release 0.1.0 has it, which asked for the run or may go on with it.</summary>
+    /// <summary>Whether omitted settings are inferred from the data. False uses the defaults of release 0.1.0, which submitted the run or may resume it.</summary>
     [Id(10)]
     public bool DataDecides { get; init; }
 
-    /// <summary>Who asked: among runs of one priority, whoever has fewer slots comes first.</summary>
+    /// <summary>The submitter. Among runs of equal priority, the submitter with fewer slots is scheduled first.</summary>
     [Id(11)]
     public string SubmittedBy { get; init; } = "";
 
-    /// <summary>The higher, the sooner: -100 to 100.</summary>
+    /// <summary>The priority, -100 to 100; higher values are scheduled first.</summary>
     [Id(12)]
     public int Priority { get; init; }
 
-    /// <summary>The version that the training goes on from; null: it begins with nothing.</summary>
+    /// <summary>The version to warm-start from; null trains from scratch.</summary>
     [Id(13)]
     public TrainingStart? Start { get; init; }
 
-    /// <summary>Slots that train it together.</summary>
+    /// <summary>The number of slots that train the model together.</summary>
     [Id(14)]
     public int Workers { get; init; } = 1;
 
-    /// <summary>The topic whose events it learns from; null: the dataset's rows.</summary>
+    /// <summary>The topic whose events the run trains on; null trains on the dataset's rows.</summary>
     [Id(15)]
     public string? Topic { get; init; }
 

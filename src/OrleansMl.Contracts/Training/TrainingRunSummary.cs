@@ -1,12 +1,12 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>A run in a list: the catalogue's summary, JSON by <see cref="ContractsJson"/>. It may lag behind the run by a few seconds of progress.</summary>
+/// <summary>A run's summary in the catalogue, serialized with <see cref="ContractsJson"/>. Its progress may lag by a few seconds.</summary>
 public sealed record TrainingRunSummary
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The run's id.</summary>
     public required TrainingRunId Id { get; init; }
 
-    /// <summary>A name for people.</summary>
+    /// <summary>The run's display name.</summary>
     public required string Name { get; init; }
 
     /// <summary>Model that the version is registered under.</summary>
@@ -18,31 +18,31 @@ public sealed record TrainingRunSummary
     /// <summary><c>cpu</c> or <c>cuda</c>.</summary>
     public required string Accelerator { get; init; }
 
-    /// <summary>Where it stands.</summary>
+    /// <summary>The run's phase.</summary>
     public required TrainingRunPhase Phase { get; init; }
 
     /// <summary>The newest attempt's number; 0 before the first.</summary>
     public int Attempt { get; init; }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The run's progress.</summary>
     public TrainingProgress? Progress { get; init; }
 
-    /// <summary>When it was accepted.</summary>
+    /// <summary>When the run was accepted.</summary>
     public required DateTimeOffset SubmittedAt { get; init; }
 
     /// <summary>When the first attempt began.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>When it ended.</summary>
+    /// <summary>When the run ended.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
     /// <summary>Seconds spent in attempts.</summary>
     public double TrainingSeconds { get; init; }
 
-    /// <summary>The version it registered.</summary>
+    /// <summary>The model version that the run registered.</summary>
     public Models.ModelVersionId? Version { get; init; }
 
-    /// <summary>Whether that version took the alias; null before it was registered or without rules.</summary>
+    /// <summary>Whether that version received the alias; null before registration or without promotion rules.</summary>
     public bool? Promoted { get; init; }
 
     /// <summary>The split that <see cref="Metrics"/> were measured on: test, else validation, else train; null before the end.</summary>
@@ -52,9 +52,9 @@ public sealed record TrainingRunSummary
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>Why it failed; at most 500 characters.</summary>
+    /// <summary>The reason why the run failed; at most 500 characters.</summary>
     public string? Error { get; init; }
 
-    /// <summary>A cancel was asked for and is under way.</summary>
+    /// <summary>Whether cancellation was requested and is in progress.</summary>
     public bool CancelRequested { get; init; }
 }

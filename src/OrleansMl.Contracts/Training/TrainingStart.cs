@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The version that a training goes on from, as it was found when the run was submitted.</summary>
+/// <summary>The version from which a run warm-starts, resolved when the run was submitted.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingStart")]
 public sealed record TrainingStart
@@ -9,7 +9,7 @@ public sealed record TrainingStart
     [Id(0)]
     public required Models.ModelVersionId Version { get; init; }
 
-    /// <summary>An ONNX file that holds the plan of its network.</summary>
+    /// <summary>An ONNX file that contains the version's network plan.</summary>
     [Id(1)]
     public required Artifacts.ArtifactId Onnx { get; init; }
 
@@ -17,7 +17,7 @@ public sealed record TrainingStart
     [Id(2)]
     public required Artifacts.ArtifactId Weights { get; init; }
 
-    /// <summary>What it was trained on.</summary>
+    /// <summary>The dataset version that the model was trained on.</summary>
     [Id(3)]
     public Datasets.DatasetVersionId? Dataset { get; init; }
 

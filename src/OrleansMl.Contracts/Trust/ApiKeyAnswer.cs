@@ -1,20 +1,20 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>The HTTP answer to a change of a key.</summary>
+/// <summary>The HTTP response to an API key change.</summary>
 public sealed record ApiKeyAnswer
 {
     /// <summary>The key.</summary>
     public required ApiKeySnapshot Key { get; init; }
 
-    /// <summary>The key's whole text, shown this once; null for a revocation and for a repeated command.</summary>
+    /// <summary>The full key string, shown only once; null for a revocation or a repeated command.</summary>
     public string? Secret { get; init; }
 
-    /// <summary>Silos where the change holds already.</summary>
+    /// <summary>The silos that have confirmed and applied the change.</summary>
     public IReadOnlyList<string> Confirmed { get; init; } = [];
 
-    /// <summary>Silos that have not confirmed it; see <see cref="WithinSeconds"/>.</summary>
+    /// <summary>The silos that have not confirmed the change; see <see cref="WithinSeconds"/>.</summary>
     public IReadOnlyList<string> Unconfirmed { get; init; } = [];
 
-    /// <summary>Seconds after which no unconfirmed silo can act by the old keys any more.</summary>
+    /// <summary>The number of seconds after which no unconfirmed silo can use the old keys.</summary>
     public double WithinSeconds { get; init; }
 }

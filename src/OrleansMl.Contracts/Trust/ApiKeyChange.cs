@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Serving.Limits;
 
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>A change of one key, as the gateway hands it to the cluster: the secret itself stays at the gateway.</summary>
+/// <summary>An API key change, as sent from the gateway to the cluster. The secret itself stays at the gateway.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ApiKeyChange")]
 public sealed record ApiKeyChange
 {
-    /// <summary>Chosen by the caller: a repetition changes nothing.</summary>
+    /// <summary>An idempotency key chosen by the caller: repeating it has no effect.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 
@@ -15,7 +15,7 @@ public sealed record ApiKeyChange
     [Id(1)]
     public required string Id { get; init; }
 
-    /// <summary>SHA-256 of the key text that the change makes; empty for a revocation.</summary>
+    /// <summary>The SHA-256 of the new key string; empty for a revocation.</summary>
     [Id(2)]
     public string Digest { get; init; } = "";
 
@@ -35,15 +35,15 @@ public sealed record ApiKeyChange
     [Id(6)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>For a rotation: how long the old secret is still taken.</summary>
+    /// <summary>For a rotation: how long the old secret remains valid.</summary>
     [Id(7)]
     public TimeSpan Grace { get; init; }
 
-    /// <summary>Who asked.</summary>
+    /// <summary>The caller who made the request.</summary>
     [Id(8)]
     public string By { get; init; } = "";
 
-    /// <summary>For a new key and for a change of limits: what it may use; null: the cluster's default.</summary>
+    /// <summary>For a new key or a change of limits: the usage limits; null uses the cluster's default.</summary>
     [Id(9)]
     public LimitPolicy? Limits { get; init; }
 }

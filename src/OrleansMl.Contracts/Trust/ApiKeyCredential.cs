@@ -9,11 +9,11 @@ public sealed record ApiKeyCredential
     [Id(0)]
     public required ApiKeySnapshot Key { get; init; }
 
-    /// <summary>SHA-256 of the whole key text, 64 lower-case hexadecimal digits.</summary>
+    /// <summary>The SHA-256 of the full key string, 64 lower-case hexadecimal digits.</summary>
     [Id(1)]
     public required string Digest { get; init; }
 
-    /// <summary>The digest of the secret before, taken until <see cref="ApiKeySnapshot.PreviousUntil"/>.</summary>
+    /// <summary>The digest of the previous secret, which is accepted until <see cref="ApiKeySnapshot.PreviousUntil"/>.</summary>
     [Id(2)]
     public string? PreviousDigest { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>All keys at one moment.</summary>
+/// <summary>A snapshot of all API keys.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ApiKeyRing")]
 public sealed record ApiKeyRing
 {
-    /// <summary>Grows with every change.</summary>
+    /// <summary>Increases with every change.</summary>
     [Id(0)]
     public required long Revision { get; init; }
 

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>The HTTP ask for a new secret.</summary>
+/// <summary>The HTTP request to rotate a key's secret.</summary>
 public sealed record ApiKeyRotationRequest
 {
-    /// <summary>Seconds in which the old secret is still taken, 0 to 2,592,000 (30 days). Default: 86,400, a day.</summary>
+    /// <summary>The number of seconds for which the old secret remains valid, 0 to 2,592,000 (30 days). Default: 86,400 (one day).</summary>
     public double? GraceSeconds { get; init; }
 
-    /// <summary>Chosen by the caller: a repetition makes no second secret; its answer has none.</summary>
+    /// <summary>An idempotency key chosen by the caller: a repeated request creates no second secret, and its response has no secret.</summary>
     public string? CommandId { get; init; }
 }

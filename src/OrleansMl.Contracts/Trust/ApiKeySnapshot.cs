@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Limits;
 
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>An API key as readers see it: never its secret.</summary>
+/// <summary>The metadata of an API key, without its secret.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ApiKeySnapshot")]
 public sealed record ApiKeySnapshot
@@ -11,7 +11,7 @@ public sealed record ApiKeySnapshot
     [Id(0)]
     public required string Id { get; init; }
 
-    /// <summary>Its name, which stands in histories and the audit log as who asked.</summary>
+    /// <summary>The key's name, which identifies the caller in histories and the audit log.</summary>
     [Id(1)]
     public required string Name { get; init; }
 
@@ -19,19 +19,19 @@ public sealed record ApiKeySnapshot
     [Id(2)]
     public required IReadOnlyList<AccessRole> Roles { get; init; }
 
-    /// <summary>The models that it may touch: names, with <c>*</c> for any characters.</summary>
+    /// <summary>The names of the models that the key may access; <c>*</c> matches any characters.</summary>
     [Id(3)]
     public required IReadOnlyList<string> Models { get; init; }
 
-    /// <summary>When it was made.</summary>
+    /// <summary>When the key was created.</summary>
     [Id(4)]
     public required DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>Who made it.</summary>
+    /// <summary>The caller who created the key.</summary>
     [Id(5)]
     public string CreatedBy { get; init; } = "";
 
-    /// <summary>From when on it is refused; null: never.</summary>
+    /// <summary>When the key expires; null if it never does.</summary>
     [Id(6)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
@@ -39,7 +39,7 @@ public sealed record ApiKeySnapshot
     [Id(7)]
     public DateTimeOffset? RotatedAt { get; init; }
 
-    /// <summary>Until when the secret before that is still taken.</summary>
+    /// <summary>The time until which the previous secret remains valid.</summary>
     [Id(8)]
     public DateTimeOffset? PreviousUntil { get; init; }
 
@@ -47,7 +47,7 @@ public sealed record ApiKeySnapshot
     [Id(9)]
     public DateTimeOffset? RevokedAt { get; init; }
 
-    /// <summary>What it may use; null: the cluster's default.</summary>
+    /// <summary>The key's usage limits; null uses the cluster's default.</summary>
     [Id(10)]
     public LimitPolicy? Limits { get; init; }
 }

@@ -1,17 +1,17 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>How far a recorded act went.</summary>
+/// <summary>The outcome of an audited action.</summary>
 public enum AuditOutcome
 {
-    /// <summary>It was asked for; written before anything changes. Without a later record of the same request, nobody knows how it ended.</summary>
+    /// <summary>The action was requested; recorded before any change. Without a later record of the same request, the outcome is unknown.</summary>
     Asked,
 
-    /// <summary>It was done.</summary>
+    /// <summary>The action completed.</summary>
     Done,
 
-    /// <summary>It was refused; nothing changed.</summary>
+    /// <summary>The action was rejected; nothing changed.</summary>
     Refused,
 
-    /// <summary>It failed; it may have been done.</summary>
+    /// <summary>The action failed, but may have taken effect.</summary>
     Failed,
 }

@@ -1,17 +1,17 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>How a token that is limited to some models is judged at a grain method.</summary>
+/// <summary>How a grain method authorizes a token that is limited to some models.</summary>
 public enum ClientScope
 {
-    /// <summary>The method may tell of any model: a limited token is refused.</summary>
+    /// <summary>The method may reveal information about any model, so a limited token is denied.</summary>
     All,
 
     /// <summary>The grain's key names the model, alone or before <c>@</c>.</summary>
     Key,
 
-    /// <summary>The method is about no model: a limited token may call it as any other.</summary>
+    /// <summary>The method does not concern a model, so a limited token may call it like any other token.</summary>
     None,
 
-    /// <summary>The grain knows the model: it refuses a limited token that doesn't name it.</summary>
+    /// <summary>The grain determines the model and denies a limited token that does not include it.</summary>
     Checked,
 }

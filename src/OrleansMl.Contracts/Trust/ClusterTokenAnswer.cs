@@ -6,13 +6,13 @@ public sealed record ClusterTokenAnswer
     /// <summary>The token; a secret while it is valid.</summary>
     public required string Token { get; init; }
 
-    /// <summary>Whom the audit log names.</summary>
+    /// <summary>The name recorded in the audit log.</summary>
     public required string Subject { get; init; }
 
-    /// <summary>What it permits, for example <c>read, predict</c>.</summary>
+    /// <summary>The token's permissions, for example <c>read, predict</c>.</summary>
     public required string Permissions { get; init; }
 
-    /// <summary>The models that it may touch.</summary>
+    /// <summary>The models that the token may access.</summary>
     public required IReadOnlyList<string> Models { get; init; }
 
     /// <summary>When it expires, by the cluster's clock.</summary>

@@ -1,14 +1,14 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>The HTTP ask for a token with which an Orleans client calls grains. A token never permits more than its caller may.</summary>
+/// <summary>The HTTP request for a token that lets an Orleans client call grains. A token never has more permissions than its requester.</summary>
 public sealed record ClusterTokenRequest
 {
-    /// <summary>The roles wanted. Default: all that the caller may.</summary>
+    /// <summary>The requested roles. Default: all of the caller's permissions.</summary>
     public IReadOnlyList<AccessRole>? Roles { get; init; }
 
-    /// <summary>The models wanted, <c>*</c> for any characters. Default: all that the caller may touch.</summary>
+    /// <summary>The requested models; <c>*</c> matches any characters. Default: all models that the caller may access.</summary>
     public IReadOnlyList<string>? Models { get; init; }
 
-    /// <summary>Seconds for which it is valid, 30 to the cluster's <c>ClusterTokens:LifetimeSeconds</c>. Default: that. Less where the caller's key or token expires before.</summary>
+    /// <summary>The token's lifetime in seconds, from 30 to the cluster's <c>ClusterTokens:LifetimeSeconds</c>, which is the default. It is shortened if the caller's key or token expires earlier.</summary>
     public double? LifetimeSeconds { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>What travels with a grain call in Orleans' request context.</summary>
+/// <summary>The entries that accompany a grain call in Orleans' request context.</summary>
 public static class GrainCallHeaders
 {
-    /// <summary>A client's token, as <c>POST /api/v1/cluster-tokens</c> gave it.</summary>
+    /// <summary>A client's token, as returned by <c>POST /api/v1/cluster-tokens</c>.</summary>
     public const string Token = "oml.token";
 
-    /// <summary>What a silo shows to the others: a secret of the cluster that never leaves the silos.</summary>
+    /// <summary>The cluster secret with which a silo authenticates to other silos. It never leaves the silos.</summary>
     public const string Proof = "oml.proof";
 }

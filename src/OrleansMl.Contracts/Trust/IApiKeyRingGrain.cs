@@ -1,39 +1,39 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>The cluster's API keys, one grain. Closed to clients outside the silos: they use the gateway's routes.</summary>
+/// <summary>The single grain that stores the cluster's API keys. Clients outside the silos cannot call it; they use the gateway's routes.</summary>
 [Alias("oml.IApiKeyRingGrain")]
 [ClientAccess(Permission.None)]
 public interface IApiKeyRingGrain : IGrainWithStringKey
 {
-    /// <summary>The one key of this grain.</summary>
+    /// <summary>The key of the single grain instance.</summary>
     public const string Key = "default";
 
-    /// <summary>All keys.</summary>
+    /// <summary>Returns all API keys.</summary>
     [Alias("Get")]
     Task<ApiKeyRing> GetAsync(CancellationToken cancellationToken);
 
     /// <summary>Adds a key; durable when this returns.</summary>
-    /// <exception cref="InvalidInputException">Name, roles, models or expiry are wrong, or there are too many keys.</exception>
-    /// <exception cref="ConflictException">The name is taken by a key that is not revoked, or the command's id was another command's.</exception>
+    /// <exception cref="InvalidInputException">The name, roles, models or expiry are invalid, or there are too many keys.</exception>
+    /// <exception cref="ConflictException">An unrevoked key already has the name, or the command id was used for a different command.</exception>
     [Alias("Create")]
     Task<ApiKeyOutcome> CreateAsync(ApiKeyChange change, CancellationToken cancellationToken);
 
-    /// <summary>Replaces a key's secret; the old one is taken for the grace time.</summary>
+    /// <summary>Replaces a key's secret; the old secret remains valid for the grace period.</summary>
     /// <exception cref="NotFoundException">No such key.</exception>
-    /// <exception cref="ConflictException">It is revoked or expired, or the command's id was another command's.</exception>
+    /// <exception cref="ConflictException">The key is revoked or expired, or the command id was used for a different command.</exception>
     [Alias("Rotate")]
     Task<ApiKeyOutcome> RotateAsync(ApiKeyChange change, CancellationToken cancellationToken);
 
-    /// <summary>Ends a key, the secret in grace too; on every silo that the answer names as confirmed it is refused from now on.</summary>
+    /// <summary>Revokes a key, including a secret in its grace period. Every silo that the response lists as confirmed denies the key immediately.</summary>
     /// <exception cref="NotFoundException">No such key.</exception>
-    /// <exception cref="ConflictException">The command's id was another command's: nothing was revoked.</exception>
+    /// <exception cref="ConflictException">The command id was used for a different command; nothing was revoked.</exception>
     [Alias("Revoke")]
     Task<ApiKeyOutcome> RevokeAsync(ApiKeyChange change, CancellationToken cancellationToken);
 
-    /// <summary>Replaces what a key may use.</summary>
+    /// <summary>Replaces a key's usage limits.</summary>
     /// <exception cref="InvalidInputException">A limit is out of range.</exception>
     /// <exception cref="NotFoundException">No such key.</exception>
-    /// <exception cref="ConflictException">The command's id was another command's.</exception>
+    /// <exception cref="ConflictException">The command id was used for a different command.</exception>
     [Alias("Limit")]
     Task<ApiKeyOutcome> LimitAsync(ApiKeyChange change, CancellationToken cancellationToken);
 }

@@ -2,20 +2,20 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Contracts.Work;
 
-/// <summary>A file that a piece of work made. It is kept as long as the work.</summary>
+/// <summary>A file that a task produced. It is retained as long as the task.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WorkFile")]
 public sealed record WorkFile
 {
-    /// <summary>Its name, of which a piece of work has each once.</summary>
+    /// <summary>The file's name, unique within the task.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>Its bytes.</summary>
+    /// <summary>The file's content.</summary>
     [Id(1)]
     public required ArtifactId Artifact { get; init; }
 
-    /// <summary>How many.</summary>
+    /// <summary>The size in bytes.</summary>
     [Id(2)]
     public required long Bytes { get; init; }
 }

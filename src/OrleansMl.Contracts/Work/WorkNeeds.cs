@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Work;
 
-/// <summary>What a piece of work must have to begin.</summary>
+/// <summary>The resources that a task needs in order to start.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WorkNeeds")]
 public sealed record WorkNeeds
 {
-    /// <summary><c>cpu</c> or <c>cuda</c>: compute slots of silos that train. Null: slots that silos have for work of its kind.</summary>
+    /// <summary><c>cpu</c> or <c>cuda</c> for the compute slots of training silos; null for the slots dedicated to the task's kind.</summary>
     [Id(0)]
     public string? Accelerator { get; init; }
 
@@ -14,15 +14,15 @@ public sealed record WorkNeeds
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>Slots that it needs at once, all on one silo.</summary>
+    /// <summary>The number of slots needed simultaneously, all on one silo.</summary>
     [Id(2)]
     public int Slots { get; init; } = 1;
 
-    /// <summary>The only silo that has what it needs, such as files; null: any.</summary>
+    /// <summary>The only silo that has the task's resources, such as files; null for any silo.</summary>
     [Id(3)]
     public string? Silo { get; init; }
 
-    /// <summary>The silo that has most of what it needs: the first choice, but any will do.</summary>
+    /// <summary>The preferred silo, which has most of the task's resources. Any other silo may be used instead.</summary>
     [Id(4)]
     public string? NearSilo { get; init; }
 }

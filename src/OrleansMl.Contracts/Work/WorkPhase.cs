@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Work;
 
-/// <summary>How far a piece of work is; from <see cref="Succeeded"/> on it has ended. Numbered as <see cref="Training.TrainingRunPhase"/>.</summary>
+/// <summary>The phase of a task. <see cref="Succeeded"/> and later values are terminal. The numbers match <see cref="Training.TrainingRunPhase"/>.</summary>
 [GenerateSerializer]
 [Alias("oml.WorkPhase")]
 public enum WorkPhase
 {
-    /// <summary>Waits for a slot.</summary>
+    /// <summary>Waiting for a slot.</summary>
     Queued = 0,
 
     /// <summary>An attempt holds a slot.</summary>
     Running = 1,
 
-    /// <summary>Done; what it made is being registered.</summary>
+    /// <summary>Finished; the task's output is being registered.</summary>
     Registering = 2,
 
-    /// <summary>Its result is there.</summary>
+    /// <summary>The result is available.</summary>
     Succeeded = 3,
 
-    /// <summary>Gave up; the error says why.</summary>
+    /// <summary>The task failed; its error gives the reason.</summary>
     Failed = 4,
 
     /// <summary>Stopped on request.</summary>

@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Work;
 
-/// <summary>How far an attempt is.</summary>
+/// <summary>The progress of an attempt.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WorkProgress")]
 public sealed record WorkProgress
 {
-    /// <summary>What is done.</summary>
+    /// <summary>The number of units completed.</summary>
     [Id(0)]
     public required long Done { get; init; }
 
-    /// <summary>What is to be done in all; null: not known.</summary>
+    /// <summary>The total number of units; null if unknown.</summary>
     [Id(1)]
     public long? Of { get; init; }
 
-    /// <summary>What is counted: <c>rows</c>, <c>bytes</c>.</summary>
+    /// <summary>The unit, such as <c>rows</c> or <c>bytes</c>.</summary>
     [Id(2)]
     public string Unit { get; init; } = "";
 
-    /// <summary>What else is counted, by its name.</summary>
+    /// <summary>Additional counters, by name.</summary>
     [Id(3)]
     public IReadOnlyDictionary<string, long> Counts { get; init; } = new Dictionary<string, long>();
 }

@@ -3,32 +3,32 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Contracts.Work;
 
-/// <summary>What readers get of a piece of work.</summary>
+/// <summary>The current state of a task.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WorkSnapshot")]
 public sealed record WorkSnapshot
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The task's id.</summary>
     [Id(0)]
     public required string Id { get; init; }
 
-    /// <summary>The ask.</summary>
+    /// <summary>The task's spec.</summary>
     [Id(1)]
     public required WorkSpec Spec { get; init; }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The task's phase.</summary>
     [Id(2)]
     public required WorkPhase Phase { get; init; }
 
-    /// <summary>Counts the changes.</summary>
+    /// <summary>Increases with every change.</summary>
     [Id(3)]
     public long Revision { get; init; }
 
-    /// <summary>Its place in the queue, 1 is next; null when it does not wait.</summary>
+    /// <summary>The position in the queue, where 1 is next; null if not queued.</summary>
     [Id(4)]
     public int? QueuePosition { get; init; }
 
-    /// <summary>The newest attempt's number, which is its fencing token; 0: none began.</summary>
+    /// <summary>The latest attempt's number, which is its fencing token; 0 before the first attempt.</summary>
     [Id(5)]
     public int Attempt { get; init; }
 
@@ -36,32 +36,32 @@ public sealed record WorkSnapshot
     [Id(6)]
     public IReadOnlyList<AttemptSnapshot> Attempts { get; init; } = [];
 
-    /// <summary>How far the newest attempt is.</summary>
+    /// <summary>The progress of the latest attempt.</summary>
     [Id(7)]
     public WorkProgress? Progress { get; init; }
 
-    /// <summary>What came of it, JSON of the kind's own.</summary>
+    /// <summary>The result, as JSON specific to the task's kind.</summary>
     [Id(8)]
     [JsonConverter(typeof(RawJsonConverter))]
     public string? Result { get; init; }
 
-    /// <summary>Files that it made.</summary>
+    /// <summary>The files that the task produced.</summary>
     [Id(9)]
     public IReadOnlyList<WorkFile> Files { get; init; } = [];
 
-    /// <summary>Why it failed.</summary>
+    /// <summary>The reason why the task failed.</summary>
     [Id(10)]
     public string? Error { get; init; }
 
-    /// <summary>That error's code, as docs/reference/http-api.md has them.</summary>
+    /// <summary>The error code, as listed in docs/reference/http-api.md.</summary>
     [Id(11)]
     public string? ErrorCode { get; init; }
 
-    /// <summary>Whether it was asked to stop.</summary>
+    /// <summary>Whether cancellation was requested.</summary>
     [Id(12)]
     public bool CancelRequested { get; init; }
 
-    /// <summary>When it was submitted.</summary>
+    /// <summary>When the task was submitted.</summary>
     [Id(13)]
     public DateTimeOffset SubmittedAt { get; init; }
 
@@ -69,19 +69,19 @@ public sealed record WorkSnapshot
     [Id(14)]
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>When it ended.</summary>
+    /// <summary>When the task ended.</summary>
     [Id(15)]
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>Until when it is kept.</summary>
+    /// <summary>The time until which the task is retained.</summary>
     [Id(16)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>The id of earlier work that did the same, whose result this is; null: it was done for this.</summary>
+    /// <summary>The id of an identical earlier task whose result was reused; null if this task was executed.</summary>
     [Id(17)]
     public string? FoundIn { get; init; }
 
-    /// <summary>What it has reached, until there is a result: JSON of the kind's own, from where it would go on.</summary>
+    /// <summary>The latest checkpoint from which the task would resume, as JSON specific to its kind; set only until there is a result.</summary>
     [Id(18)]
     [JsonConverter(typeof(RawJsonConverter))]
     public string? Reached { get; init; }

@@ -2,43 +2,43 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Contracts.Work;
 
-/// <summary>The ask for a piece of work.</summary>
+/// <summary>A request to run a task.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WorkSpec")]
 public sealed record WorkSpec
 {
-    /// <summary>The highest priority; its opposite is the lowest.</summary>
+    /// <summary>The highest priority; its negative is the lowest.</summary>
     public const int MaxPriority = 100;
 
-    /// <summary>What is to be done: a kind that the silos know.</summary>
+    /// <summary>The task's kind, which the silos must support.</summary>
     [Id(0)]
     public required string Kind { get; init; }
 
-    /// <summary>What it is to be done with, in the kind's own keys: YAML or JSON.</summary>
+    /// <summary>The task's parameters as YAML or JSON, with keys specific to its kind.</summary>
     [Id(1)]
     public required string Document { get; init; }
 
-    /// <summary>What it must have to begin.</summary>
+    /// <summary>The resources that the task needs in order to start.</summary>
     [Id(2)]
     public WorkNeeds Needs { get; init; } = new();
 
-    /// <summary>The higher, the sooner: -100 to 100.</summary>
+    /// <summary>The priority, -100 to 100; higher values are scheduled first.</summary>
     [Id(3)]
     public int Priority { get; init; }
 
-    /// <summary>Who asked. Among equals, whoever has fewer slots comes first.</summary>
+    /// <summary>The submitter. Among tasks of equal priority, the submitter with fewer slots is scheduled first.</summary>
     [Id(4)]
     public string SubmittedBy { get; init; } = "";
 
-    /// <summary>How long it is kept after its end, a minute to 3,650 days; null: as its kind has it.</summary>
+    /// <summary>How long the task is retained after it ends, from one minute to 3,650 days; null uses the default of its kind.</summary>
     [Id(5)]
     public TimeSpan? KeepFor { get; init; }
 
-    /// <summary>Artifacts that it needs; they are kept until it ends, and then no longer than others need them.</summary>
+    /// <summary>The input artifacts. They are retained until the task ends, and afterwards only while something else references them.</summary>
     [Id(6)]
     public IReadOnlyList<ArtifactId> Inputs { get; init; } = [];
 
-    /// <summary>Whether it is done though the same was done before.</summary>
+    /// <summary>Whether to execute the task even if an identical task has already run.</summary>
     [Id(7)]
     public bool Again { get; init; }
 }

@@ -1,32 +1,32 @@
 namespace OrleansMl.Contracts.Work;
 
-/// <summary>A piece of work in a list: the catalogue's summary, JSON by <see cref="ContractsJson"/>.</summary>
+/// <summary>A task's summary in the catalogue, serialized with <see cref="ContractsJson"/>.</summary>
 public sealed record WorkSummary
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The task's id.</summary>
     public required string Id { get; init; }
 
-    /// <summary>Its kind.</summary>
+    /// <summary>The task's kind.</summary>
     public required string Kind { get; init; }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The task's phase.</summary>
     public required WorkPhase Phase { get; init; }
 
-    /// <summary>The newest attempt's number; 0: none began.</summary>
+    /// <summary>The latest attempt's number; 0 before the first attempt.</summary>
     public int Attempt { get; init; }
 
-    /// <summary>How far the newest attempt is; it may lag some seconds behind.</summary>
+    /// <summary>The progress of the latest attempt; it may lag by a few seconds.</summary>
     public WorkProgress? Progress { get; init; }
 
-    /// <summary>Who asked.</summary>
+    /// <summary>The caller who made the request.</summary>
     public string SubmittedBy { get; init; } = "";
 
-    /// <summary>Why it failed; at most 500 characters.</summary>
+    /// <summary>The reason why the task failed; at most 500 characters.</summary>
     public string? Error { get; init; }
 
-    /// <summary>When it was submitted.</summary>
+    /// <summary>When the task was submitted.</summary>
     public DateTimeOffset SubmittedAt { get; init; }
 
-    /// <summary>When it ended.</summary>
+    /// <summary>When the task ended.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 }

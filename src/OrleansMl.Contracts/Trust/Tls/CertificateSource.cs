@@ -5,9 +5,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace OrleansMl.Contracts.Trust.Tls;
 
 /// <summary>
-/// A certificate with its private key, read from files and read again when they change. Files are compared by their content
-/// before a handshake, at most once a second: mounted secrets change by links that watchers and times don't show. A file that
-/// can't be read leaves the last good certificate in use. Thread-safe.
+/// A certificate with its private key, loaded from files and reloaded when they change. File contents are compared before a handshake, at
+/// most once a second, because mounted secrets change through symbolic links that file watchers and timestamps miss. If a file
+/// cannot be read, the last valid certificate stays in use. Thread-safe.
 /// </summary>
 public sealed class CertificateSource
 {
@@ -23,13 +23,13 @@ public sealed class CertificateSource
     private byte[] _digest;
     private long _checked;
 
-    /// <summary>Reads the files.</summary>
+    /// <summary>Loads the certificate from its files.</summary>
     /// <param name="certificate">PEM (the certificate first, then intermediates) or PFX.</param>
     /// <param name="key">The private key's PEM; null: it is in <paramref name="certificate"/>.</param>
     /// <param name="password">For a PFX or an encrypted PEM key; null: none.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="onProblem">Told when a changed file can't be used, and of every change that can.</param>
-    /// <exception cref="InvalidInputException">They can't be read; the message names the file and what was expected.</exception>
+    /// <param name="onProblem">Called when a changed file is unusable, and after every successful reload.</param>
+    /// <exception cref="InvalidInputException">The files cannot be read; the message names the file and the expected content.</exception>
     public CertificateSource(
         string certificate,
         string? key,
@@ -58,7 +58,7 @@ public sealed class CertificateSource
         _checked = time.GetTimestamp();
     }
 
-    /// <summary>The certificate as the files have it now.</summary>
+    /// <summary>The certificate currently stored in the files.</summary>
     public SslStreamCertificateContext Current
     {
         get

@@ -3,8 +3,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace OrleansMl.Contracts.Trust.Tls;
 
 /// <summary>
-/// Judges the other side's certificate: issued by the configured authority, valid now, for this use, and with one of the wanted
-/// roles. Names and addresses are not compared: silos come and go, and whoever has a silo's certificate is a silo.
+/// Validates a peer's certificate: it must be issued by the configured authority, currently valid, valid for this usage, and have one of the accepted
+/// roles. Host names and addresses are not checked, because silos join and leave: any holder of a silo certificate is a silo.
 /// </summary>
 public sealed class PeerCertificateCheck
 {
@@ -15,7 +15,7 @@ public sealed class PeerCertificateCheck
     private readonly string _authorityFile;
     private readonly TimeProvider _time;
 
-    /// <summary>Takes the authority's PEM file, which may hold several during a change of it; it is read at each check.</summary>
+    /// <summary>Creates the check from the authority's PEM file, which is read on every check and may hold several certificates during a rotation.</summary>
     /// <exception cref="InvalidInputException">The file has no certificate.</exception>
     public PeerCertificateCheck(string authorityFile, TimeProvider time)
     {
@@ -25,11 +25,11 @@ public sealed class PeerCertificateCheck
         _ = ReadAuthority();
     }
 
-    /// <summary>Why the certificate is refused; null: it is good.</summary>
-    /// <param name="certificate">The other side's; null: it showed none.</param>
-    /// <param name="intermediates">What came with it.</param>
-    /// <param name="asServer">Whether the other side is the server of the connection.</param>
-    /// <param name="roles">The roles that are taken; none: any.</param>
+    /// <summary>Returns the reason for rejecting a certificate, or null if it is valid.</summary>
+    /// <param name="certificate">The peer's certificate; null if it presented none.</param>
+    /// <param name="intermediates">The intermediate certificates that the peer sent.</param>
+    /// <param name="asServer">Whether the peer is the server of the connection.</param>
+    /// <param name="roles">The accepted roles; empty accepts any role.</param>
     public string? Refusal(
         X509Certificate2? certificate,
         X509Certificate2Collection? intermediates,

@@ -8,12 +8,12 @@ using Orleans.Runtime.Messaging;
 
 namespace OrleansMl.Contracts.Trust.Tls;
 
-/// <summary>Mutual TLS on the connections of Orleans: both sides show a certificate of the cluster's authority, and each checks the other's role.</summary>
-/// <param name="source">Our certificate.</param>
-/// <param name="check">Judges the other side's.</param>
-/// <param name="isServer">Whether the other side opened the connection.</param>
-/// <param name="roles">The roles that the other side may have.</param>
-/// <param name="logger">Told why a connection was refused.</param>
+/// <summary>Mutual TLS for Orleans connections: both sides present a certificate from the cluster's authority, and each checks the other's role.</summary>
+/// <param name="source">The local certificate.</param>
+/// <param name="check">Validates the peer's certificate.</param>
+/// <param name="isServer">Whether the peer opened the connection.</param>
+/// <param name="roles">The roles that the peer may have.</param>
+/// <param name="logger">Logs why a connection was rejected.</param>
 public sealed partial class TlsConnectionMiddleware(
     CertificateSource source,
     PeerCertificateCheck check,
