@@ -86,7 +86,6 @@ public sealed record FeatureViewPlan
                             && !view.EventId.Contains(column.Name)
                             && column.Name != known?.Name
                             && column.Name != FeatureColumns.Published
-                            // A topic's events would all have to carry the vector, so there it must be listed.
                             && (
                                 FeatureColumns.Holds(column.Kind)
                                 || (column.Kind is ColumnKind.Vector && view.Topic is null)
@@ -127,6 +126,14 @@ public sealed record FeatureViewPlan
             .Append(view.Where ?? "")
             .SelectMany(sql => ColumnMentions.In(sql, schema))
             .ToHashSet();
+        // A vector cannot be missing, so an event without one would be served as zeros.
+        if (
+            view.Topic is not null
+            && mentioned.FirstOrDefault(column => column.Kind is ColumnKind.Vector) is { } vector
+        )
+            throw new InvalidInputException(
+                $"'{vector.Name}' of {table} holds vectors, which a view with a topic cannot read; use a separate view of the dataset for it."
+            );
         return new FeatureViewPlan
         {
             Keys = keys,

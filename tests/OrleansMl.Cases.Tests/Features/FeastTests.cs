@@ -70,6 +70,21 @@ public sealed class FeastTests(CasesSilo silo) : FeatureCases(silo)
     }
 
     [Fact]
+    public async Task A_view_with_a_topic_rejects_an_array_feature()
+    {
+        await SaveDriversAsync("feast-stream");
+        (await Silo.Oml("topic", "create", "feast-stream")).Done();
+        var view = await WriteAsync(
+            "feast-stream.yaml",
+            "{ dataset: feast-stream, topic: feast-stream, keys: [driver_id], time: event_timestamp, known: joined, features: [embedding] }"
+        );
+
+        var saved = await Silo.Oml("feature", "save", "feast-streamed", view);
+
+        Assert.Contains("a view with a topic cannot read", saved.Error);
+    }
+
+    [Fact]
     public async Task A_model_is_the_feature_service_of_its_features()
     {
         await SaveDriversAsync("feast-service");
