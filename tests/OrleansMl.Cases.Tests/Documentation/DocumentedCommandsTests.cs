@@ -30,6 +30,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
 
     [Theory]
     [InlineData("docs/guides/clients/browser.md")]
+    [InlineData("docs/guides/data/export.md")]
     [InlineData("docs/guides/data/import.md")]
     [InlineData("docs/guides/data/splits.md")]
     [InlineData("docs/guides/automation/event-streams.md")]
