@@ -21,7 +21,6 @@ using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Serving;
-using OrleansMl.Services.Validation;
 using OrleansMl.Services.Work;
 using OrleansMl.Silo.Artifacts;
 using OrleansMl.Silo.Federated;

@@ -4,11 +4,11 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Validation;
 using OrleansMl.Core.Work;
-using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Validation;
 using OrleansMl.Services.Work;
 
-namespace OrleansMl.Services.Validation;
+namespace OrleansMl.Services.Datasets;
 
 /// <summary>Checks the rows that a data set version brought, beside those of an earlier one.</summary>
 public sealed class ValidateWork(
