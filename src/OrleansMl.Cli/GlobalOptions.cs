@@ -11,7 +11,7 @@ internal static class GlobalOptions
         new("--url")
         {
             Description =
-                $"Address of a gateway; repeat it for fail-over. Default: OML_URL (commas between addresses), else {DefaultUrl}.",
+                $"Gateway address; repeat it for failover. Default: OML_URL (comma-separated), else {DefaultUrl}.",
             HelpName = "URL",
             Recursive = true,
         };
@@ -20,7 +20,7 @@ internal static class GlobalOptions
         new("--api-key")
         {
             Description =
-                "API key. Default: OML_API_KEY, which unlike this option doesn't show in the list of processes.",
+                "API key. Default: OML_API_KEY, which unlike this option is not visible in the process list.",
             HelpName = "KEY",
             Recursive = true,
         };
@@ -35,7 +35,7 @@ internal static class GlobalOptions
     public static Option<bool> NoColor { get; } =
         new("--no-color")
         {
-            Description = "No colours. The variable NO_COLOR does the same.",
+            Description = "Disable colours, as the NO_COLOR variable does.",
             Recursive = true,
         };
 }

@@ -29,7 +29,7 @@ internal static class DatasetCommand
     private static Command List()
     {
         var command = new Command("ls", "List datasets, newest first.");
-        var limit = command.Option("--limit", "The most that are shown.", otherwise: 100);
+        var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 100);
         command.Examples("oml dataset ls", "oml dataset ls --json");
         return command.Lists(
             session => session.Client.Datasets.ListAsync(session.Get(limit), session.Stopping),
@@ -62,10 +62,10 @@ internal static class DatasetCommand
 
     private static Command Rows()
     {
-        var command = new Command("rows", "Show some rows.");
+        var command = new Command("rows", "Preview rows of a dataset version.");
         var dataset = Dataset(command);
-        var offset = command.Option<long>("--offset", "Rows to pass over.");
-        var limit = command.Option("--limit", "Rows shown, 1 to 100.", otherwise: 10);
+        var offset = command.Option<long>("--offset", "Number of rows to skip.");
+        var limit = command.Option("--limit", "Number of rows to show, 1 to 100.", otherwise: 10);
         command.Examples("oml dataset rows iris --limit 5");
         return command.Runs(async session =>
         {
@@ -85,7 +85,7 @@ internal static class DatasetCommand
     {
         var command = new Command(
             "rm",
-            "Delete a version, or with --all-versions the dataset. Refused while a run, model version or feature view needs it."
+            "Delete a version, or with --all-versions the dataset. Rejected while a run, model version or feature view depends on it."
         );
         var dataset = Dataset(command);
         var all = command.Option<bool>(

@@ -21,7 +21,10 @@ internal static class DatasetExportCommand
             "FILE",
             "The file to write. It is created or replaced only when the export is complete."
         );
-        var format = command.Option<string?>("--format", "Default: by the file's extension.");
+        var format = command.Option<string?>(
+            "--format",
+            "File format. Default: inferred from the file extension."
+        );
         format.AcceptOnlyFromAmong("parquet", "csv");
         var split = command.Option<string?>(
             "--split SPLIT",

@@ -12,7 +12,7 @@ internal static class DatasetImportCommand
         var command = append
             ? new Command(
                 "append",
-                "Add rows to the newest version, making the next one."
+                "Append rows to the latest version, creating the next version."
             ).Examples("oml dataset append churn march.csv")
             : new Command("import", "Import files as a new version.").Examples(
                 "oml dataset import fashion /usr/share/datasets/fashion-mnist/*.gz",
@@ -32,28 +32,28 @@ internal static class DatasetImportCommand
         );
         var format = command.Option<string?>(
             "--format",
-            "Default: by the files' names and first bytes."
+            "File format. Default: detected from the file names and first bytes."
         );
         format.AcceptOnlyFromAmong("idx", "csv", "xlsx", "json", "parquet", "exported-csv");
         var columns = command.Option<string[]>(
             "--column NAME=KIND",
-            "A column's kind in place of the inferred one, for example zip=text."
+            "Override a column's inferred kind, for example zip=text."
         );
         var table = TableFlags.AddTo(command);
         var classes = command.Option<string?>(
             "--class-names A,B,…",
-            "Names of the classes 0, 1, … of IDX labels, commas between them."
+            "Comma-separated class names for the IDX labels 0, 1, …"
         );
         var splits = append ? null : SplitOptions.AddTo(command);
         var reuse = append
             ? null
             : command.Option<bool>(
                 "--reuse",
-                "Make the version of the rows that the same files gave before, if they did, in place of reading them again."
+                "Reuse the rows of an earlier import of the same files, if there is one, instead of reading them again."
             );
         var id = command.Option<string?>(
             "--command-id ID",
-            "The command's id: the same id again gives the first answer again. Default: a new one."
+            "Idempotency key: repeating an ID returns the original response. Default: a new ID."
         );
         return command.Runs(session =>
             RunAsync(

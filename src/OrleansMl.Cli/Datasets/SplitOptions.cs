@@ -16,15 +16,15 @@ internal static class SplitOptions
         var seed = command.Option<long?>("--seed", "Seed of the split.");
         var validation = command.Option<double?>(
             "--validation",
-            "Share of the rows that validate."
+            "Fraction of rows in the validation split."
         );
         var test = command.Option<double?>(
             "--test",
-            "Share of the rows that test; unused when the files name their test rows."
+            "Fraction of rows in the test split; ignored when the files define their test rows."
         );
         var stratify = command.Option<string?>(
             "--stratify COLUMN",
-            "Column whose values keep their shares in every split."
+            "Column to stratify the splits by."
         );
         var time = AddTime(command);
         var group = AddGroup(command);

@@ -11,39 +11,39 @@ internal static class TableFlags
     {
         var encoding = command.Option<string?>(
             "--encoding NAME",
-            "The text's encoding, for example windows-1250. Default: found out."
+            "Text encoding, for example windows-1250. Default: detected."
         );
         var separator = command.Option<string?>(
             "--separator MARK",
-            "What stands between values: one character, or comma, semicolon, tab, pipe, space, none. Default: found out."
+            "Field delimiter: one character, or comma, semicolon, tab, pipe, space, none. Default: detected."
         );
         var decimalMark = command.Option<string?>(
             "--decimal-mark MARK",
-            "The mark before decimals: . or , Default: found out."
+            "Decimal separator: a period (.) or a comma (,). Default: detected."
         );
         var dateOrder = command.Option<string?>(
             "--date-order dmy|mdy",
-            "Dates such as 03/04/2025: dmy has the day first, mdy the month. Default: found out."
+            "Order of dates such as 03/04/2025: dmy is day first, mdy month first. Default: detected."
         );
         var header = command.Option<bool?>(
             "--header true|false",
-            "Whether a line names the columns. Default: found out."
+            "Whether the file has a header row. Default: detected."
         );
         var names = command.Option<string?>(
             "--names A,B,…",
-            "The columns' names, for a file without a line of them (with --header true, in its place)."
+            "Column names for a file without a header row (with --header true, they replace it)."
         );
         var skipLines = command.Option<int?>(
             "--skip-lines N",
-            "Lines to leave out at the top. Default: found out."
+            "Number of leading lines to skip. Default: detected."
         );
         var missing = command.Option<string[]>(
             "--missing WORD",
-            "A word that means 'no value', beside the usual ones; may be repeated."
+            "An additional string to treat as a missing value; repeatable."
         );
         var keepWords = command.Option<bool?>(
             "--keep-words",
-            "Texts keep words such as NA as values."
+            "Keep strings such as NA as values in text columns."
         );
         var sheet = command.Option<string?>(
             "--sheet NAME",

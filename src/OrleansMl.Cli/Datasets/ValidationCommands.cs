@@ -104,17 +104,16 @@ internal static class ValidationCommands
         SetsVerdict(
             new Command(
                 "block",
-                "Block a version and take its rows out of the newest version."
+                "Block a version and remove its rows from the latest version."
             ).Examples("oml dataset block parcels@2 --reason 'the scale was broken'"),
             isBlocked: true
         );
 
     public static Command Unblock(string name) =>
         SetsVerdict(
-            new Command(
-                name,
-                "Unblock a version and bring its rows into the newest version."
-            ).Examples("oml dataset unblock parcels@2 --reason 'the parcels were heavy'"),
+            new Command(name, "Unblock a version and add its rows to the latest version.").Examples(
+                "oml dataset unblock parcels@2 --reason 'the parcels were heavy'"
+            ),
             isBlocked: false
         );
 

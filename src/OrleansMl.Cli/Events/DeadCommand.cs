@@ -11,15 +11,15 @@ internal static class DeadCommand
     {
         var command = new Command(
             "dead",
-            "List a group's dead letters, try them again or remove them."
+            "List, retry or discard a consumer group's dead letters."
         );
         var topic = TopicCommand.Topic(command);
         var group = command.Argument<string>("GROUP", "The group or subscription.");
-        var retry = command.Option<bool>("--retry", "Try them again.");
-        var discard = command.Option<bool>("--discard", "Remove them.");
+        var retry = command.Option<bool>("--retry", "Retry the dead letters.");
+        var discard = command.Option<bool>("--discard", "Discard the dead letters.");
         var letter = command.Option<string[]>(
             "--letter ID",
-            "Only these, PARTITION-POSITION. Default: all."
+            "Select dead letters by PARTITION-POSITION. Default: all."
         );
         letter.AllowMultipleArgumentsPerToken = true;
         command.Examples(

@@ -8,12 +8,23 @@ namespace OrleansMl.Cli.Events;
 internal static class SubscriptionCommand
 {
     public static Command Build() =>
-        new Command("subscription", "Let a model answer the events of a topic.")
+        new Command(
+            "subscription",
+            "Manage subscriptions, in which a model makes a prediction for each event of a topic."
+        )
         {
             Set(),
-            Verb("show", "Where it stands.", (client, stopping) => client.GetAsync(stopping)),
+            Verb(
+                "show",
+                "Show a subscription's status.",
+                (client, stopping) => client.GetAsync(stopping)
+            ),
             Pause(),
-            Verb("resume", "Let it go on.", (client, stopping) => client.ResumeAsync(stopping)),
+            Verb(
+                "resume",
+                "Resume a paused subscription.",
+                (client, stopping) => client.ResumeAsync(stopping)
+            ),
             Seek(),
             Delete(),
         }.Examples(
@@ -26,7 +37,7 @@ internal static class SubscriptionCommand
     {
         var (command, client) = Named(
             "set",
-            "Make a subscription, or change it.",
+            "Create or update a subscription.",
             " examples/events-subscription.yaml"
         );
         var file = command.Argument<string>(
@@ -46,8 +57,8 @@ internal static class SubscriptionCommand
 
     private static Command Pause()
     {
-        var (command, client) = Named("pause", "Stop it where it is.");
-        var reason = command.Option("--reason", "Why, for those who look.", otherwise: "");
+        var (command, client) = Named("pause", "Pause a subscription at its current position.");
+        var reason = command.Option("--reason", "The reason for pausing.", otherwise: "");
         return command.Shows(
             session => client(session).PauseAsync(session.Get(reason), session.Stopping),
             GroupText.Show
@@ -58,7 +69,7 @@ internal static class SubscriptionCommand
     {
         var (command, client) = Named(
             "seek",
-            "Consume anew from a position or a time.",
+            "Move the read position to a given position or time.",
             " 2026-03-01T00:00:00Z --recompute"
         );
         var position = command.Argument<string>(
@@ -67,7 +78,7 @@ internal static class SubscriptionCommand
         );
         var recompute = command.Option<bool>(
             "--recompute",
-            "Answer events again that were answered, as new events."
+            "Recompute existing predictions and publish them as new events."
         );
         return command.Shows(
             session =>
@@ -89,7 +100,7 @@ internal static class SubscriptionCommand
 
     private static Command Delete()
     {
-        var (command, client) = Named("rm", "Delete it with its dead letters.");
+        var (command, client) = Named("rm", "Delete a subscription and its dead letters.");
         return command.Runs(async session =>
         {
             _ = await client(session).GetAsync(session.Stopping);

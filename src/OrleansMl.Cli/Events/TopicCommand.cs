@@ -10,7 +10,7 @@ namespace OrleansMl.Cli.Events;
 internal static class TopicCommand
 {
     public static Command Build() =>
-        new Command("topic", "Make, publish to and read topics of events.")
+        new Command("topic", "Create, publish to and read event topics.")
         {
             List(),
             Create(),
@@ -49,7 +49,7 @@ internal static class TopicCommand
 
     private static Command Create()
     {
-        var command = new Command("create", "Make a topic, or change how it keeps events.");
+        var command = new Command("create", "Create a topic or update its retention settings.");
         var topic = Topic(command);
         var partitions = command.Option(
             "--partitions",
@@ -58,12 +58,12 @@ internal static class TopicCommand
         );
         var backlog = command.Option(
             "--max-backlog",
-            "Events that a group may be behind before publishers must wait.",
+            "Maximum lag of a consumer group, in events, before publishers must wait.",
             otherwise: TopicSpec.Default.MaxBacklog
         );
         var hours = command.Option(
             "--retention-hours",
-            "Hours that consumed events are kept.",
+            "Retention of consumed events, in hours.",
             otherwise: TopicSpec.Default.RetentionHours
         );
         command.Examples("oml topic create clicks --partitions 8 --retention-hours 72");
@@ -100,17 +100,20 @@ internal static class TopicCommand
 
     private static Command Publish()
     {
-        var command = new Command("publish", "Publish one event, or a file of them.");
+        var command = new Command("publish", "Publish one event or a file of events.");
         var topic = Topic(command);
         var data = command.Option<string?>("--data JSON", "One event's payload, JSON.");
         var id = command.Option<string?>(
             "--id",
-            "Its id: the same id is the same event. Default: a new one."
+            "Event ID; events with the same ID are duplicates. Default: a new ID."
         );
-        var key = command.Option<string?>("--key", "Events of one key stay in order.");
+        var key = command.Option<string?>(
+            "--key",
+            "Event key; events with the same key stay in order."
+        );
         var file = command.Option<string?>(
             "--file JSONL",
-            "Events, one a line, each {\"id\":…,\"key\":…,\"type\":…,\"data\":…}; - is standard input."
+            "A file with one event per line, each {\"id\":…,\"key\":…,\"type\":…,\"data\":…}; - is standard input."
         );
         command.Examples(
             "oml topic publish clicks --data '{\"age\":41}' --key customer-7 --id click-1",
@@ -179,15 +182,15 @@ internal static class TopicCommand
 
     private static Command Read()
     {
-        var command = new Command("read", "Read a topic's events, a line of JSON each.");
+        var command = new Command("read", "Read a topic's events as JSON lines.");
         var topic = Topic(command);
         var from = command.Option(
             "--from",
             "earliest, latest, a time (ISO 8601), or positions.",
             otherwise: "earliest"
         );
-        var limit = command.Option("--limit", "The most events.", otherwise: 100);
-        var follow = command.Option<bool>("--follow", "Go on with what comes, until interrupted.");
+        var limit = command.Option("--limit", "Maximum number of events.", otherwise: 100);
+        var follow = command.Option<bool>("--follow", "Keep reading new events until interrupted.");
         follow.Aliases.Add("-f");
         command.Examples("oml topic read clicks --from earliest --follow");
         return command.Runs(async session =>
@@ -222,7 +225,7 @@ internal static class TopicCommand
 
     private static Command Groups()
     {
-        var command = new Command("groups", "Where a topic's groups stand.");
+        var command = new Command("groups", "Show the status of a topic's consumer groups.");
         var topic = Topic(command);
         command.Examples("oml topic groups clicks");
         return command.Shows(

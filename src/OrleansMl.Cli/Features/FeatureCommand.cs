@@ -15,14 +15,14 @@ internal static class FeatureCommand
     public static Command Build() =>
         new Command(
             "feature",
-            "Save, find, read and delete feature views: values by key and time, the same for training and answers."
+            "Save, find, read and delete feature views: values by key and time, shared by training and serving."
         )
         {
             Save(),
             List(),
             One.Shows(
                 "show",
-                "Show a view: what it gives, and how fresh that is.",
+                "Show a feature view's features and freshness.",
                 (session, view) =>
                     session.Client.Features.GetAsync(view, cancellationToken: session.Stopping),
                 FeatureText.Show
@@ -38,7 +38,7 @@ internal static class FeatureCommand
 
     private static Command Save()
     {
-        var command = new Command("save", "Make a view, or change it.");
+        var command = new Command("save", "Create or update a feature view.");
         var name = Name(command);
         var file = command.Argument<string>(
             "FILE",
@@ -61,10 +61,10 @@ internal static class FeatureCommand
         var command = new Command("ls", "List views, newest first.");
         var search = command.Argument<string[]>(
             "WORD",
-            "Words that a view's name, features, keys, description or owner have.",
+            "Search terms, matched against a view's name, features, keys, description and owner.",
             arity: ArgumentArity.ZeroOrMore
         );
-        var limit = command.Option("--limit", "The most that are shown.", otherwise: 50);
+        var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
         command.Examples("oml feature ls", "oml feature ls late");
         return command.Lists(
             session =>
@@ -84,19 +84,22 @@ internal static class FeatureCommand
 
     private static Command Read()
     {
-        var command = new Command("read", "Read features of a key, as answers get them.");
+        var command = new Command(
+            "read",
+            "Read a key's features as they are served for predictions."
+        );
         var feature = command.Argument<string>(
             "FEATURE",
-            "A view, or VIEW:FEATURE; several with commas."
+            "A view, or VIEW:FEATURE; separate several with commas."
         );
         var keys = command.Argument<string[]>(
             "KEY=VALUE",
-            "Whose: the view's keys.",
+            "Values of the view's keys.",
             arity: ArgumentArity.OneOrMore
         );
         var at = command.Option<DateTimeOffset?>(
             "--at TIME",
-            "As they were known then. Default: now."
+            "Read the values as of this time. Default: now."
         );
         command.Examples($"oml feature read {Example} carrier=Kite");
         return command.Shows(
@@ -136,7 +139,7 @@ internal static class FeatureCommand
     {
         var command = new Command(
             "publish",
-            "Have answers given from the newest data now; the cluster does so by itself within a minute."
+            "Publish the latest feature data for serving now; otherwise the cluster does so within a minute."
         );
         var views = command.Argument<string[]>(
             "VIEW",
@@ -157,7 +160,7 @@ internal static class FeatureCommand
 
     private static Command Delete()
     {
-        var command = new Command("rm", "Delete a view that nothing needs.");
+        var command = new Command("rm", "Delete an unused feature view.");
         var name = Name(command);
         command.Examples($"oml feature rm {Example}");
         return command.Runs(async session =>

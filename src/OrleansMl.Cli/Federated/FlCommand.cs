@@ -31,19 +31,19 @@ internal static class FlCommand
             Rounds(),
             One.Shows(
                 "pause",
-                "Let a job's open round end and begin no other.",
+                "Pause a job after its open round ends.",
                 (session, job) => session.Client.Federated.PauseAsync(job, session.Stopping),
                 Told
             ),
             One.Shows(
                 "resume",
-                "Go on with a paused, failed or cancelled job, from its last weights.",
+                "Resume a paused, failed or cancelled job from its latest weights.",
                 (session, job) => session.Client.Federated.ResumeAsync(job, session.Stopping),
                 Told
             ),
             One.Shows(
                 "cancel",
-                "End a job and drop its open round; its last weights become a version.",
+                "Cancel a job and discard its open round; its latest weights are registered as a version.",
                 async (session, job) =>
                 {
                     var told = await session.Client.Federated.CancelAsync(job, session.Stopping);
@@ -64,7 +64,7 @@ internal static class FlCommand
     private static Command List()
     {
         var command = new Command("ls", "List federated jobs, newest first.");
-        var limit = command.Option("--limit", "The most that are shown.", otherwise: 50);
+        var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
         command.Examples("oml fl ls", "oml fl ls --json");
         return command.Lists(
             session => session.Client.Federated.ListAsync(session.Get(limit), session.Stopping),
@@ -79,11 +79,11 @@ internal static class FlCommand
 
     private static Command Rounds()
     {
-        var command = new Command("rounds", "List a job's rounds that are over.");
-        var from = command.Option("--from", "The first round that is shown.", otherwise: 1);
+        var command = new Command("rounds", "List a job's finished rounds.");
+        var from = command.Option("--from", "First round to show.", otherwise: 1);
         var limit = command.Option(
             "--limit",
-            "The most that are shown, up to 1,000.",
+            "Maximum number of rounds to show, up to 1,000.",
             otherwise: 100
         );
         var job = Job(command);

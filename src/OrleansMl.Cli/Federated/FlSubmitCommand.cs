@@ -9,7 +9,7 @@ internal static class FlSubmitCommand
     {
         var command = new Command(
             "submit",
-            "Begin a federated job. The same configuration again is the same job."
+            "Submit a federated job. Resubmitting the same configuration returns the same job."
         );
         var config = command.Argument<string>(
             "CONFIG",

@@ -22,7 +22,7 @@ internal static class FlowCommand
     private static readonly CommandsOfOne One = new("oml flow", Name, Example);
 
     public static Command Build() =>
-        new Command("flow", "Run steps again and again: at their times, for new data and alerts.")
+        new Command("flow", "Manage workflows that run on a schedule, on new data or on alerts.")
         {
             Set(),
             Check(),
@@ -30,13 +30,13 @@ internal static class FlowCommand
             List(),
             One.Shows(
                 "show",
-                "Show a flow and what became of the last causes.",
+                "Show a flow and the outcomes of its recent triggers.",
                 (session, name) => session.Client.Flows.GetAsync(name, session.Stopping),
                 FlowText.Show
             ),
             One.Shows(
                 "next",
-                "Say what will run, when and why.",
+                "Show upcoming runs with their times and triggers.",
                 (session, name) => session.Client.Flows.GetAsync(name, session.Stopping),
                 FlowText.Next
             ),
@@ -48,7 +48,7 @@ internal static class FlowCommand
             ),
             One.Shows(
                 "resume",
-                "Let a paused flow go on; times that were due meanwhile are not made up for.",
+                "Resume a paused flow; runs missed while it was paused are skipped.",
                 (session, name) => session.Client.Flows.ResumeAsync(name, session.Stopping),
                 FlowText.Next
             ),
@@ -64,12 +64,12 @@ internal static class FlowCommand
 
     private static Command Set()
     {
-        var command = new Command("set", "Make a flow, or replace it.");
+        var command = new Command("set", "Create or replace a flow.");
         var name = Name(command);
         var file = File(command);
         var expected = command.Option<long?>(
             "--expected REVISION",
-            "Set it only if this is its revision now; 0: there is none."
+            "Apply only if this is the current revision; 0 means it must not exist."
         );
         command.Examples($"oml flow set {Example} examples/flow.yaml");
         return command.Shows(
@@ -86,7 +86,7 @@ internal static class FlowCommand
 
     private static Command Check()
     {
-        var command = new Command("check", "Check a flow, and say what it would do and when.");
+        var command = new Command("check", "Validate a flow and show what it would do and when.");
         var file = File(command);
         command.Examples("oml flow check examples/flow.yaml");
         return command.Shows(
@@ -103,11 +103,14 @@ internal static class FlowCommand
     {
         var command = new Command(
             "from-run",
-            "Make a flow of a training run: new data of its dataset is checked, learnt and, if that is better, served."
+            "Create a retraining flow from a run: it validates new data, trains on it and serves the model if it is better."
         );
         var name = Name(command);
         var run = command.Argument<string>("RUN", "The run's id.");
-        var print = command.Option<bool>("--print", "Only print the flow, to be changed first.");
+        var print = command.Option<bool>(
+            "--print",
+            "Print the flow for editing instead of saving it."
+        );
         command.Examples(
             $"oml flow from-run {Example} run-1",
             $"oml flow from-run {Example} run-1 --print"
@@ -172,7 +175,7 @@ internal static class FlowCommand
     private static Command List()
     {
         var command = new Command("ls", "List flows, newest first.");
-        var limit = command.Option("--limit", "The most that are shown.", otherwise: 50);
+        var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
         command.Examples("oml flow ls");
         return command.Lists(
             session => session.Client.Flows.ListAsync(session.Get(limit), session.Stopping),
@@ -189,17 +192,20 @@ internal static class FlowCommand
         var name = Name(command);
         var values = command.Option<string[]>(
             "--value NAME=VALUE",
-            "A value in place of the document's; repeatable."
+            "Override one of the flow's values; repeatable."
         );
         var from = command.Option<string?>(
             "--from STEP",
-            "Begin at this step, with the results that an earlier run had before it."
+            "Start at this step, reusing an earlier run's results for the preceding steps."
         );
-        var of = command.Option<string?>("--of RUN", "That earlier run. Default: the newest.");
-        var detach = command.Option<bool>("--detach", "Don't wait for its end.");
+        var of = command.Option<string?>(
+            "--of RUN",
+            "The earlier run whose results are reused. Default: the latest."
+        );
+        var detach = command.Option<bool>("--detach", "Don't wait for completion.");
         var id = command.Option<string?>(
             "--command-id ID",
-            "The same id is the same run. Default: a new one."
+            "Idempotency key: repeating an ID returns the same run. Default: a new ID."
         );
         command.Examples(
             $"oml flow run {Example}",
@@ -237,23 +243,30 @@ internal static class FlowCommand
     {
         var command = new Command(
             "backfill",
-            "Run a flow for versions of a dataset or times of before, and watch it."
+            "Backfill a flow over past dataset versions or schedule times, and watch it."
         );
         var name = Name(command);
         var dataset = command.Option<string?>(
             "--dataset NAME",
-            "A dataset whose versions it runs for."
+            "The dataset whose versions are backfilled."
         );
         var versions = command.Option<string?>(
             "--versions FROM-TO",
-            "Which of them: 3, or 3-9. Default: all."
+            "Versions to backfill, such as 3 or 3-9. Default: all."
         );
         var from = command.Option<DateTimeOffset?>(
             "--from TIME",
-            "The first time of its schedule."
+            "Start of the range of schedule times."
         );
-        var until = command.Option<DateTimeOffset?>("--until TIME", "The last time. Default: now.");
-        var parallel = command.Option("--parallel", "Runs at a time, 1 to 100.", otherwise: 1);
+        var until = command.Option<DateTimeOffset?>(
+            "--until TIME",
+            "End of the range of schedule times. Default: now."
+        );
+        var parallel = command.Option(
+            "--parallel",
+            "Maximum concurrent runs, 1 to 100.",
+            otherwise: 1
+        );
         command.Examples(
             $"oml flow backfill {Example} --dataset parcels --versions 1-3",
             $"oml flow backfill {Example} --from 2026-03-01 --until 2026-03-31 --parallel 4"
@@ -314,7 +327,7 @@ internal static class FlowCommand
 
     private static Command Delete()
     {
-        var command = new Command("rm", "Delete a flow; its runs go on.");
+        var command = new Command("rm", "Delete a flow; its active runs continue.");
         var name = Name(command);
         command.Examples($"oml flow rm {Example}");
         return command.Runs(async session =>

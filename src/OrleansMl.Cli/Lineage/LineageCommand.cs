@@ -8,10 +8,7 @@ internal static class LineageCommand
 {
     public static Command Build()
     {
-        var command = new Command(
-            "lineage",
-            "Show what a version was made of, step by step, or what was made of it."
-        );
+        var command = new Command("lineage", "Show a version's upstream or downstream lineage.");
         var thing = command.Argument<string[]>(
             "THING",
             "fashion@7 or fashion@champion: a model version; data fashion@3: a data set's; feature carriers; work ID.",
@@ -19,7 +16,7 @@ internal static class LineageCommand
         );
         var from = command.Option<bool>(
             "--from",
-            "What was made of it, in place of what it was made of."
+            "Show what was derived from the version instead of its sources."
         );
         command.Examples(
             "oml lineage fashion@7",

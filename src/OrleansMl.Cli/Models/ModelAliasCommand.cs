@@ -19,12 +19,15 @@ internal static class ModelAliasCommand
         var remove = command.Option<bool>("--remove", "Remove the alias.");
         var expected = command.Option<int?>(
             "--expected VERSION",
-            "Move only if it points at this version now (0: nowhere); else exit 4."
+            "Move the alias only if it currently points at this version (0: unset); otherwise exit 4."
         );
-        var reason = command.Option<string?>("--reason", "Why, for the history.");
+        var reason = command.Option<string?>(
+            "--reason",
+            "The reason, recorded in the alias history."
+        );
         var force = command.Option<bool>(
             "--force",
-            "Move even though a serving silo can't load the version."
+            "Move the alias even if a serving silo can't load the version."
         );
         command.Examples(
             "oml model alias fashion champion 3",

@@ -11,7 +11,7 @@ internal static class ModelCommand
     public static Command Build() =>
         new Command(
             "model",
-            "List, show, alias, approve, load, route, watch, import and export model versions."
+            "List, show, alias, approve, load, route, monitor, import and export model versions."
         )
         {
             List(),
@@ -46,7 +46,7 @@ internal static class ModelCommand
             "List this model's versions. Default: list the models.",
             arity: ArgumentArity.ZeroOrOne
         );
-        var limit = command.Option("--limit", "The most that are shown.", otherwise: 100);
+        var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 100);
         command.Examples("oml model ls", "oml model ls fashion");
         return command.Runs(session =>
             session.Get(model) is { } name
@@ -82,7 +82,7 @@ internal static class ModelCommand
         );
         var model = command.Argument<string>(
             "MODEL",
-            "A name: its versions and aliases; name@reference: that version."
+            "A model name shows its versions and aliases; name@reference shows one version."
         );
         command.Examples(
             "oml model show fashion",

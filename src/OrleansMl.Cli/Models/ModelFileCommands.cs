@@ -8,33 +8,33 @@ internal static class ModelFileCommands
 {
     public static Command Import()
     {
-        var command = new Command("import", "Register a foreign ONNX file as the next version.");
+        var command = new Command("import", "Register an external ONNX file as the next version.");
         var model = command.Argument<string>("MODEL", "The model's name; it may be new.");
         var files = command.Argument<string[]>(
             "FILE",
-            "The ONNX file, and those that hold its weights if there are any (model.onnx.data).",
+            "The ONNX file and its external weight files, if any (model.onnx.data).",
             arity: ArgumentArity.OneOrMore
         );
         var labels = command.Option<string?>(
             "--labels A,B,…|FILE",
-            "Class labels by index, commas between them; or a file with them, one a line or a JSON list."
+            "Comma-separated class labels in index order, or a file with one label per line or a JSON list."
         );
         var missing = command.Option<string?>(
             "--missing INPUT,…",
-            "Inputs that may have missing values (NaN, in JSON null), commas between them; 'all': every one that can. Trees say so themselves."
+            "Comma-separated inputs that accept missing values (NaN, or null in JSON); 'all' selects every input that can. Detected automatically for tree models."
         );
         var sample = command.Option<string?>(
             "--sample FILE",
-            "A JSON file with a request that the model can answer, to try it with. Default: made-up values."
+            "A JSON file with a sample request to test the model with. Default: synthetic values."
         );
         var task = command.Option<string?>(
             "--task",
-            "Default: classification when there are labels, else unknown."
+            "The model's task. Default: classification if there are labels, else unknown."
         );
         task.AcceptOnlyFromAmong("classification", "binary", "regression", "unknown");
         var source = command.Option<string?>(
             "--source",
-            "Where it comes from, for people. Default: the file's name."
+            "A description of the model's origin. Default: the file name."
         );
         command.Examples(
             "oml model import pets pets.onnx --labels cat,dog",
@@ -90,7 +90,7 @@ internal static class ModelFileCommands
             "MODEL",
             "name (the newest version) or name@reference."
         );
-        var file = command.Argument<string>("FILE", "Where the file goes.");
+        var file = command.Argument<string>("FILE", "The output file.");
         var weights = command.Option<bool>(
             "--weights",
             "The weights (safetensors) instead of the ONNX file."

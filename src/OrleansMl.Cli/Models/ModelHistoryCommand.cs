@@ -12,10 +12,14 @@ internal static class ModelHistoryCommand
     {
         var command = new Command(
             "history",
-            "Show what a model's versions can, on the rows that each version of their dataset brought: what new data did, and what was forgotten."
+            "Score a model's versions on the rows that each dataset version added, to show the effect of new data and any forgetting."
         );
         var model = command.Argument<string>("MODEL", "The model's name.");
-        var limit = command.Option("--limit", "The most versions, newest first.", otherwise: 15);
+        var limit = command.Option(
+            "--limit",
+            "Maximum number of versions, newest first.",
+            otherwise: 15
+        );
         command.Examples("oml model history fashion", "oml model history fashion --json");
         return command.Runs(async session =>
         {

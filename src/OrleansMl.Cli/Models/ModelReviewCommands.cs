@@ -7,19 +7,19 @@ namespace OrleansMl.Cli.Models;
 /// <summary><c>oml model review</c>, <c>propose</c>, <c>approve</c> and <c>decline</c>.</summary>
 internal static class ModelReviewCommands
 {
-    private const string Reason = "Why, for the record.";
+    private const string Reason = "The reason, which is recorded.";
 
     public static Command Review()
     {
         var command = new Command(
             "review",
-            "Say whether a model's versions need approval before they answer callers."
+            "Set whether a model's versions need approval before they are served."
         );
         var model = command.Argument<string>("MODEL", "The model's name.");
-        var off = command.Option<bool>("--off", "They need none.");
+        var off = command.Option<bool>("--off", "Don't require approval.");
         var owner = command.Option<string?>(
             "--owner NAME",
-            "Who alone decides. Default: everybody who may change what is served, but not who proposed."
+            "Restrict who may approve or decline. Default: anyone who may change what is served, except the proposer."
         );
         command.Examples("oml model review churn --owner ann", "oml model review churn --off");
         return command.Runs(async session =>
@@ -59,7 +59,7 @@ internal static class ModelReviewCommands
         Option<bool>? keep = null;
         var command = Build(
             "approve",
-            "Approve a proposed version, and let it answer callers.",
+            "Approve a proposed version and serve it.",
             (session, name, reference, reason) =>
                 session.Client.Models.ApproveAsync(
                     name,
@@ -71,7 +71,7 @@ internal static class ModelReviewCommands
         );
         keep = command.Option<bool>(
             "--keep-alias",
-            "Leave the alias champion where it is, for a canary or a flow to move."
+            "Leave the champion alias unchanged, so that a canary or flow can move it."
         );
         return command;
     }
@@ -83,7 +83,7 @@ internal static class ModelReviewCommands
     )
     {
         var command = new Command(name, description);
-        var model = command.Argument<string>("MODEL@REF", "The version: churn@8.");
+        var model = command.Argument<string>("MODEL@REF", "The version, for example churn@8.");
         var reason = command.Option<string?>("--reason", Reason);
         command.Examples($"oml model {name} churn@8 --reason 'better on new customers'");
         return command.Runs(async session =>

@@ -10,7 +10,7 @@ internal static class ModelWatchCommands
     {
         var command = new Command(
             "watch",
-            "Show a watched model's live statistics beside the training data's."
+            "Compare a monitored model's live statistics with those of its training data."
         );
         var model = Model(command);
         command.Examples("oml model watch churn", "oml model watch churn --json");
@@ -24,7 +24,7 @@ internal static class ModelWatchCommands
     {
         var command = new Command(
             "alerts",
-            "List a model's alerts that stand and the last that were cleared, newest first."
+            "List a model's active and recently cleared alerts, newest first."
         );
         var model = Model(command);
         command.Examples("oml model alerts churn");

@@ -10,7 +10,7 @@ internal static class RepositoryCommands
     {
         var command = new Command(
             "index",
-            "List all versions with whether they are loaded, and why not."
+            "List all versions with their load state and the reason if they are not loaded."
         );
         var ready = command.Option<bool>("--ready", "Only versions that are ready.");
         command.Examples("oml model index", "oml model index --ready");
@@ -40,7 +40,7 @@ internal static class RepositoryCommands
     {
         var command = new Command(
             "unload",
-            "Let a version go on every silo and refuse it until it is loaded again."
+            "Unload a version on every silo and reject its requests until it is loaded again."
         );
         var model = Model(command);
         command.Examples("oml model unload fashion@2");
@@ -55,11 +55,11 @@ internal static class RepositoryCommands
     {
         var command = new Command(
             "stats",
-            "Show what versions did since the silos started: calls, failures, times, batches."
+            "Show per-version statistics since the silos started: requests, failures, durations, batches."
         );
         var model = command.Argument<string?>(
             "MODEL",
-            "A name, or name@reference. Default: all versions that were called.",
+            "A name, or name@reference. Default: all versions that received requests.",
             arity: ArgumentArity.ZeroOrOne
         );
         command.Examples("oml model stats", "oml model stats fashion@champion");
@@ -77,7 +77,7 @@ internal static class RepositoryCommands
     }
 
     private static Argument<string> Model(Command command) =>
-        command.Argument<string>("MODEL", "A name: the served version; or name@reference.");
+        command.Argument<string>("MODEL", "A model name (its served version) or name@reference.");
 
     private static void Table(CliSession session, IReadOnlyList<VersionStatistics> statistics) =>
         session.Table(

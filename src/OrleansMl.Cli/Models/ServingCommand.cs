@@ -11,21 +11,21 @@ internal static class ServingCommand
     {
         var command = new Command(
             "serving",
-            "Show or replace how a model is served: batching, traffic, watching."
+            "Show or replace a model's serving policy: batching, traffic, monitoring."
         );
         var model = command.Argument<string>("MODEL", "The model's name.");
         var file = command.Argument<string?>(
             "FILE",
-            "Replace the whole policy by this file's, JSON; - is standard input. Default: show it.",
+            "Replace the whole policy with this JSON file; - is standard input. Default: show the policy.",
             arity: ArgumentArity.ZeroOrOne
         );
         var expected = command.Option<long?>(
             "--expected REVISION",
-            "Replace only if the policy has this revision now; else exit 4."
+            "Replace the policy only if this is its current revision; otherwise exit 4."
         );
         var force = command.Option<bool>(
             "--force",
-            "Replace even though a serving silo can't load a version."
+            "Replace the policy even if a serving silo can't load a version."
         );
         command.Examples(
             "oml model serving fashion > policy.json",

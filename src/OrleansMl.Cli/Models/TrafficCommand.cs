@@ -11,17 +11,21 @@ internal static class TrafficCommand
     public static Command Build() =>
         new Command(
             "traffic",
-            "Show, change and compare which versions answer a model's calls; advance, promote or roll back a canary."
+            "Show, change and compare the versions that serve a model's traffic; advance, promote or roll back a canary."
         )
         {
             Show(),
             Set(),
             Compare(),
-            Move("advance", "Go on to the canary's next step.", CanaryAction.Advance),
-            Move("promote", "Give the canary all calls and move the alias.", CanaryAction.Promote),
+            Move("advance", "Advance the canary to its next step.", CanaryAction.Advance),
+            Move(
+                "promote",
+                "Route all traffic to the canary and move the alias.",
+                CanaryAction.Promote
+            ),
             Move(
                 "rollback",
-                "Give all calls back to the version before the canary.",
+                "Route all traffic back to the version served before the canary.",
                 CanaryAction.RollBack
             ),
         }.Examples(
@@ -33,7 +37,7 @@ internal static class TrafficCommand
     {
         var command = new Command(
             "show",
-            "Show figures by version, shadows, the canary and what was decided."
+            "Show statistics by version, shadows, the canary and past decisions."
         );
         var model = Model(command);
         command.Examples("oml model traffic show fashion");
@@ -47,24 +51,24 @@ internal static class TrafficCommand
     {
         var command = new Command(
             "set",
-            "Replace which versions answer; the policy's other sections stay. Versions are loaded everywhere first."
+            "Replace the policy's traffic section and keep the others. Versions are loaded on all serving silos first."
         );
         var model = Model(command);
         var split = command.Option<string[]>(
             "--split REF=WEIGHT",
-            "A share of the calls: a version or alias and its weight; repeat it."
+            "A version or alias and its traffic weight; repeatable."
         );
         var file = command.Option<string?>(
             "--file FILE",
-            "The section 'traffic' of this file, as in examples/serving-canary.json; - is standard input."
+            "Use the 'traffic' section of this file, as in examples/serving-canary.json; - is standard input."
         );
         var none = command.Option<bool>(
             "--none",
-            "No traffic section: the alias champion, else the newest version answers."
+            "Remove the traffic section: serve the champion alias, or else the latest version."
         );
         var force = command.Option<bool>(
             "--force",
-            "Change it even though a serving silo can't load a version."
+            "Apply the change even if a serving silo can't load a version."
         );
         command.Examples(
             "oml model traffic set fashion --split champion=9 --split 7=1",
@@ -109,8 +113,8 @@ internal static class TrafficCommand
     {
         var command = new Command("compare", "Compare two versions with significance tests.");
         var model = Model(command);
-        var baseline = command.Option<int?>("--baseline VERSION", "The version compared with.");
-        var candidate = command.Option<int?>("--candidate VERSION", "The version compared.");
+        var baseline = command.Option<int?>("--baseline VERSION", "The baseline version.");
+        var candidate = command.Option<int?>("--candidate VERSION", "The candidate version.");
         var confidence = command.Option("--confidence", "0.5 to 0.9999.", otherwise: 0.95);
         command.Examples("oml model traffic compare fashion --baseline 6 --candidate 7");
         return command.Shows(
@@ -130,7 +134,10 @@ internal static class TrafficCommand
     {
         var command = new Command(name, description);
         var model = Model(command);
-        var reason = command.Option<string?>("--reason", "Why, for the history.");
+        var reason = command.Option<string?>(
+            "--reason",
+            "The reason, recorded in the alias history."
+        );
         command.Examples($"oml model traffic {name} fashion --reason 'looks fine'");
         return command.Shows(
             session =>

@@ -10,7 +10,7 @@ internal static class DownCommand
     {
         var command = new Command(
             "down",
-            "Stop the silo of a data folder: it checkpoints its training, hands over and leaves."
+            "Stop the silo of a data folder: it checkpoints its training runs, hands them over and leaves the cluster."
         );
         var data = command.Option<string>(
             "--data DIR",

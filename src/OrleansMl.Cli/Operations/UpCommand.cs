@@ -16,7 +16,7 @@ internal static class UpCommand
     {
         var command = new Command(
             "up",
-            "Start a silo: one process with every role and an embedded database. --url says where it listens; port 0 takes a free one."
+            "Start a silo: one process with every role and an embedded database. --url sets the listen address; port 0 picks a free port."
         );
         var data = command.Option<string>(
             "--data DIR",
@@ -34,11 +34,11 @@ internal static class UpCommand
         detach.Aliases.Add("-d");
         var grpc = command.Option<string?>(
             "--grpc-url URL",
-            "Where gRPC listens in clear text; port 0 takes a free one. Left out: as the configuration says, else nowhere."
+            "Address for unencrypted gRPC; port 0 picks a free port. Default: the configured address, else disabled."
         );
         var flow = command.Option<string?>(
             "--flow FILE",
-            "Set this flow, named by its file, and run it; it may import files of the folder that it is in."
+            "Save this flow under its file name and run it; it may import files from the same folder."
         );
         var rest = command.Argument<string[]>(
             "SILO-ARGUMENTS",

@@ -7,7 +7,10 @@ internal static class UpgradeCommand
 {
     public static Command Build()
     {
-        var command = new Command("upgrade", "End an upgrade of the cluster's silos.") { Finish() };
+        var command = new Command("upgrade", "Manage an upgrade of the cluster's silos.")
+        {
+            Finish(),
+        };
         command.Examples("oml upgrade finish");
         return command;
     }
@@ -16,7 +19,7 @@ internal static class UpgradeCommand
     {
         var command = new Command(
             "finish",
-            "Declare it finished, when all silos run the new release: those of the last one don't start any more."
+            "Finish the upgrade once all silos run the new release; silos of the previous release can no longer start."
         );
         command.Examples("oml upgrade finish");
         return command.Runs(async session =>

@@ -35,22 +35,18 @@ internal static class AutoCommand
             "The column to predict; repeatable."
         );
         targets.Required = true;
-        var budget = command.Option(
-            "--budget TIME",
-            "How long it may take in all.",
-            otherwise: "5m"
-        );
+        var budget = command.Option("--budget TIME", "Total time budget.", otherwise: "5m");
         var name = command.Option<string?>(
             "--name NAME",
-            "The dataset's name. Default: made of the file's."
+            "The dataset's name. Default: derived from the file name."
         );
         var model = command.Option<string?>(
             "--model NAME",
-            "The model's name. Default: made of the dataset's and the target's."
+            "The model's name. Default: derived from the dataset and target names."
         );
         var metric = command.Option<string[]>(
             "--optimize METRIC",
-            "What is to be good, such as roc_auc, pr_auc or mae. Default: log_loss, of numbers rmse."
+            "The metric to optimize, such as roc_auc, pr_auc or mae. Default: log_loss, or rmse for regression."
         );
         var seed = command.Option(
             "--seed",
@@ -59,7 +55,7 @@ internal static class AutoCommand
         );
         var save = command.Option<string?>(
             "--save FILE",
-            "Write the configuration that it chose to a file."
+            "Write the chosen configuration to a file."
         );
         var time = SplitOptions.AddTime(command);
         var group = SplitOptions.AddGroup(command);
@@ -74,7 +70,7 @@ internal static class AutoCommand
         var threshold = ThresholdOption.AddTo(command);
         var positive = command.Option<string?>(
             "--positive-class LABEL",
-            "Of two classes, the one that the threshold, precision, recall and pr_auc refer to. Default: true, yes or 1, else the rarer one."
+            "The positive class of a binary target, used by the threshold, precision, recall and pr_auc. Default: true, yes or 1, else the rarer class."
         );
         var table = TableFlags.AddTo(command);
         return command.Runs(async session =>

@@ -24,13 +24,13 @@ internal static class SearchCommand
             Start(),
             One.Shows(
                 "show",
-                "Show what a search has found so far.",
+                "Show a search's results so far.",
                 (session, id) => session.Client.Work.GetAsync(id, session.Stopping),
                 SearchText.Show
             ),
             One.Shows(
                 "stop",
-                "Stop a search; it can go on later.",
+                "Stop a search; it can be resumed later.",
                 async (session, id) =>
                 {
                     var work = await session.Client.Work.CancelAsync(id, session.Stopping);
@@ -45,7 +45,7 @@ internal static class SearchCommand
             ),
             One.Runs(
                 "resume",
-                "Go on with a search that was stopped, and watch it.",
+                "Resume a stopped search and watch it.",
                 async (session, id) =>
                 {
                     await session.Client.Work.ResumeAsync(id, session.Stopping);
@@ -74,16 +74,16 @@ internal static class SearchCommand
 
     private static Command Start()
     {
-        var command = new Command("start", "Search as a file says, and watch it.");
+        var command = new Command("start", "Start a search from a file and watch it.");
         var file = command.Argument<string>(
             "FILE",
-            "What is tried, YAML; '-' reads standard input."
+            "The search definition, YAML; '-' reads standard input."
         );
         var id = command.Option<string?>(
             "--search-id ID",
-            "Its id: the same id with the same file is the same search. Default: a new one."
+            "Search ID; repeating it with the same file returns the same search. Default: a new ID."
         );
-        var detach = command.Option<bool>("--detach", "Don't wait for its end.");
+        var detach = command.Option<bool>("--detach", "Don't wait for completion.");
         command.Examples("oml search start examples/search.yaml");
         return command.Runs(async session =>
         {

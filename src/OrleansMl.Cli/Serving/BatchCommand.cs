@@ -8,7 +8,7 @@ internal static class BatchCommand
 {
     public static Command Build()
     {
-        var command = new Command("batch", "Score the rows of a data set by a model.");
+        var command = new Command("batch", "Score the rows of a dataset with a model.");
         var file = command.Argument<string>(
             "FILE",
             "The definition, YAML or JSON; '-' reads standard input."
@@ -19,7 +19,7 @@ internal static class BatchCommand
         );
         var id = command.Option<string?>(
             "--job-id ID",
-            "The job's id: the same id with the same definition is the same job. Default: a new one."
+            "Job ID; repeating it with the same definition returns the same job. Default: a new ID."
         );
         command.Examples("oml batch examples/batch-scoring.yaml --follow");
         return command.Runs(async session =>

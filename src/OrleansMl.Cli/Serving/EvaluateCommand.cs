@@ -13,7 +13,7 @@ internal static class EvaluateCommand
     {
         var command = new Command(
             "evaluate",
-            "Score a served model over HTTP: the metrics of training, beside what it reported and a baseline."
+            "Evaluate a served model over HTTP and compare its metrics with those reported by training and with a baseline."
         );
         var model = command.Argument<string>(
             "MODEL",
@@ -21,7 +21,7 @@ internal static class EvaluateCommand
         );
         var file = command.Argument<string?>(
             "FILE",
-            "A table with labelled rows: CSV, Excel, Parquet, …, whatever can be imported.",
+            "A table of labelled rows in any importable format: CSV, Excel, Parquet, …",
             arity: ArgumentArity.ZeroOrOne
         );
         var dataset = command.Option<string?>(
@@ -30,7 +30,7 @@ internal static class EvaluateCommand
         );
         var split = command.Option(
             "--split",
-            "Which rows; also the split whose reported accuracy is compared.",
+            "The split to evaluate; also the split whose reported accuracy is compared.",
             otherwise: "test"
         );
         split.AcceptOnlyFromAmong("train", "validation", "test");
@@ -45,7 +45,7 @@ internal static class EvaluateCommand
         var labels = command.Option<string?>("--labels IDX", "with an IDX file of their labels.");
         var classes = command.Option<string?>(
             "--class-names A,B,…",
-            "With --labels: names of the classes 0, 1, …, where the model gives names."
+            "With --labels: names of the classes 0, 1, …, if the model predicts names."
         );
         var batch = command.Option(
             "--batch-size",
@@ -59,7 +59,7 @@ internal static class EvaluateCommand
         });
         var check = command.Option<bool>(
             "--check",
-            "Exit 1 unless the scores are those that training reported: the accuracy to the last example."
+            "Exit 1 unless the scores match those reported by training; the accuracy must match exactly."
         );
         var minimum = command.Option<double?>("--min-accuracy 0…1", "Exit 1 below this accuracy.");
         var table = TableFlags.AddTo(command);

@@ -12,15 +12,18 @@ internal static class FeedbackCommand
 
     public static Command Build()
     {
-        var command = new Command("feedback", "Tell how predictions turned out, each once.");
+        var command = new Command(
+            "feedback",
+            "Report the actual outcomes of predictions, once per prediction."
+        );
         var model = command.Argument<string>("MODEL", "The model's name.");
         var prediction = command.Option<string?>(
             "--prediction ID",
-            "The prediction's id, which its answer had as X-Prediction-Id."
+            "The prediction ID, from the response's X-Prediction-Id header."
         );
         var value = command.Option<double?>(
             "--value",
-            "How it turned out: 0 or 1, or a number, as the model's traffic says."
+            "The outcome: 0 or 1, or a number, depending on the model's traffic policy."
         );
         var file = command.Option<string?>(
             "--file FILE",

@@ -13,7 +13,7 @@ internal static class JobCommand
     public static Command Build() =>
         new Command(
             "job",
-            "Submit, list, show, watch and cancel long-running inference, and fetch what it made."
+            "Submit, list, show, watch and cancel scoring jobs, and download their results."
         )
         {
             Submit(),
@@ -52,7 +52,7 @@ internal static class JobCommand
 
     private static Command Submit()
     {
-        var command = new Command("submit", "Answer a request in the background.");
+        var command = new Command("submit", "Run a prediction request in the background.");
         var model = command.Argument<string>("MODEL", "name or name@reference.");
         var file = command.Argument<string>(
             "FILE",
@@ -75,7 +75,7 @@ internal static class JobCommand
     private static Command List()
     {
         var command = new Command("ls", "List jobs, newest first.");
-        var limit = command.Option("--limit", "The most that are shown.", otherwise: 50);
+        var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
         command.Examples("oml job ls");
         return command.Lists(
             session => session.Client.Jobs.ListAsync(session.Get(limit), session.Stopping),
@@ -91,11 +91,11 @@ internal static class JobCommand
 
     private static Command Result()
     {
-        var command = new Command("result", "Fetch what a job made.");
+        var command = new Command("result", "Download a job's result.");
         var id = Id(command);
         var target = command.Argument<string>(
             "TARGET",
-            "A request's answer: the JSON file. A scored data set: the folder of its Parquet parts."
+            "The output JSON file for a request, or the output folder for a scored dataset's Parquet shards."
         );
         command.Examples("oml job result JOB answer.json", "oml job result JOB scored/");
         return command.Runs(async session =>

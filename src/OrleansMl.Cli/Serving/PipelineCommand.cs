@@ -27,13 +27,13 @@ internal static class PipelineCommand
     {
         var command = new Command(
             "save",
-            "Save a pipeline as its next version, once it fits the models that it names."
+            "Validate a pipeline against its models and save it as the next version."
         );
         var pipeline = Name(command);
         var file = Document(command);
         var expected = command.Option<int?>(
             "--expected",
-            "Save only if this is the newest version now; 0: there is none."
+            "Save only if this is the latest version; 0 means the pipeline must not exist."
         );
         command.Examples("oml pipeline save fashion-cascade examples/pipeline-cascade.yaml");
         return command.Runs(async session =>
@@ -59,7 +59,7 @@ internal static class PipelineCommand
     {
         var command = new Command(
             "check",
-            "Check a pipeline against the models that it names; nothing is saved."
+            "Validate a pipeline against its models without saving it."
         );
         var file = Document(command);
         command.Examples("oml pipeline check examples/pipeline-ensemble.yaml");
@@ -88,10 +88,7 @@ internal static class PipelineCommand
 
     private static Command Show()
     {
-        var command = new Command(
-            "show",
-            "Show a pipeline: what it takes and gives, and its document."
-        );
+        var command = new Command("show", "Show a pipeline's inputs, outputs and definition.");
         var pipeline = Name(command);
         command.Examples("oml pipeline show fashion-cascade@2");
         return command.Runs(async session =>

@@ -15,7 +15,7 @@ internal static class PredictCommand
 {
     public static Command Build()
     {
-        var command = new Command("predict", "Predict by a model that the cluster serves.");
+        var command = new Command("predict", "Get predictions from a served model.");
         var model = command.Argument<string>(
             "MODEL",
             "name (its champion, else the newest version) or name@reference."
@@ -27,31 +27,31 @@ internal static class PredictCommand
         row.AllowMultipleArgumentsPerToken = true;
         var file = command.Option<string?>(
             "--file FILE",
-            "A table's rows (CSV, Excel, Parquet, …: what can be imported), answered as CSV with its columns; or JSON, a list of objects or {\"instances\": […]}. - is standard input."
+            "A table in any importable format (CSV, Excel, Parquet, …), returned as CSV with predictions added; or JSON, a list of objects or {\"instances\": […]}. - is standard input."
         );
         var output = command.Option<string?>(
             "--output CSV",
-            "With a table's rows: the file for the answers. Default: standard output."
+            "Output file for a table's predictions. Default: standard output."
         );
         var images = command.Option<string?>("--images IDX", "An IDX file of images, gzip or not.");
         var index = command.Option<int[]>(
             "--index",
-            "Which images, from 0; repeatable. Default: the first."
+            "Zero-based index of an image; repeatable. Default: the first image."
         );
         index.AllowMultipleArgumentsPerToken = true;
         var explain = command.Option<string?>(
             "--explain METHOD",
-            "Say what each feature contributes: occlusion, shapley (exact, of boosted trees) or shapley-sampling. With --row or --file."
+            "Show each feature's contribution: occlusion, shapley (exact, for boosted trees) or shapley-sampling. With --row or --file."
         );
         explain.AcceptOnlyFromAmong("occlusion", "shapley", "shapley-sampling");
         var samples = command.Option(
             "--samples",
-            "Sampled orders of the features, for shapley-sampling.",
+            "Number of sampled feature permutations, for shapley-sampling.",
             otherwise: 16
         );
         var baseline = command.Option(
             "--baseline",
-            "What takes a feature's place: the training data's mean, or zero.",
+            "The value that replaces a removed feature: the training mean, or zero.",
             otherwise: "mean"
         );
         baseline.AcceptOnlyFromAmong("mean", "zero");

@@ -11,7 +11,7 @@ internal static class ScheduleCommand
     private static readonly CommandsOfOne One = new("oml schedule", Name, Example);
 
     public static Command Build() =>
-        new Command("schedule", "Score data sets at the times of a cron expression.")
+        new Command("schedule", "Score datasets on a cron schedule.")
         {
             Set(),
             Check(),
@@ -31,7 +31,7 @@ internal static class ScheduleCommand
             ),
             One.Shows(
                 "resume",
-                "Let a paused schedule go on; what was due meanwhile is not made up for.",
+                "Resume a paused schedule; firings missed while it was paused are skipped.",
                 (session, name) => session.Client.Schedules.ResumeAsync(name, session.Stopping),
                 ScheduleText.Show
             ),
@@ -45,12 +45,12 @@ internal static class ScheduleCommand
 
     private static Command Set()
     {
-        var command = new Command("set", "Make a schedule, or replace it.");
+        var command = new Command("set", "Create or replace a schedule.");
         var name = Name(command);
         var file = File(command);
         var expected = command.Option<long?>(
             "--expected REVISION",
-            "Set it only if this is its revision now; 0: there is none."
+            "Apply only if this is the current revision; 0 means it must not exist."
         );
         command.Examples($"oml schedule set {Example} examples/batch-schedule.yaml");
         return command.Shows(
@@ -67,7 +67,7 @@ internal static class ScheduleCommand
 
     private static Command Check()
     {
-        var command = new Command("check", "Check a schedule, and say when it would fire.");
+        var command = new Command("check", "Validate a schedule and show when it would fire.");
         var file = File(command);
         var count = Count(command);
         command.Examples("oml schedule check examples/batch-schedule.yaml");
@@ -85,7 +85,7 @@ internal static class ScheduleCommand
     private static Command List()
     {
         var command = new Command("ls", "List schedules, newest first.");
-        var limit = command.Option("--limit", "The most that are shown.", otherwise: 50);
+        var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
         command.Examples("oml schedule ls");
         return command.Lists(
             session => session.Client.Schedules.ListAsync(session.Get(limit), session.Stopping),
@@ -100,7 +100,7 @@ internal static class ScheduleCommand
 
     private static Command Next()
     {
-        var command = new Command("next", "When its next firings are due.");
+        var command = new Command("next", "Show a schedule's next firing times.");
         var name = Name(command);
         var count = Count(command);
         command.Examples($"oml schedule next {Example} --count 20");
@@ -117,11 +117,11 @@ internal static class ScheduleCommand
 
     private static Command Run()
     {
-        var command = new Command("run", "Fire now, whatever the expression says.");
+        var command = new Command("run", "Fire a schedule now, regardless of its cron expression.");
         var name = Name(command);
         var id = command.Option<string?>(
             "--command-id ID",
-            "The same id is the same firing. Default: a new one."
+            "Idempotency key: repeating an ID returns the same firing. Default: a new ID."
         );
         command.Examples($"oml schedule run {Example}");
         return command.Runs(async session =>
@@ -138,7 +138,7 @@ internal static class ScheduleCommand
 
     private static Command Delete()
     {
-        var command = new Command("rm", "Delete a schedule; its jobs go on.");
+        var command = new Command("rm", "Delete a schedule; its active jobs continue.");
         var name = Name(command);
         command.Examples($"oml schedule rm {Example}");
         return command.Runs(async session =>
@@ -157,5 +157,5 @@ internal static class ScheduleCommand
         command.Argument<string>("FILE", "The schedule, YAML or JSON; '-' reads standard input.");
 
     private static Option<int> Count(Command command) =>
-        command.Option("--count", "Firings to tell, 1 to 100.", otherwise: 10);
+        command.Option("--count", "Number of firings to show, 1 to 100.", otherwise: 10);
 }

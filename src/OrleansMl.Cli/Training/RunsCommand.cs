@@ -40,7 +40,7 @@ internal static class RunsCommand
             ),
             One.Shows(
                 "resume",
-                "Queue a failed or cancelled run again, from its last checkpoint.",
+                "Resume a failed or cancelled run from its latest checkpoint.",
                 (session, run) => session.Client.Runs.ResumeAsync(Id(run), session.Stopping),
                 Told
             ),
@@ -58,7 +58,7 @@ internal static class RunsCommand
             "--status",
             "Only runs of this phase; repeatable."
         );
-        var limit = command.Option("--limit", "The most that are shown.", otherwise: 50);
+        var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
         command.Examples("oml runs ls", "oml runs ls --status failed --json");
         return command.Lists(
             session =>

@@ -10,7 +10,7 @@ internal static class TrainCommand
     {
         var command = new Command(
             "train",
-            "Submit a training run; or check a configuration, or have one written."
+            "Submit a training run, or validate or generate a configuration."
         );
         var config = command.Argument<string?>(
             "CONFIG",
@@ -24,27 +24,27 @@ internal static class TrainCommand
         follow.Aliases.Add("-f");
         var id = command.Option<string?>(
             "--run-id ID",
-            "The run's id: the same id with the same configuration is the same run. Default: a new one."
+            "Run ID; repeating it with the same configuration returns the same run. Default: a new ID."
         );
         var priority = command.Option<int>(
             "--priority",
-            "The higher, the sooner the run gets a slot: -100 to 100."
+            "Queue priority, -100 to 100; higher values get a slot sooner."
         );
         var reuse = command.Option<bool>(
             "--reuse",
-            "Take the run that trained the same configuration on the same data before, if there is one, in place of training again."
+            "Reuse an earlier run with the same configuration and data, if there is one, instead of training again."
         );
         var check = command.Option<bool>(
             "--check",
-            "Say what the configuration would do (columns, types, rows, what is left to the data), without training."
+            "Show the resolved configuration (columns, types, rows, settings derived from the data) without training."
         );
         var template = command.Option<string?>(
             "--template DATASET",
-            "Write a configuration that fits this dataset to standard output, in place of training; needs --target."
+            "Print a configuration generated for this dataset instead of training; requires --target."
         );
         var target = command.Option<string[]>(
             "--target COLUMN",
-            "With --template: a column that the model is to predict; repeatable."
+            "With --template: a column to predict; repeatable."
         );
         command.Examples(
             "oml train --template iris --target species > iris.yaml",

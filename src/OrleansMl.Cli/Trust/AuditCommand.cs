@@ -8,23 +8,30 @@ internal static class AuditCommand
     public static Command Build()
     {
         var command = new Command("audit", "Show who changed what, newest first.");
-        var actor = command.Option<string?>("--actor", "What this one did.");
+        var actor = command.Option<string?>("--actor", "Only actions by this actor.");
         var action = command.Option<string?>(
             "--action",
-            "Actions that begin so, for example model.alias."
+            "Only actions with this prefix, for example model.alias."
         );
         var subject = command.Option<string?>(
             "--subject",
-            "What was done to this, for example model/fashion."
+            "Only actions on this subject, for example model/fashion."
         );
-        var request = command.Option<string?>("--request ID", "What this request did, by its id.");
+        var request = command.Option<string?>(
+            "--request ID",
+            "Only actions of the request with this ID."
+        );
         var from = command.Option<DateTimeOffset?>(
             "--from TIME",
             "Not before this time, for example 2026-01-31T12:00:00Z."
         );
         var to = command.Option<DateTimeOffset?>("--to TIME", "Not after this time.");
         var before = command.Option<long?>("--before ID", "Records older than this one.");
-        var limit = command.Option("--limit", "The most that are shown, 1 to 500.", otherwise: 50);
+        var limit = command.Option(
+            "--limit",
+            "Maximum number of records, 1 to 500.",
+            otherwise: 50
+        );
         command.Examples("oml audit --subject model/fashion", "oml audit --action key.");
         return command.Runs(async session =>
         {

@@ -24,16 +24,16 @@ internal static class KeyCommand
 
     private static Command Create()
     {
-        var command = new Command("create", "Create a key; its secret is shown this once.");
+        var command = new Command("create", "Create a key; its secret is shown only once.");
         var name = command.Argument<string>(
             "NAME",
-            "The key's name, which stands in histories and the audit log."
+            "The key's name, shown in histories and the audit log."
         );
         var roles = command.Option<AccessRole[]>("--role", "A role; repeat it for several.");
         roles.Required = true;
         var models = command.Option<string[]>(
             "--model PATTERN",
-            "A model that it may touch, '*' for any characters. Default: all."
+            "A model that the key may access; '*' is a wildcard. Default: all."
         );
         var days = command.Option<double?>("--days", "Days until it expires. Default: never.");
         command.Examples("oml key create ci --role trainer --role operator");
@@ -80,7 +80,7 @@ internal static class KeyCommand
         var id = Id(command);
         var grace = command.Option<double?>(
             "--grace-hours",
-            "Hours in which the old secret is still taken, 0 to 720. Default: 24."
+            "Hours for which the old secret stays valid, 0 to 720. Default: 24."
         );
         command.Examples("oml key rotate 4f7k2m9x --grace-hours 24");
         return command.Shows(
@@ -96,7 +96,7 @@ internal static class KeyCommand
 
     private static Command Revoke()
     {
-        var command = new Command("revoke", "End a key in the whole cluster.");
+        var command = new Command("revoke", "Revoke a key across the cluster.");
         var id = Id(command);
         command.Examples("oml key revoke 4f7k2m9x");
         return command.Runs(async session =>

@@ -10,33 +10,30 @@ internal static class KeyLimitCommands
     {
         var command = new Command(
             "limit",
-            "Replace what a key may use, in the whole cluster. What is left out is not limited."
+            "Replace a key's cluster-wide rate limits and quotas. Omitted limits are unlimited."
         );
         var id = KeyCommand.Id(command);
-        var requests = command.Option<double?>("--requests-per-second", "Requests a second.");
-        var requestBurst = command.Option<double?>(
-            "--request-burst",
-            "Requests at once after a pause."
-        );
-        var rows = command.Option<double?>("--rows-per-second", "Rows of inference a second.");
-        var rowBurst = command.Option<double?>("--row-burst", "Rows at once after a pause.");
-        var bytes = command.Option<double?>("--bytes-per-second", "Bytes of bodies a second.");
-        var byteBurst = command.Option<double?>("--byte-burst", "Bytes at once after a pause.");
-        var concurrent = command.Option<int?>("--concurrent", "Requests at a time.");
-        var requestsPerDay = command.Option<long?>("--requests-per-day", "Requests a day (UTC).");
+        var requests = command.Option<double?>("--requests-per-second", "Requests per second.");
+        var requestBurst = command.Option<double?>("--request-burst", "Burst size in requests.");
+        var rows = command.Option<double?>("--rows-per-second", "Predicted rows per second.");
+        var rowBurst = command.Option<double?>("--row-burst", "Burst size in rows.");
+        var bytes = command.Option<double?>("--bytes-per-second", "Body bytes per second.");
+        var byteBurst = command.Option<double?>("--byte-burst", "Burst size in bytes.");
+        var concurrent = command.Option<int?>("--concurrent", "Maximum concurrent requests.");
+        var requestsPerDay = command.Option<long?>("--requests-per-day", "Requests per day (UTC).");
         var requestsPerMonth = command.Option<long?>(
             "--requests-per-month",
-            "Requests a month (UTC)."
+            "Requests per month (UTC)."
         );
-        var rowsPerDay = command.Option<long?>("--rows-per-day", "Rows a day (UTC).");
-        var rowsPerMonth = command.Option<long?>("--rows-per-month", "Rows a month (UTC).");
+        var rowsPerDay = command.Option<long?>("--rows-per-day", "Rows per day (UTC).");
+        var rowsPerMonth = command.Option<long?>("--rows-per-month", "Rows per month (UTC).");
         var low = command.Option<bool>(
             "--low-priority",
-            "Refuse its requests first when the gateway is nearly full."
+            "Reject the key's requests first when the gateway is near capacity."
         );
         var none = command.Option<bool>(
             "--default",
-            "Take its limits away: the cluster's default holds. Stands alone."
+            "Reset the key's limits to the cluster default. Cannot be combined with other limits."
         );
         command.Examples(
             "oml key limit 4f7k2m9x --requests-per-second 50 --request-burst 200",
@@ -83,11 +80,11 @@ internal static class KeyLimitCommands
     {
         var command = new Command(
             "usage",
-            "Show what a key has used today and this month, and what is left."
+            "Show a key's usage today and this month, and its remaining quota."
         );
         var id = command.Argument<string?>(
             "ID",
-            "The key's id. Default: the key that asks.",
+            "The key's ID. Default: the caller's key.",
             arity: ArgumentArity.ZeroOrOne
         );
         command.Examples("oml key usage 4f7k2m9x", "oml key usage --json");

@@ -7,7 +7,7 @@ namespace OrleansMl.Cli.Trust;
 internal static class TokenCommand
 {
     public static Command Build() =>
-        new Command("token", "Tokens with which Orleans clients call grains.")
+        new Command("token", "Manage the tokens that Orleans clients use to call grains.")
         {
             Issue(),
             Rotate(),
@@ -21,15 +21,15 @@ internal static class TokenCommand
         var command = new Command("issue", "Print a token.");
         var roles = command.Option<AccessRole[]>(
             "--role",
-            "A role; repeat it for several. Default: all that the caller may."
+            "A role; repeatable. Default: all of the caller's roles."
         );
         var models = command.Option<string[]>(
             "--model PATTERN",
-            "A model that it may touch, '*' for any characters. Default: all that the caller may touch."
+            "A model that the token may access; '*' is a wildcard. Default: all models the caller may access."
         );
         var minutes = command.Option<double?>(
             "--minutes",
-            "Minutes for which it is valid. Default: the cluster's ClusterTokens:LifetimeSeconds."
+            "Token lifetime in minutes. Default: the cluster's ClusterTokens:LifetimeSeconds."
         );
         command.Examples("oml token issue --role predictor --minutes 5");
         return command.Runs(async session =>
@@ -62,7 +62,7 @@ internal static class TokenCommand
     {
         var command = new Command(
             "rotate-key",
-            "Replace the key that signs tokens; tokens of the old one are good until they expire."
+            "Rotate the token signing key; existing tokens stay valid until they expire."
         );
         command.Examples("oml token rotate-key");
         return command.Runs(async session =>

@@ -17,25 +17,25 @@ internal static class WorkCommand
     public static Command Build() =>
         new Command(
             "work",
-            "List, show, watch, submit, cancel and resume long work such as imports, and fetch its files."
+            "List, show, watch, submit, cancel and resume background tasks such as imports, and download their files."
         )
         {
             List(),
             One.Shows(
                 "show",
-                "Show a piece of work.",
+                "Show a task.",
                 (session, work) => session.Client.Work.GetAsync(work, session.Stopping),
                 WorkText.Show
             ),
             One.Runs(
                 "watch",
-                "Watch a piece of work until it ends; exit 1 unless it succeeds.",
+                "Watch a task until it ends; exit 1 unless it succeeds.",
                 WorkFollower.FollowAsync
             ),
             Submit(),
             One.Shows(
                 "cancel",
-                "Stop a piece of work.",
+                "Cancel a task.",
                 async (session, work) =>
                 {
                     var told = await session.Client.Work.CancelAsync(work, session.Stopping);
@@ -49,7 +49,7 @@ internal static class WorkCommand
             ),
             One.Shows(
                 "resume",
-                "Queue failed or cancelled work again, from what it had reached.",
+                "Resume a failed or cancelled task from its latest checkpoint.",
                 (session, work) => session.Client.Work.ResumeAsync(work, session.Stopping),
                 Told
             ),
@@ -58,13 +58,13 @@ internal static class WorkCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List work, newest first.");
+        var command = new Command("ls", "List tasks, newest first.");
         var status = command.Option<WorkPhase[]>(
             "--status",
-            "Only work in this phase; repeatable."
+            "Only tasks in this phase; repeatable."
         );
-        var limit = command.Option("--limit", "The most that is shown.", otherwise: 50);
-        var all = command.Option<bool>("--all", "The trials of searches as well.");
+        var limit = command.Option("--limit", "Maximum number of tasks to show.", otherwise: 50);
+        var all = command.Option<bool>("--all", "Include search trials.");
         command.Examples("oml work ls", "oml work ls --status running");
         return command.Lists(
             session =>
@@ -83,11 +83,14 @@ internal static class WorkCommand
 
     private static Command Submit()
     {
-        var command = new Command("submit", "Submit work of a kind that your silos add.");
-        var kind = command.Argument<string>("KIND", "What is to be done.");
+        var command = new Command(
+            "submit",
+            "Submit a task of a custom kind that your silos provide."
+        );
+        var kind = command.Argument<string>("KIND", "The kind of task.");
         var file = command.Argument<string>(
             "FILE",
-            "What it is to be done with, YAML or JSON; '-' reads standard input."
+            "The task's input, YAML or JSON; '-' reads standard input."
         );
         var follow = command.Option<bool>(
             "--follow",
@@ -95,20 +98,30 @@ internal static class WorkCommand
         );
         var id = command.Option<string?>(
             "--work-id ID",
-            "Its id: the same id with the same file is the same work. Default: a new one."
+            "Task ID; repeating it with the same file returns the same task. Default: a new ID."
         );
-        var priority = command.Option<int>("--priority", "The higher, the sooner: -100 to 100.");
+        var priority = command.Option<int>(
+            "--priority",
+            "Queue priority, -100 to 100; higher values run sooner."
+        );
         var keep = command.Option<int?>(
             "--keep-seconds",
-            "How long it is kept after its end. Default: as its kind has it."
+            "Retention after the task ends, in seconds. Default: depends on the kind."
         );
         var accelerator = command.Option<string?>(
             "--accelerator",
-            "A compute slot of a silo that trains. Default: a slot for its kind."
+            "Run on a training silo's compute slot with this accelerator. Default: a slot for the task's kind."
         );
         accelerator.AcceptOnlyFromAmong("cpu", "cuda");
-        var slots = command.Option("--slots", "Slots that it needs at once.", otherwise: 1);
-        var again = command.Option<bool>("--again", "Do it though the same was done before.");
+        var slots = command.Option(
+            "--slots",
+            "Number of slots that the task needs at the same time.",
+            otherwise: 1
+        );
+        var again = command.Option<bool>(
+            "--again",
+            "Run the task even if an identical one has already run."
+        );
         command.Examples("oml work submit KIND work.yaml --priority 10 --follow");
         return command.Runs(async session =>
         {
@@ -132,10 +145,10 @@ internal static class WorkCommand
 
     private static Command Get()
     {
-        var command = new Command("get", "Fetch a file that a piece of work made.");
+        var command = new Command("get", "Download a file that a task produced.");
         var id = Id(command);
-        var file = command.Argument<string>("FILE", "The file's name there.");
-        var target = command.Argument<string>("TARGET", "Where it goes.");
+        var file = command.Argument<string>("FILE", "The name of the task's file.");
+        var target = command.Argument<string>("TARGET", "The destination path.");
         command.Examples("oml work get WORK report.json report.json");
         return command.Runs(async session =>
         {
@@ -154,5 +167,5 @@ internal static class WorkCommand
         session.Line(WorkText.Line(work));
 
     private static Argument<string> Id(Command command) =>
-        command.Argument<string>("WORK", "The work's id.");
+        command.Argument<string>("WORK", "The task's ID.");
 }

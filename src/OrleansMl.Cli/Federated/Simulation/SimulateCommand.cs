@@ -14,19 +14,19 @@ internal static class SimulateCommand
     {
         var command = new Command(
             "simulate",
-            "Run a federated job with simulated devices, which speak the devices' protocol; exit 1 unless it succeeds."
+            "Run a federated job with simulated devices that use the device protocol; exit 1 unless it succeeds."
         );
         var config = command.Argument<string>(
             "CONFIG",
-            "The simulation, YAML: the job, the examples, how devices behave."
+            "The simulation, YAML: the job, the data and device behavior."
         );
         var secret = command.Option<string?>(
             "--devices FILE",
-            "A file from which the devices' secrets follow, made if it isn't there: the same file is the same devices. Default: new devices each time."
+            "A file from which device secrets are derived, created if missing; reuse it to get the same devices. Default: new devices each time."
         );
         var enrolment = command.Option<string?>(
             "--enrolment TOKEN",
-            "The operator's token for new devices. Default: OML_ENROLMENT; none is needed on loopback."
+            "The operator's enrolment token for new devices. Default: OML_ENROLMENT; not needed on loopback."
         );
         command.Examples(
             "oml train examples/federated-start.yaml --follow && oml fl simulate examples/simulate-fashion.yaml",
