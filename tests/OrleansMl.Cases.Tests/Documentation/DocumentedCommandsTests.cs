@@ -36,6 +36,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
     [InlineData("docs/guides/automation/event-streams.md")]
     [InlineData("docs/guides/data/feature-store.md")]
     [InlineData("docs/guides/automation/workflows.md")]
+    [InlineData("docs/guides/training/data-leakage.md")]
     [InlineData("docs/guides/training/fine-tuning.md")]
     [InlineData("docs/guides/training/incremental-and-online.md")]
     [InlineData("docs/guides/training/self-supervised.md")]

@@ -82,15 +82,6 @@ public sealed class LeakageWarningTests(CasesSilo silo)
                 .ToString()
         );
 
-        await DoAsync("flow", "from-run", "leak-edge", "leak-edge");
-        Assert.Contains(
-            Rule,
-            (await silo.Oml("flow", "show", "leak-edge", "--json"))
-                .Json.GetProperty("document")
-                .GetString()
-        );
-        await DoAsync("flow", "rm", "leak-edge");
-
         var misspelled = await silo.Oml(
             "flow",
             "check",
@@ -127,6 +118,25 @@ public sealed class LeakageWarningTests(CasesSilo silo)
                 Write("leak-promote.yaml", $"{{ model: leak-edge, if: any, when: ['{rule}'] }}"),
                 "--follow"
             );
+    }
+
+    [Fact]
+    public async Task The_flow_of_a_run_keeps_its_rule_on_warnings()
+    {
+        var lines = await File.ReadAllLinesAsync(
+            CasesSilo.File("projects/04-leak-not-told/t.csv"),
+            Token
+        );
+        await TrainAsync(
+            "leak-flow",
+            ["age,refund,y", .. lines.Skip(1)],
+            $"promotion: {{ when: ['{Rule}'] }}"
+        );
+
+        await DoAsync("flow", "from-run", "leak-flow", "leak-flow");
+        var run = (await silo.Oml("flow", "run", "leak-flow")).Out;
+
+        Assert.Contains("warnings.target_leakage 1 (refund)", run);
     }
 
     [Fact]
@@ -249,7 +259,16 @@ public sealed class LeakageWarningTests(CasesSilo silo)
         await DoAsync("dataset", "import", name, Write($"{name}.csv", string.Join('\n', lines)));
         var config =
             $"model: {name}\ndataset: {name}\ninput_features: all\noutput_features: [{{ name: y, type: binary }}]\n{more}";
-        var run = (await silo.Oml("train", Write($"{name}.yaml", config), "--follow", "--json"))
+        var run = (
+            await silo.Oml(
+                "train",
+                Write($"{name}.yaml", config),
+                "--run-id",
+                name,
+                "--follow",
+                "--json"
+            )
+        )
             .Done()
             .Json;
         return run.GetProperty("warnings").Deserialize<List<Warning>>(JsonSerializerOptions.Web)!;

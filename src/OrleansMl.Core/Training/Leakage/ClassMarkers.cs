@@ -8,6 +8,9 @@ internal static class ClassMarkers
 {
     private const int MinMarkedRows = 8;
 
+    /// <summary>In a small table, a measurement's most frequent value can fall into one class by itself.</summary>
+    private const int MinRowsOfOrdinaryValue = 30;
+
     /// <summary>The other classes would have this many marked rows if the marker were unrelated to the class.</summary>
     private const double MinExpectedExceptions = 30;
 
@@ -59,7 +62,7 @@ internal static class ClassMarkers
                 )
                     continue;
 
-                return $"{marker.Condition} only where the target '{target.Column.Name}' is {target.Format(members.First())}: in {marker.Rows:N0} of {count:N0} such training rows, and in none of the other {others:N0}";
+                return $"{marker.Condition} only where the target '{target.Column.Name}' is {target.Format(members.First())}: in {marker.Rows:N0} of {count:N0} such rows, and in none of the other {others:N0}";
             }
         }
         return null;
@@ -99,9 +102,15 @@ internal static class ClassMarkers
             )
         )
         {
-            yield return double.IsNaN(value)
-                ? new Marker("is missing", count, MinFilledCoverage, IsMissingness: true)
-                : new Marker(
+            if (double.IsNaN(value))
+                yield return new Marker(
+                    "is missing",
+                    count,
+                    MinFilledCoverage,
+                    IsMissingness: true
+                );
+            else if (count >= MinRowsOfOrdinaryValue)
+                yield return new Marker(
                     $"is {input.Format(Array.IndexOf(values, value))}",
                     count,
                     MinValueCoverage,

@@ -12,7 +12,7 @@ namespace OrleansMl.Core.Training.Leakage;
 internal static class OverfittingCheck
 {
     private const double MinGap = 0.3;
-    private const double MaxRetained = 0.5;
+    private const double MaxRetained = 0.4;
     private const int MinRows = 20;
 
     /// <summary>The one-sided 95% quantile of the normal distribution.</summary>

@@ -171,7 +171,7 @@ internal static class OwnLabelCheck
                 && own >= MinRatioToLevel * level
                 && own > Correlation(change, previousLabels)
             )
-                return $"Its change since the key's previous row has a correlation of {own:0.##} with the target '{target.Column.Name}' on {pairs.Count:N0} training rows";
+                return $"Its change since the key's previous row has a correlation of {own:0.##} with the target '{target.Column.Name}' on {pairs.Count:N0} rows";
         }
         return null;
     }

@@ -15,9 +15,11 @@ internal sealed class SampledTarget
     {
         _sample = sample;
         Column = data.Column(head.Column);
-        IsNumber = head.Type is FeatureType.Number;
         Values = sample.Values(Column);
         Rows = [.. Enumerable.Range(0, sample.Count).Where(row => !double.IsNaN(Values[row]))];
+        // A regression on 0 and 1 leaks in the same ways as a classification.
+        IsNumber =
+            head.Type is FeatureType.Number && Rows.DistinctBy(row => Values[row]).Skip(2).Any();
 
         double[] weights = [.. sample.Weights];
         Outcome = IsNumber

@@ -28,7 +28,7 @@ internal static class TargetDependence
         if (input.DistinctValues < 2)
             return null;
         if (Measure(input, target, rows) is { } evidence)
-            return $"{evidence} on {rows.Length:N0} training rows";
+            return $"{evidence} on {rows.Length:N0} rows";
 
         var present = Array.FindAll(rows, row => !double.IsNaN(input.Values[row]));
         if (
@@ -37,14 +37,14 @@ internal static class TargetDependence
         )
             return null;
         if (Measure(input, target, present) is { } partial)
-            return $"{partial} on the {present.Length:N0} training rows that have a value";
+            return $"{partial} on the {present.Length:N0} rows that have a value";
 
         var isMissing = Array.ConvertAll(input.Values, value => double.IsNaN(value) ? 1.0 : 0);
         return
             target.IsNumber
             && Reverse(input with { Values = isMissing, IsOrdered = false }, target, rows)
                 is { } skill
-            ? $"is missing only for certain ranges of the target '{target.Column.Name}': the target predicts where, with a cross-validated skill of {skill:0.###} on {rows.Length:N0} training rows"
+            ? $"is missing only for certain ranges of the target '{target.Column.Name}': the target predicts where, with a cross-validated skill of {skill:0.###} on {rows.Length:N0} rows"
             : null;
     }
 

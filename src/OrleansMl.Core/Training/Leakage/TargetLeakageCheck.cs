@@ -96,12 +96,15 @@ internal static class TargetLeakageCheck
             ColumnKind.Date when data.SplitTime is null =>
                 $"{remove} If it is the rows' time, import with --time so that later rows validate earlier ones.",
             ColumnKind.Text
-            or ColumnKind.Integer
-                when data.Group is null
-                    && view.DistinctValues > InputView.FewValues
-                    && view.DistinctValues <= view.Values.Length / 2 =>
+            or ColumnKind.Integer when data.Group is null && CouldIdentifyEntities(view) =>
                 $"{remove} If it identifies an entity with several rows, import with --group.",
             _ => remove,
         };
     }
+
+    /// <summary>Identifiers have many values, which repeat, and none of which is a default that fills a tenth of the rows.</summary>
+    private static bool CouldIdentifyEntities(InputView view) =>
+        view.DistinctValues > InputView.FewValues
+        && view.DistinctValues <= view.Values.Length / 2
+        && view.Values.CountBy(value => value).All(value => value.Value < view.Values.Length / 10);
 }
