@@ -40,9 +40,9 @@ internal static class EvaluateCommand
         );
         var images = command.Option<string?>(
             "--images IDX",
-            "Or an IDX file of images, gzip or not,"
+            "An IDX file of images, optionally gzipped; use with --labels."
         );
-        var labels = command.Option<string?>("--labels IDX", "with an IDX file of their labels.");
+        var labels = command.Option<string?>("--labels IDX", "An IDX file of the labels for --images.");
         var classes = command.Option<string?>(
             "--class-names A,B,…",
             "With --labels: names of the classes 0, 1, …, if the model predicts names."
