@@ -42,7 +42,10 @@ internal static class EvaluateCommand
             "--images IDX",
             "An IDX file of images, optionally gzipped; use with --labels."
         );
-        var labels = command.Option<string?>("--labels IDX", "An IDX file of the labels for --images.");
+        var labels = command.Option<string?>(
+            "--labels IDX",
+            "An IDX file of the labels for --images."
+        );
         var classes = command.Option<string?>(
             "--class-names A,B,…",
             "With --labels: names of the classes 0, 1, …, if the model predicts names."

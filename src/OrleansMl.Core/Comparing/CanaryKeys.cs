@@ -13,18 +13,18 @@ public sealed record CanaryKeys
     private static readonly TimeSpan DefaultMaxWait = TimeSpan.FromDays(1);
 
     /// <summary>Its shares.</summary>
-    [Key("Its share of the calls, step by step.")]
+    [Key("The canary's share of the traffic at each step.")]
     [Range(0, 1, Above = true)]
     [Count(1, 20)]
     public IReadOnlyList<double> Steps { get; init; } = [0.01, 0.1, 0.5, 1];
 
     /// <summary>How long a step lasts.</summary>
-    [Key("How long a step lasts at least.", Unset = "10m")]
+    [Key("Minimum duration of each step.", Unset = "10m")]
     [Form(typeof(SpanRule))]
     public TimeSpan Hold { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>How many calls a step has.</summary>
-    [Key("How many calls it answers in a step at least.")]
+    [Key("Minimum number of requests that the canary serves in each step.")]
     [Range(1, 1e9)]
     public long MinRequests { get; init; } = 200;
 

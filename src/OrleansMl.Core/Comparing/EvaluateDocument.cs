@@ -12,23 +12,23 @@ public record EvaluateDocument
     public required string Model { get; init; }
 
     /// <summary>The other one.</summary>
-    [Key("What it is compared with.", Unset = "its champion, where there is one")]
+    [Key("The model version to compare with.", Unset = "the model's champion, if it has one")]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public string? Against { get; init; }
 
     /// <summary>The rows.</summary>
-    [Key("The dataset whose rows both answer.", Unset = "that of the model's training")]
+    [Key("The dataset on which both models are evaluated.", Unset = "the model's training dataset")]
     [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]
     public string? Dataset { get; init; }
 
     /// <summary>Which of them.</summary>
-    [Key("Its split; all: every row.")]
+    [Key("The split to evaluate; all means every row.")]
     [Words("test", "validation", "train", "all")]
     public string Split { get; init; } = "test";
 
     /// <summary>Parts of the rows that are scored by themselves.</summary>
     [Key(
-        "Parts of the rows that are scored by themselves: a name, and a condition in SQL over the columns, or a column, each of whose values is a slice.",
+        "Subsets of rows that are evaluated separately. Each maps a name to a SQL condition, or to a column for one slice per value.",
         Unset = "none"
     )]
     [Text("a condition in SQL or a column", 1_000)]

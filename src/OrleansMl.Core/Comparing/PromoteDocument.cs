@@ -7,13 +7,13 @@ namespace OrleansMl.Core.Comparing;
 public sealed record PromoteDocument : EvaluateDocument
 {
     /// <summary>The alias.</summary>
-    [Key("The alias that it is to have.")]
+    [Key("The alias to assign to the version.")]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string Alias { get; init; } = "champion";
 
     /// <summary>How much better it must be.</summary>
     [Key(
-        "Better by more than the noise on all rows and on every slice; better on all and on no slice worse; or not compared at all."
+        "Required comparison result. better: significantly better overall and on every slice; not_worse: better overall and worse on no slice; any: no comparison."
     )]
     [Words("better", "not_worse", "any")]
     public PromotionDemand If { get; init; }
@@ -27,13 +27,16 @@ public sealed record PromoteDocument : EvaluateDocument
     public IReadOnlyList<string>? When { get; init; }
 
     /// <summary>The latency budget.</summary>
-    [Key("Milliseconds that 99 of 100 calls of one row must stay below.", Unset = "no bound")]
+    [Key(
+        "Upper limit on the p99 latency of single-row requests, in milliseconds.",
+        Unset = "no limit"
+    )]
     [Range(0.001, 60_000)]
     public double? LatencyP99Ms { get; init; }
 
     /// <summary>Whether it takes over step by step.</summary>
     [Key(
-        "Give it a growing share of the calls first, and all back to the one before when it does worse.",
+        "Shift traffic to the version gradually, and roll back to the previous version if it performs worse.",
         Unset = "the alias moves at once"
     )]
     public CanaryKeys? Canary { get; init; }

@@ -16,22 +16,22 @@ public sealed record FeatureAsk
     public required string View { get; init; }
 
     /// <summary>Which features.</summary>
-    [Key("Those of its features that are taken.", Unset = "all")]
+    [Key("The features to take from the view.", Unset = "all")]
     [Count(1, 1_000)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string> Columns { get; init; } = [];
 
     /// <summary>Where the keys are.</summary>
     [Key(
-        "The rows' columns with the view's keys, in its order, where they have other names.",
-        Unset = "the view's own"
+        "The columns that hold the view's keys, in the view's order, if their names differ.",
+        Unset = "the view's key names"
     )]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string> Keys { get; init; } = [];
 
     /// <summary>Put before their names.</summary>
-    [Key("Put before their names.", Unset = "none")]
+    [Key("Prefix for the feature names.", Unset = "none")]
     [Text("a text of 1 to 50 characters", 50)]
     public string Prefix { get; init; } = "";
 }

@@ -13,8 +13,8 @@ public sealed record FeatureDocument
 
     /// <summary>What it is.</summary>
     [Key(
-        "A column, or an expression of SQL over the row's columns.",
-        Unset = "the column of its name"
+        "A column, or a SQL expression over the row's columns.",
+        Unset = "the column with the feature's name"
     )]
     [Text("a column or an expression of SQL", 2_000)]
     public string Value

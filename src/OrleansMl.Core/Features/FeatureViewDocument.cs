@@ -25,18 +25,18 @@ public sealed record FeatureViewDocument
     ];
 
     /// <summary>What it is.</summary>
-    [Key("What the values are, for those who look for them.", Unset = "none")]
+    [Key("A description of the view, used in searches.", Unset = "none")]
     [Text("a text of 1 to 2000 characters", 2_000)]
     public string Description { get; init; } = "";
 
     /// <summary>Whom to ask.</summary>
-    [Key("Who looks after it.", Unset = "who saved it first")]
+    [Key("The view's owner.", Unset = "the user who first saved it")]
     [Text("a text of 1 to 200 characters", 200)]
     public string Owner { get; init; } = "";
 
     /// <summary>The table.</summary>
     [Key(
-        "The dataset with the values, a row for each time that some changed.",
+        "The source dataset, with one row for each change of values.",
         Unset = "see topic, view and model"
     )]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
@@ -44,27 +44,24 @@ public sealed record FeatureViewDocument
 
     /// <summary>The events.</summary>
     [Key(
-        "The topic whose events are rows: JSON objects with the dataset's columns, which is made of them where there is none.",
+        "The source topic. Its events are JSON objects with the dataset's columns; the dataset is created from them if it does not exist.",
         Unset = "none"
     )]
     [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
     public string? Topic { get; init; }
 
     /// <summary>Another view.</summary>
-    [Key(
-        "Another view, of whose features these are computed when they are asked for.",
-        Unset = "none"
-    )]
+    [Key("A source view from whose features these are computed on demand.", Unset = "none")]
     [Text(FeatureAsk.Reference, FeatureAsk.ReferenceLength, FeatureAsk.ReferencePattern)]
     public string? View { get; init; }
 
     /// <summary>A model.</summary>
-    [Key("A model, whose answers to a row are the row's features.", Unset = "none")]
+    [Key("A model whose predictions for a row are the row's features.", Unset = "none")]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public string? Model { get; init; }
 
     /// <summary>Whose values they are.</summary>
-    [Key("Columns that say whose values they are.", Unset = "those of the view or model")]
+    [Key("The entity key columns.", Unset = "the keys of the source view or model")]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string> Keys { get; init; } = [];
@@ -119,17 +116,20 @@ public sealed record FeatureViewDocument
     public TimeSpan? Gap { get; init; }
 
     /// <summary>Which rows count.</summary>
-    [Key("A condition of SQL: rows that don't meet it are left out.", Unset = "all rows count")]
+    [Key("A SQL condition; rows that don't meet it are excluded.", Unset = "all rows count")]
     [Text("a condition of SQL", 2_000)]
     public string? Where { get; init; }
 
     /// <summary>The values.</summary>
-    [Key("What the view gives.", Unset = "every column but keys and times")]
+    [Key(
+        "The features that the view provides.",
+        Unset = "every column except key and time columns"
+    )]
     [Form(typeof(ShortListRule), typeof(FeatureDocument), 1, 1_000)]
     public IReadOnlyList<FeatureDocument> Features { get; init; } = [];
 
     /// <summary>When nothing new is a reason to look.</summary>
-    [Key("How long nothing new may come before the view counts as stale.", Unset = "it never does")]
+    [Key("How long the view can go without new data before it is stale.", Unset = "never stale")]
     [Form(typeof(SpanRule))]
     public TimeSpan? StaleAfter { get; init; }
 

@@ -11,25 +11,25 @@ public sealed record TrainingSetDocument
     public const int MaxViews = 100;
 
     /// <summary>The rows.</summary>
-    [Key("The dataset whose rows get values beside them.")]
+    [Key("The dataset whose rows are joined with features.")]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public required DatasetReference Dataset { get; init; }
 
     /// <summary>Their moments.</summary>
     [Key(
-        "Its column with each row's moment: what happened or was known later stays out.",
-        Unset = "none, where no feature changes with time"
+        "The timestamp column for the point-in-time join; values that occurred or became available later are excluded.",
+        Unset = "none, if no feature changes over time"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
 
     /// <summary>The values.</summary>
-    [Key("The features that are put beside them.")]
+    [Key("The features to join to the rows.")]
     [Form(typeof(ShortListRule), typeof(FeatureAsk), 1, MaxViews)]
     public required IReadOnlyList<FeatureAsk> Features { get; init; }
 
     /// <summary>What is made.</summary>
-    [Key("The dataset of which the rows with their values become the next version.")]
+    [Key("The dataset that receives the joined rows as its next version.")]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public required string Output { get; init; }
 }

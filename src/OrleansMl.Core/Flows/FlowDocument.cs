@@ -9,36 +9,36 @@ namespace OrleansMl.Core.Flows;
 public sealed record FlowDocument
 {
     /// <summary>When it runs by itself.</summary>
-    [Key("When it runs by itself.", Unset = "not by the clock")]
+    [Key("The schedule on which the flow runs.", Unset = "no schedule")]
     public FlowTimetable? Schedule { get; init; }
 
     /// <summary>What else it runs for.</summary>
-    [Key("What else it runs for.", Unset = "nothing")]
+    [Key("Other triggers that start the flow.", Unset = "none")]
     [Count(1, 20)]
     public IReadOnlyList<FlowTrigger> Triggers { get; init; } = [];
 
     /// <summary>What becomes of a cause while a run goes on.</summary>
     [Key(
-        "What becomes of a time or a trigger while an earlier run goes on: it waits, nothing, or the run is cancelled."
+        "What happens when a run is triggered while an earlier one is active: queue the new run, skip it, or cancel the earlier run."
     )]
     [Words("queue", "skip", "cancel")]
     public OverlapPolicy Overlap { get; init; } = OverlapPolicy.Queue;
 
     /// <summary>Values for its steps.</summary>
     [Key(
-        "Values that steps have as ${values.name}; a run by hand may have others.",
+        "Parameters available to steps as ${values.name}; a manual run can override them.",
         Unset = "none"
     )]
     [Form(typeof(StepInputRule), "a mapping of names to values")]
     public StepInput? Values { get; init; }
 
     /// <summary>Steps at a time.</summary>
-    [Key("Steps at a time.")]
+    [Key("Maximum number of concurrent steps.")]
     [Range(1, 1_000)]
     public int Parallel { get; init; } = 32;
 
     /// <summary>What is done.</summary>
-    [Key("What is done, by a name for each step: letters, digits and _.")]
+    [Key("The steps by name. Names consist of letters, digits and _.")]
     [Count(1, FlowPlan.MostSteps, Keys = "steps' names")]
     public required IReadOnlyDictionary<string, StepDocument> Steps { get; init; }
 

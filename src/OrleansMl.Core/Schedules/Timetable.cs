@@ -18,7 +18,7 @@ public record Timetable
     public string TimeZone { get; init; } = "UTC";
 
     /// <summary>What becomes of missed firings.</summary>
-    [Key("What becomes of firings that nobody was there for.")]
+    [Key("How missed firings are handled.")]
     [Words("fire_once", "skip", "fire_all")]
     public MisfirePolicy Misfire { get; init; }
 
@@ -28,17 +28,17 @@ public record Timetable
     public TimeSpan MisfireAfter { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>The most by which a firing is put off.</summary>
-    [Key("Each firing comes up to so much later.", Name = "jitter_seconds")]
+    [Key("Maximum delay added to each firing.", Name = "jitter_seconds")]
     [Range(0, 3_600)]
     public TimeSpan Jitter { get; init; }
 
     /// <summary>No firing is due before.</summary>
-    [Key("No firing is due before; without an offset it is UTC.", Unset = "no bound")]
+    [Key("Earliest firing time; UTC unless an offset is given.", Unset = "no limit")]
     [Form(typeof(MomentRule))]
     public DateTimeOffset? From { get; init; }
 
     /// <summary>No firing is due after.</summary>
-    [Key("No firing is due after; without an offset it is UTC.", Unset = "no bound")]
+    [Key("Latest firing time; UTC unless an offset is given.", Unset = "no limit")]
     [Form(typeof(MomentRule))]
     public DateTimeOffset? Until { get; init; }
 

@@ -22,40 +22,40 @@ public sealed record ScoringDocument
     public required DatasetReference Dataset { get; init; }
 
     /// <summary>Its rows to score; null: all.</summary>
-    [Key("Its rows to score.", Unset = "all rows")]
+    [Key("The split to evaluate.", Unset = "all rows")]
     [Words("train", "validation", "test")]
     public string? Split { get; init; }
 
     /// <summary>Columns to keep.</summary>
-    [Key("Its columns that stand beside the outputs.")]
+    [Key("Dataset columns to copy to the output.")]
     [Count(0, 1_000)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string> Keep { get; init; } = [];
 
     /// <summary>Put before the outputs' names.</summary>
-    [Key("Put before the outputs' names.", Unset = "none")]
+    [Key("Prefix for the output column names.", Unset = "none")]
     [Text("a text of 1 to 50 characters", 50)]
     public string Prefix { get; init; } = "";
 
     /// <summary>The dataset to make a version of.</summary>
     [Key(
-        "The dataset of which the scored rows become the next version.",
-        Unset = "parts to download"
+        "The dataset that receives the scored rows as its next version.",
+        Unset = "downloadable shards"
     )]
     [Text("a dataset's name", 100, DocumentTexts.ResourcePattern)]
     public string? Output { get; init; }
 
     /// <summary>Rows of a chunk; null: chosen.</summary>
     [Key(
-        "Rows after which what was done is recorded.",
-        Unset = "8,192, fewer for wide rows and more for very many"
+        "Number of rows between progress checkpoints.",
+        Unset = "8,192; fewer for wide rows and more for very large datasets"
     )]
     [Range(1, 1_000_000)]
     public int? ChunkRows { get; init; }
 
     /// <summary>How long what it made is kept.</summary>
     [Key(
-        "How long what the job made is kept after its end.",
+        "How long the job's results are kept after it ends.",
         Name = "keep_seconds",
         Unset = "the silo's OrleansMl:Jobs:KeepResults"
     )]

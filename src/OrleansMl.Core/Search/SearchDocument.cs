@@ -12,14 +12,17 @@ public sealed record SearchDocument
 
     /// <summary>What is trained, with what is tried.</summary>
     [Key(
-        "A training configuration, of which any value may be a range, { from: 4, to: 64, scale: log }, or { choices: [...] }; or leave it out, and name dataset and targets.",
-        Unset = "linear models, boosted trees and networks, with what usually matters"
+        "A training configuration in which any value may be a range, { from: 4, to: 64, scale: log }, or { choices: [...] }. Alternatively, omit it and set dataset and targets.",
+        Unset = "linear models, boosted trees and networks, with their main hyperparameters"
     )]
     [Form(typeof(SearchSpaceRule))]
     public SearchSpace? Training { get; init; }
 
     /// <summary>What to learn from, without a configuration.</summary>
-    [Key("The dataset, where there is no training configuration.", Unset = "that of training")]
+    [Key(
+        "The dataset, if there is no training configuration.",
+        Unset = "the training configuration's dataset"
+    )]
     [Text(
         "a dataset's name, optionally with a version: churn, churn@3 or churn@latest",
         112,
@@ -30,7 +33,7 @@ public sealed record SearchDocument
     /// <summary>What to predict, without a configuration.</summary>
     [Key(
         "The columns to predict, where there is no training configuration.",
-        Unset = "the outputs of training"
+        Unset = "the training configuration's outputs"
     )]
     [Text("a column's name", 200)]
     [Count(1, 16)]
@@ -84,19 +87,19 @@ public sealed record SearchDocument
 
     /// <summary>Model that the best is registered under.</summary>
     [Key(
-        "Model that the best is registered under.",
-        Unset = "the model of training, or one named after dataset and target"
+        "The model under which the best result is registered.",
+        Unset = "the training configuration's model, or a name derived from the dataset and target"
     )]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Model { get; init; }
 
     /// <summary>How long it may take, its last training included.</summary>
-    [Key("How long it may take, the training of what it found included.", Unset = "5m")]
+    [Key("Total time budget, including the final training.", Unset = "5m")]
     [Form(typeof(SpanRule))]
     public TimeSpan Budget { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>The most trials.</summary>
-    [Key("The most ways to train that are tried.")]
+    [Key("Maximum number of trials.")]
     [Range(1, MostTrials)]
     public int Trials { get; init; } = MostTrials;
 
@@ -107,14 +110,14 @@ public sealed record SearchDocument
     /// <summary>Whether trials are pruned.</summary>
     [Key(
         "Prune trials: score one fold first, and continue only with the best third (asynchronous successive halving).",
-        Unset = "true from 5,000 rows on"
+        Unset = "true for 5,000 rows or more"
     )]
     public bool? Halving { get; init; }
 
     /// <summary>Metrics that are to be good; several: none may get better without another getting worse.</summary>
     [Key(
-        "Metrics that are to be good; several weigh alike, and what no other trial beats in all of them is marked.",
-        Unset = "log_loss, for numbers rmse, for several outputs loss"
+        "The metrics to optimize. Several metrics are weighted equally, and Pareto-optimal trials are marked.",
+        Unset = "log_loss; rmse for regression; loss for several outputs"
     )]
     [Text("a metric", 100, "^[A-Za-z0-9_]+$")]
     [Count(1, 5)]
@@ -122,7 +125,7 @@ public sealed record SearchDocument
 
     /// <summary>What a model must keep to where it is served.</summary>
     [Key(
-        "What a model must keep to in the engine that serves it: latency_p99 <= 1ms, size <= 10MB.",
+        "Limits that a model must meet in the serving engine, such as latency_p99 <= 1ms or size <= 10MB.",
         Unset = "none"
     )]
     [Text(
@@ -134,18 +137,18 @@ public sealed record SearchDocument
     public IReadOnlyList<string> Constraints { get; init; } = [];
 
     /// <summary>The most models whose answers are averaged in the end.</summary>
-    [Key("The most models whose answers are averaged in the end; 1: the best alone.")]
+    [Key("Maximum number of models averaged in the final ensemble; 1 uses only the best model.")]
     [Range(1, 16)]
     public int Ensemble { get; init; } = 5;
 
     /// <summary>Trials at a time.</summary>
-    [Key("Trials at a time.", Unset = "as many as there are slots and free cores")]
+    [Key("Maximum number of concurrent trials.", Unset = "the number of slots and free cores")]
     [Range(1, 64)]
     public int? Parallel { get; init; }
 
     /// <summary>Whether earlier searches tell what to try early.</summary>
     [Key(
-        "Try early what was best on the tables most like this one in earlier searches; where training is left out."
+        "Warm-start from the best configurations of earlier searches on similar datasets. Applies only if training is omitted."
     )]
     public bool Past { get; init; } = true;
 

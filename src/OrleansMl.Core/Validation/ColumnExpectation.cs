@@ -7,26 +7,26 @@ namespace OrleansMl.Core.Validation;
 public sealed record ColumnExpectation
 {
     /// <summary>What it holds.</summary>
-    [Key("The kind of its values.", Unset = "as before")]
+    [Key("The column's kind.", Unset = "the same as in earlier rows")]
     public ColumnKind? Kind { get; init; }
 
     /// <summary>The most rows that may lack a value.</summary>
-    [Key("The largest fraction of rows without a value.", Unset = "as before")]
+    [Key("The largest fraction of rows without a value.", Unset = "the same as in earlier rows")]
     [Range(0, 1)]
     public double? Missing { get; init; }
 
     /// <summary>The least number.</summary>
-    [Key("The smallest allowed value.", Name = "min", Unset = "as before")]
+    [Key("The smallest allowed value.", Name = "min", Unset = "the same as in earlier rows")]
     [Range(-1e15, 1e15)]
     public double? Least { get; init; }
 
     /// <summary>The largest number.</summary>
-    [Key("The largest allowed value.", Name = "max", Unset = "as before")]
+    [Key("The largest allowed value.", Name = "max", Unset = "the same as in earlier rows")]
     [Range(-1e15, 1e15)]
     public double? Most { get; init; }
 
     /// <summary>All texts that there are.</summary>
-    [Key("The allowed values.", Unset = "as before")]
+    [Key("The allowed values.", Unset = "the same as in earlier rows")]
     [Text("a value", 256)]
     [Count(1, 1_000)]
     public IReadOnlyList<string> Values { get; init; } = [];

@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Validation;
 public sealed record DataExpectations
 {
     /// <summary>Columns with bounds of their own.</summary>
-    [Key("What a column's values are to be.", Unset = "as before")]
+    [Key("Expectations for each column.", Unset = "the same as in earlier rows")]
     [Count(1, 2_000, Keys = "columns' names")]
     public IReadOnlyDictionary<string, ColumnExpectation> Columns { get; init; } =
         new Dictionary<string, ColumnExpectation>();

@@ -6,12 +6,12 @@ namespace OrleansMl.Core.Validation;
 public sealed record DistanceLimits
 {
     /// <summary>The largest difference of any one share.</summary>
-    [Key("The largest difference of any one category's or bin's share.", Name = "l_infinity")]
+    [Key("Maximum difference in the fraction of any one category or bin.", Name = "l_infinity")]
     [Range(0, 1)]
     public double LInfinity { get; init; } = 0.05;
 
     /// <summary>The Jensen-Shannon divergence to the base 2.</summary>
-    [Key("The Jensen-Shannon divergence to the base 2.")]
+    [Key("The base-2 Jensen-Shannon divergence.")]
     [Range(0, 1)]
     public double JensenShannon { get; init; } = 0.02;
 

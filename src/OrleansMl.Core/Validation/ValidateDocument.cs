@@ -7,23 +7,23 @@ namespace OrleansMl.Core.Validation;
 public sealed record ValidateDocument
 {
     /// <summary>The version.</summary>
-    [Key("The dataset whose new rows are checked; with a version, or the newest.")]
+    [Key("The dataset whose new rows are validated; without a version, the latest.")]
     [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]
     public required string Dataset { get; init; }
 
     /// <summary>What its rows are compared with.</summary>
     [Key(
-        "A dataset version that its rows are compared with.",
-        Unset = "the last version before it that was not blocked"
+        "The reference dataset version to compare with.",
+        Unset = "the last earlier version that is not blocked"
     )]
     [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]
     public string? Against { get; init; }
 
     /// <summary>What is expected.</summary>
-    [Key("What is expected of them.", Unset = "what the dataset keeps")]
+    [Key("The expectations that the rows must meet.", Unset = "the dataset's stored expectations")]
     public DataExpectations? Expect { get; init; }
 
     /// <summary>Whether the version is marked by what is found.</summary>
-    [Key("Block the version where an anomaly blocks: it is then no longer the newest.")]
+    [Key("Block the version on a blocking anomaly, so that it is no longer used as the latest.")]
     public bool Mark { get; init; }
 }

@@ -6,7 +6,7 @@ namespace OrleansMl.Gateway.Datasets;
 /// <summary>What a flow's import takes.</summary>
 internal sealed record ImportStepDocument
 {
-    [Key("The dataset; its first import makes it.")]
+    [Key("The dataset, which the first import creates.")]
     [Text(
         "1 to 100 lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit",
         100,
@@ -14,29 +14,31 @@ internal sealed record ImportStepDocument
     )]
     public required string Dataset { get; init; }
 
-    [Key("Files of the silo, below Gateway:ImportRoots; the last part may have *: inbox/*.csv.")]
+    [Key(
+        "Files on the silo, under Gateway:ImportRoots. The last path segment may contain *, as in inbox/*.csv."
+    )]
     [Text("a path", 1_000)]
     [Count(1, 100)]
     public required IReadOnlyList<string> Files { get; init; }
 
-    [Key("Add the rows to those that are there; else they take their place.")]
+    [Key("Append the rows to the existing ones instead of replacing them.")]
     public bool Append { get; init; } = true;
 
-    [Key("Kinds of columns in place of those that are found out.", Unset = "found out")]
+    [Key("Column kinds that override the inferred ones.", Unset = "inferred")]
     [Count(1, 2_000, Keys = "columns' names")]
     public IReadOnlyDictionary<string, ColumnKind> Columns { get; init; } =
         new Dictionary<string, ColumnKind>();
 
     [Key(
         "The time column: validation and test rows are later than the training rows.",
-        Unset = "that of the dataset"
+        Unset = "the dataset's setting"
     )]
     [Text("a column's name", 200)]
     public string? Time { get; init; }
 
     [Key(
         "The group column: all rows of an entity stay in one split.",
-        Unset = "that of the dataset"
+        Unset = "the dataset's setting"
     )]
     [Text("a column's name", 200)]
     public string? Group { get; init; }

@@ -6,7 +6,7 @@ namespace OrleansMl.Services.Features;
 public sealed record PublishDocument
 {
     /// <summary>Which.</summary>
-    [Key("Feature views whose newest data answers are to be given from.", Unset = "all")]
+    [Key("The feature views whose latest data is published for serving.", Unset = "all")]
     [Count(0, 1_000)]
     [Text("a feature view's name", 100, "^[a-z0-9][a-z0-9._-]*$")]
     public IReadOnlyList<string> Views { get; init; } = [];

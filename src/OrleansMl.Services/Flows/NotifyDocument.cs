@@ -8,12 +8,12 @@ namespace OrleansMl.Services.Flows;
 public sealed record NotifyDocument
 {
     /// <summary>Where it goes.</summary>
-    [Key("A web address; it must begin with one of OrleansMl:Flows:NotifyUrls.")]
+    [Key("The webhook URL; it must begin with one of OrleansMl:Flows:NotifyUrls.")]
     [Text("a web address", 2_000, "^https?://")]
     public required string Url { get; init; }
 
     /// <summary>What is told.</summary>
-    [Key("What is told, as JSON.", Unset = "the run's id")]
+    [Key("The notification's content, as JSON.", Unset = "the run's id")]
     [Form(typeof(StepInputRule), "anything")]
     public StepInput? Tell { get; init; }
 }

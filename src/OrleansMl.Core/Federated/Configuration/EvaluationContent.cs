@@ -15,16 +15,16 @@ internal sealed record EvaluationContent
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public DatasetReference? Dataset { get; init; }
 
-    [Key("Its rows to score.")]
+    [Key("The split to evaluate.")]
     [Words("train", "validation", "test")]
     public string Split { get; init; } = "test";
 
-    [Key("Rounds from one score to the next.")]
+    [Key("Number of rounds between evaluations.")]
     [Range(1, 1_000_000)]
     public int Every { get; init; } = 1;
 
     [Key(
-        "Rounds from one in which devices score the weights before they train to the next; 0: never."
+        "Number of rounds between on-device evaluations, which run before local training; 0 disables them."
     )]
     [Range(0, 1_000_000)]
     public int DevicesEvery { get; init; }

@@ -16,34 +16,34 @@ internal sealed record FederatedContent
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public required string Name { get; init; }
 
-    [Key("What is trained, and where its versions go.")]
+    [Key("The model to train and where its versions are registered.")]
     public required ModelContent Model { get; init; }
 
-    [Key("Who takes part in a round.")]
+    [Key("Selection of the devices for a round.")]
     public CohortSpec Cohort { get; init; } = new();
 
-    [Key("What a device does in a round.")]
+    [Key("Local training on each device in a round.")]
     public LocalWork Work { get; init; } = new();
 
-    [Key("How the server makes a step of the mean update.")]
+    [Key("The server optimizer that applies the mean update.")]
     public StrategyParameters Strategy { get; init; } = new();
 
-    [Key("How updates become one.")]
+    [Key("How updates are aggregated.")]
     public AggregationParameters Aggregation { get; init; } = new();
 
-    [Key("How devices write their updates.")]
+    [Key("How devices encode their updates.")]
     public UpdateEncodingSpec Update { get; init; } = new();
 
-    [Key("Which updates are refused or scaled down.")]
+    [Key("Which updates are rejected or scaled down.")]
     public ScreeningSpec Screening { get; init; } = new();
 
     [Key("Differential privacy.")]
     public PrivacySpec? Privacy { get; init; }
 
-    [Key("Secure aggregation: the server learns sums alone.", Unset = "off")]
+    [Key("Secure aggregation: the server sees only sums of updates.", Unset = "off")]
     public SecureSpec? Secure { get; init; }
 
-    [Key("How rounds are scored.", Unset = "not at all")]
+    [Key("How rounds are evaluated.", Unset = "no evaluation")]
     public EvaluationContent? Evaluation { get; init; }
 
     [Key("When the job ends.")]
@@ -53,11 +53,11 @@ internal sealed record FederatedContent
     public PromotionContent? Promotion { get; init; }
 
     [Key(
-        "When an accepted update is durable: with others that came meanwhile, alone, or at the round's end."
+        "When an accepted update is persisted: in a batch with concurrent updates, individually, or at the end of the round."
     )]
     public UpdateDurability Durability { get; init; } = UpdateDurability.Group;
 
-    [Key("Of the draws of the cohorts; 0: another for each round.")]
+    [Key("Seed for cohort sampling; 0 uses a new seed for each round.")]
     [Range(0, MostSeed)]
     public long Seed { get; init; }
 }

@@ -9,8 +9,8 @@ namespace OrleansMl.Core.Federated.Configuration;
 internal sealed record ModelContent
 {
     [Key(
-        "The version whose weights the first round begins with; an alias is resolved when the job is submitted.",
-        Unset = "made by the training configuration in config"
+        "The version that provides the initial weights; an alias is resolved when the job is submitted.",
+        Unset = "trained from the configuration in config"
     )]
     [Text(
         "a model version: name, name@version or name@alias",
@@ -20,17 +20,22 @@ internal sealed record ModelContent
     public ModelStepReference? Start { get; init; }
 
     [Key(
-        "A training configuration: its run makes the version that the first round begins with.",
-        Unset = "start names the version"
+        "A training configuration whose run produces the initial version.",
+        Unset = "the version given by start"
     )]
     [Text("a training configuration as text", 256 << 10)]
     public string? Config { get; init; }
 
-    [Key("The model whose next versions the job registers.", Unset = "the start's model")]
+    [Key(
+        "The model under which the job registers its versions.",
+        Unset = "the initial version's model"
+    )]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? RegisterAs { get; init; }
 
-    [Key("Rounds between two versions; 0: the last round alone, which is always registered.")]
+    [Key(
+        "Number of rounds between registered versions; 0 registers only the last round, which is always registered."
+    )]
     [Range(0, 1_000_000)]
     public int RegisterEvery { get; init; }
 
@@ -40,7 +45,7 @@ internal sealed record ModelContent
     public IReadOnlyList<string> Personal { get; init; } = [];
 
     [Key(
-        "Models that are trained side by side; each device takes the one that fits its examples best. They are registered as NAME-cluster-0 and so on."
+        "Number of models trained in parallel; each device picks the one that best fits its data. They are registered as NAME-cluster-0 and so on."
     )]
     [Range(1, ClusterTensors.Most)]
     public int Clusters { get; init; } = 1;

@@ -9,11 +9,11 @@ internal sealed record AttackContent : IMakes
     private const string Multiplies = "Multiplies the change that is sent.";
     private const string FactorKey = "factor";
 
-    [Key("What some devices do wrong.")]
+    [Key("The attack that malicious devices perform.")]
     public AttackKind Type { get; init; }
 
     [Key(
-        "The part of the devices that does it.",
+        "Fraction of devices that are malicious.",
         For = "label_flip sign_flip scaled backdoor colluding"
     )]
     [Range(0, 1)]
@@ -32,13 +32,16 @@ internal sealed record AttackContent : IMakes
     public double BackdoorFactor { get; init; } = 5;
 
     [Key(
-        "The number of the class for which examples with the trigger shall be taken.",
+        "Index of the class that examples with the backdoor trigger should be classified as.",
         For = "backdoor"
     )]
     [Range(0, 1_000_000)]
     public int Target { get; init; }
 
-    [Key("How many of an example's last values make the trigger.", For = "backdoor")]
+    [Key(
+        "Number of trailing values of an example that form the backdoor trigger.",
+        For = "backdoor"
+    )]
     [Range(1, 1_000_000)]
     public int Values { get; init; } = 16;
 

@@ -10,22 +10,22 @@ public sealed record SimulationData
     internal const int FileLength = 1_000;
 
     /// <summary><c>files</c> or <c>dataset</c>.</summary>
-    [Key("Two IDX files, or a dataset of the cluster.", Required = true)]
+    [Key("The data source: two IDX files, or a dataset in the cluster.", Required = true)]
     [Words("files", "dataset")]
     public string Type { get; init; } = "files";
 
     /// <summary>The most examples that are taken; 0: all.</summary>
-    [Key("The most examples; 0: all.")]
+    [Key("Maximum number of examples; 0 means all.")]
     [Range(0, 100_000_000)]
     public int Most { get; init; }
 
     /// <summary>The IDX file with the images; null: <see cref="Dataset"/>.</summary>
-    [Key("The IDX file with the images, gzip or not.", For = "files", Required = true)]
+    [Key("The IDX file of images, optionally gzipped.", For = "files", Required = true)]
     [Text(File, FileLength)]
     public string? Images { get; init; }
 
     /// <summary>The IDX file with their classes.</summary>
-    [Key("The IDX file with their classes.", For = "files", Required = true)]
+    [Key("The IDX file of class labels.", For = "files", Required = true)]
     [Text(File, FileLength)]
     public string? Classes { get; init; }
 
@@ -35,18 +35,18 @@ public sealed record SimulationData
     public string? Dataset { get; init; }
 
     /// <summary>Its split.</summary>
-    [Key("Its rows of this split.", For = "dataset")]
+    [Key("The dataset split to use.", For = "dataset")]
     [Words("train", "validation", "test")]
     public string Split { get; init; } = "train";
 
     /// <summary>Its columns that go into the model, in the model's order; an image or a vector counts as one.</summary>
-    [Key("Columns that go into the model, in the model's order.", For = "dataset", Required = true)]
+    [Key("The input columns, in the model's order.", For = "dataset", Required = true)]
     [Count(1, 10_000)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string> Inputs { get; init; } = [];
 
     /// <summary>Its column that the model learns.</summary>
-    [Key("The column that the model learns.", For = "dataset", Required = true)]
+    [Key("The target column.", For = "dataset", Required = true)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string Target { get; init; } = "label";
 }

@@ -7,16 +7,19 @@ namespace OrleansMl.Core.Federated.Simulation;
 public sealed record SimulationPartition
 {
     /// <summary>The way.</summary>
-    [Key("How examples are dealt to devices.", Name = "type")]
+    [Key("How examples are partitioned across devices.", Name = "type")]
     public PartitionKind Kind { get; init; }
 
     /// <summary>Of sorted examples for each device, with <see cref="PartitionKind.Shards"/>.</summary>
-    [Key("Pieces of the examples, sorted by class, for each device.", For = "shards")]
+    [Key("Number of shards of the class-sorted examples per device.", For = "shards")]
     [Range(1, 1_000)]
     public int Pieces { get; init; } = 2;
 
     /// <summary>α of <see cref="PartitionKind.Dirichlet"/>.</summary>
-    [Key("The smaller, the fewer classes a device has.", For = "dirichlet")]
+    [Key(
+        "Dirichlet concentration; smaller values give each device fewer classes.",
+        For = "dirichlet"
+    )]
     [Range(0, 1_000_000, Above = true)]
     public double Concentration { get; init; } = 1;
 

@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Rounds.Robust;
 /// <summary>The keys of a job's <c>aggregation</c>.</summary>
 internal sealed record AggregationParameters
 {
-    [Key("How updates become one.")]
+    [Key("How updates are aggregated.")]
     [Words(
         RobustRules.Mean,
         Median.Name,
@@ -17,19 +17,19 @@ internal sealed record AggregationParameters
     )]
     public string Rule { get; init; } = RobustRules.Mean;
 
-    [Key("The part of the values that is left out at each end.", For = TrimmedMean.Name)]
+    [Key("Fraction of the values trimmed from each end.", For = TrimmedMean.Name)]
     [Range(0, 0.5, Below = true)]
     public double Share { get; init; } = 0.1;
 
     [Key(
-        "Updates of a round that may be arbitrary.",
+        "Number of Byzantine (arbitrary) updates tolerated per round.",
         For = $"{Krum.Name} {Krum.SeveralName} {Bulyan.Name}",
         Required = true
     )]
     [Range(0, 1_000_000)]
     public int Byzantine { get; init; }
 
-    [Key("Updates in the mean.", For = Krum.SeveralName, Required = true)]
+    [Key("Number of updates that are averaged.", For = Krum.SeveralName, Required = true)]
     [Range(1, 1_000_000)]
     public int Keep { get; init; }
 }

@@ -9,7 +9,7 @@ internal sealed record StrategyParameters
     private const string Rate = "learning_rate";
     private const string Adaptive = $"{FedAdam.Type} {FedYogi.Type}";
 
-    [Key("How the server makes a step of the mean update.")]
+    [Key("The server optimizer that applies the mean update.")]
     [Words(
         FedAvg.Type,
         FedAvgMomentum.Type,
@@ -43,37 +43,46 @@ internal sealed record StrategyParameters
     [Range(0, 1, Below = true)]
     public double Momentum { get; init; } = 0.9;
 
-    [Key("μ: pulls the devices' weights to the base.", For = FedAvg.ProximalType)]
+    [Key(
+        "The proximal coefficient μ, which pulls the devices' weights toward the base weights.",
+        For = FedAvg.ProximalType
+    )]
     [Range(0, 1_000)]
     public double Proximal { get; init; } = 0.01;
 
-    [Key("Decay of the mean change.", For = Adaptive)]
+    [Key("Decay rate of the first moment (mean update).", For = Adaptive)]
     [Range(0, 1, Below = true)]
     public double Beta1 { get; init; } = 0.9;
 
-    [Key("Decay of the squared change.", For = Adaptive)]
+    [Key("Decay rate of the second moment (squared update).", For = Adaptive)]
     [Range(0, 1, Below = true)]
     public double Beta2 { get; init; } = 0.99;
 
-    [Key("Added to the root of the squared change.", For = $"{FedAdagrad.Type} {Adaptive}")]
+    [Key(
+        "Constant added to the square root of the second moment.",
+        For = $"{FedAdagrad.Type} {Adaptive}"
+    )]
     [Range(0, 1, Above = true)]
     public double Tau { get; init; } = 0.001;
 
     [Key(
-        "Start the squared change at 0 and correct the rate for it, as some frameworks do; else as in the paper.",
+        "Initialize the second moment to 0 and bias-correct the learning rate, as some frameworks do; otherwise follow the paper.",
         For = Adaptive
     )]
     public bool BiasCorrection { get; init; }
 
-    [Key("How much more a high loss counts; 0: not.", For = QFedAvg.Type)]
+    [Key(
+        "Fairness exponent: how much more weight a high loss gets; 0 means none.",
+        For = QFedAvg.Type
+    )]
     [Range(0, 20)]
     public double Q { get; init; } = 0.2;
 
-    [Key("A higher loss counts as this one.", For = QFedAvg.Type)]
+    [Key("Upper limit to which losses are clipped.", For = QFedAvg.Type)]
     [Range(0, 1_000, Above = true)]
     public double MaxLoss { get; init; } = 10;
 
-    [Key("Versions that an update's base may be behind.", For = FedBuff.Type)]
+    [Key("Maximum number of versions by which an update's base may lag.", For = FedBuff.Type)]
     [Range(0, 1_000_000)]
     public int MaxStaleness { get; init; } = 10;
 }

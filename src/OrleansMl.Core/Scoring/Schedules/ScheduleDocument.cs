@@ -11,16 +11,16 @@ namespace OrleansMl.Core.Scoring.Schedules;
 public sealed record ScheduleDocument : Timetable
 {
     /// <summary>What is scored.</summary>
-    [Key("What is scored, as a batch job's definition.")]
+    [Key("The definition of the scoring job to run.")]
     public required ScoringDocument Batch { get; init; }
 
     /// <summary>What becomes of a firing while an earlier one's job runs.</summary>
-    [Key("What becomes of a firing while an earlier one's job has not ended.")]
+    [Key("What happens to a firing while an earlier firing's job is still active.")]
     [Words("skip", "queue", "cancel")]
     public OverlapPolicy Overlap { get; init; }
 
     /// <summary>Whether nothing fires.</summary>
-    [Key("Nothing fires while it is true.")]
+    [Key("Whether the schedule is paused.")]
     public bool Paused { get; init; }
 
     /// <summary>Reads a definition; false with every error when something is wrong.</summary>

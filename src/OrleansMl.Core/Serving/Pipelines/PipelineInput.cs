@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Serving.Pipelines;
 /// <summary>What callers give under a name.</summary>
 internal sealed record PipelineInput
 {
-    [Key("Its datatype.")]
+    [Key("The input's datatype.")]
     [Words(
         "BOOL",
         "UINT8",
@@ -23,7 +23,7 @@ internal sealed record PipelineInput
     )]
     public required string Datatype { get; init; }
 
-    [Key("Its dimensions past the rows; -1 is variable.")]
+    [Key("The input's dimensions after the batch dimension; -1 is variable.")]
     [Count(0, 8)]
     [Range(-1, int.MaxValue)]
     public required IReadOnlyList<long> Shape { get; init; }

@@ -16,7 +16,7 @@ internal sealed record PipelineStage : ModelCall
     public override IReadOnlyDictionary<string, string>? Inputs { get; init; }
 
     [Key(
-        "Rows for which it holds take this stage's answer; the others go on to the next stage. All stages but the last have it."
+        "Rows that meet this condition use this stage's prediction; the others pass to the next stage. Required on every stage but the last."
     )]
     [Text("a condition", ConditionLength)]
     public string? Accept { get; init; }

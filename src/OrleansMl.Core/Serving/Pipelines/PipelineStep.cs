@@ -17,11 +17,14 @@ internal sealed record PipelineStep : ModelCall
     )]
     public required string Name { get; init; }
 
-    [Key("Only rows for which it holds take the step.", Unset = "every row that its inputs have")]
+    [Key(
+        "A condition; the step runs only on rows that meet it.",
+        Unset = "every row of the step's inputs"
+    )]
     [Text("a condition", ConditionLength)]
     public string? When { get; init; }
 
-    [Key("Only rows that did not take that step, which has a condition, take this one.")]
+    [Key("The name of a conditional step; this step runs only on the rows that it skipped.")]
     [Text("a step's name", 64)]
     public string? Otherwise { get; init; }
 
@@ -34,7 +37,7 @@ internal sealed record PipelineStep : ModelCall
     [Text(Value, ValueLength)]
     public override IReadOnlyDictionary<string, string>? Inputs { get; init; }
 
-    [Key("Models from the cheapest to the surest.", For = "cascade", Required = true)]
+    [Key("The models, from the cheapest to the most reliable.", For = "cascade", Required = true)]
     [Count(2, PipelineLimits.MaxMembers)]
     public IReadOnlyList<PipelineStage> Stages { get; init; } = [];
 
@@ -52,38 +55,54 @@ internal sealed record PipelineStep : ModelCall
     [Text(Value, ValueLength)]
     public IReadOnlyList<string> Of { get; init; } = [];
 
-    [Key("A weight a member, in their order.", For = "average vote", Unset = "all the same")]
+    [Key(
+        "One weight per member, in the same order.",
+        For = "average vote",
+        Unset = "equal weights"
+    )]
     [Count(2, PipelineLimits.MaxMembers)]
     [Range(0, 1e9, Above = true)]
     public IReadOnlyList<double>? Weights { get; init; }
 
-    [Key("Each row comes from the first of these that has it.", For = "merge", Required = true)]
+    [Key(
+        "Candidate values; each row uses the first that is available for it.",
+        For = "merge",
+        Required = true
+    )]
     [Count(2, PipelineLimits.MaxMembers)]
     [Text(Value, ValueLength)]
     public IReadOnlyList<string> FirstOf { get; init; } = [];
 
-    [Key("The value it works on.", For = "softmax argmax threshold scale select", Required = true)]
+    [Key("The step's input value.", For = "softmax argmax threshold scale select", Required = true)]
     [Text(Value, ValueLength)]
     public string? Input { get; init; }
 
-    [Key("Gives these texts in place of numbers, one a column.", For = "argmax")]
+    [Key("Strings to return instead of numbers, one per column.", For = "argmax")]
     [Count(1, PipelineLimits.MaxValues)]
     [Text("a label", 1_000)]
     public IReadOnlyList<string>? Labels { get; init; }
 
-    [Key("The smallest value that is true.", For = "threshold", Required = true)]
+    [Key(
+        "The threshold: the smallest value that counts as true.",
+        For = "threshold",
+        Required = true
+    )]
     [Range(-1e30, 1e30)]
     public double At { get; init; }
 
-    [Key("First multiplied by this.", For = "scale")]
+    [Key("Factor applied first.", For = "scale")]
     [Range(-1e30, 1e30)]
     public double Multiply { get; init; } = 1;
 
-    [Key("Then this is added.", For = "scale")]
+    [Key("Offset added after the multiplication.", For = "scale")]
     [Range(-1e30, 1e30)]
     public double Add { get; init; }
 
-    [Key("Columns to keep, from 0, in this order.", For = "select", Required = true)]
+    [Key(
+        "Zero-based indices of the columns to keep, in output order.",
+        For = "select",
+        Required = true
+    )]
     [Count(1, PipelineLimits.MaxValues)]
     [Range(0, int.MaxValue)]
     public IReadOnlyList<int> Columns { get; init; } = [];
@@ -92,7 +111,7 @@ internal sealed record PipelineStep : ModelCall
     [Words("FP32", "FP64", "INT32", "INT64")]
     public string Datatype { get; init; } = "FP32";
 
-    [Key("Every row's values.", For = "constant", Required = true)]
+    [Key("The constant values for every row.", For = "constant", Required = true)]
     [Count(1, PipelineLimits.MaxValues)]
     [Range(-1e30, 1e30)]
     public IReadOnlyList<double> Values { get; init; } = [];

@@ -10,7 +10,7 @@ public sealed record AugmentationConfig
     public bool HorizontalFlip { get; init; }
 
     /// <summary>Pad by so many pixels and crop back at a random place; 0: none.</summary>
-    [Key("Pad by so many pixels and crop back at a random place.")]
+    [Key("Pad by this many pixels, then randomly crop to the original size.")]
     [Range(0, 64)]
     public int CropPadding { get; init; }
 
@@ -20,7 +20,7 @@ public sealed record AugmentationConfig
     public double Brightness { get; init; }
 
     /// <summary>Share of images with a random rectangle blanked, 0 to 1.</summary>
-    [Key("Share of images with a random rectangle blanked.")]
+    [Key("Fraction of images in which a random rectangle is erased.")]
     [Range(0, 1)]
     public double Erase { get; init; }
 }

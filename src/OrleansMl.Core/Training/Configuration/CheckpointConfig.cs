@@ -13,7 +13,7 @@ public sealed record CheckpointConfig
     /// <summary>Seconds between checkpoints; null: by steps alone.</summary>
     [Key(
         "Seconds between checkpoints; whichever of the two comes first.",
-        Unset = "60, and down to 10 for small networks on several slots; unless every_steps is given"
+        Unset = "60, or as low as 10 for small networks on several slots; none if every_steps is set"
     )]
     [Range(1, 86_400)]
     public double? EverySeconds
@@ -23,7 +23,7 @@ public sealed record CheckpointConfig
     }
 
     /// <summary>Newest ones kept.</summary>
-    [Key("Newest checkpoints kept.")]
+    [Key("Number of recent checkpoints to keep.")]
     [Range(1, 100)]
     public int Keep { get; init; } = 2;
 }

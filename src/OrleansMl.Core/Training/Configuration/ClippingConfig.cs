@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Configuration;
 public sealed record ClippingConfig
 {
     /// <summary>Largest global gradient norm.</summary>
-    [Key("Largest norm of all gradients together.")]
+    [Key("Maximum global norm of the gradients.")]
     [Range(0, 1e9, Above = true)]
     public double? Norm { get; init; }
 

@@ -6,10 +6,10 @@ namespace OrleansMl.Core.Training.Configuration;
 public sealed record CombinerConfig : DenseConfig
 {
     /// <summary>Which.</summary>
-    [Key("How the inputs' features come together.", Name = "type")]
+    [Key("How the encoded inputs are combined.", Name = "type")]
     public CombinerKind Kind { get; init; }
 
     /// <inheritdoc/>
-    [Key("One feature list after the other, then these dense layers' widths.", For = "concat")]
+    [Key("Widths of the dense layers applied to the concatenated features.", For = "concat")]
     public override IReadOnlyList<int> Hidden { get; init; } = [];
 }

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Configuration;
 public sealed record ComputeConfig
 {
     /// <summary><c>cpu</c> or <c>cuda</c>.</summary>
-    [Key("What the compute slot must have.")]
+    [Key("The accelerator that the compute slot must have.")]
     [Words("cpu", "cuda")]
     public string Accelerator { get; init; } = "cpu";
 
@@ -18,7 +18,9 @@ public sealed record ComputeConfig
         new Dictionary<string, string>();
 
     /// <summary>Attempts that may fail before the run does.</summary>
-    [Key("Attempts that may fail before the run does; those whose silo died or left don't count.")]
+    [Key(
+        "Number of attempts that may fail before the run fails. Attempts whose silo died or left don't count."
+    )]
     [Range(1, 100)]
     public int MaxAttempts { get; init; } = 3;
 }

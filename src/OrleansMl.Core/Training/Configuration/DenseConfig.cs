@@ -13,15 +13,15 @@ public abstract record DenseConfig
     public virtual IReadOnlyList<int> Hidden { get; init; } = [];
 
     /// <summary>After each.</summary>
-    [Key("After each layer.", For = "mlp cnn resnet concat")]
+    [Key("The activation function after each layer.", For = "mlp cnn resnet concat")]
     public ActivationKind Activation { get; init; }
 
     /// <summary>Share zeroed after each, 0 to below 1.</summary>
-    [Key("Share of features zeroed while training.", For = "mlp cnn resnet concat embedding")]
+    [Key("Fraction of features zeroed during training.", For = "mlp cnn resnet concat embedding")]
     [Range(0, 1, Below = true)]
     public double Dropout { get; init; }
 
     /// <summary>Between each and its activation.</summary>
-    [Key("Between each dense layer and its activation.", For = "mlp cnn concat")]
+    [Key("The normalization between each dense layer and its activation.", For = "mlp cnn concat")]
     public NormalizationKind Normalization { get; init; }
 }

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Configuration;
 public sealed record EarlyStoppingConfig
 {
     /// <summary>A validation metric.</summary>
-    [Key("The validation metric that must get better.")]
+    [Key("The validation metric to monitor.")]
     [Text(
         "a validation metric such as loss, accuracy or rmse; with several outputs label_accuracy",
         100,
@@ -15,12 +15,12 @@ public sealed record EarlyStoppingConfig
     public string Metric { get; init; } = "loss";
 
     /// <summary>Epochs without improvement.</summary>
-    [Key("Epochs without improvement.")]
+    [Key("Number of epochs without improvement before training stops.")]
     [Range(1, 10_000)]
     public int Patience { get; init; } = 5;
 
     /// <summary>What counts as improvement.</summary>
-    [Key("Smallest change that is an improvement.")]
+    [Key("Minimum change that counts as an improvement.")]
     [Range(0, 1e9)]
     public double MinDelta { get; init; }
 }

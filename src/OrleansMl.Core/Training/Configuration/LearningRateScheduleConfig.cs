@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Configuration;
 public sealed record LearningRateScheduleConfig
 {
     /// <summary>Which.</summary>
-    [Key("How the learning rate goes after the warm-up.", Name = "type")]
+    [Key("The learning rate schedule after the warm-up.", Name = "type")]
     public ScheduleKind Kind { get; init; }
 
     /// <summary>Steps of a linear rise from 0 to the peak.</summary>
@@ -15,17 +15,17 @@ public sealed record LearningRateScheduleConfig
     public long WarmupSteps { get; init; }
 
     /// <summary>Linear and Cosine: share of the peak at the end.</summary>
-    [Key("Share of the peak rate at the last step.", For = "linear cosine")]
+    [Key("Fraction of the peak learning rate at the last step.", For = "linear cosine")]
     [Range(0, 1)]
     public double FinalFraction { get; init; }
 
     /// <summary>Step: epochs between falls.</summary>
-    [Key("Epochs between falls.", For = "step")]
+    [Key("Number of epochs between learning rate reductions.", For = "step")]
     [Range(1, 10_000)]
     public int StepEpochs { get; init; } = 1;
 
     /// <summary>Step and Exponential: the factor.</summary>
-    [Key("Factor of each fall.", For = "step exponential")]
+    [Key("Factor applied to the learning rate at each reduction.", For = "step exponential")]
     [Range(0, 1, Above = true)]
     public double Gamma { get; init; } = 0.1;
 }

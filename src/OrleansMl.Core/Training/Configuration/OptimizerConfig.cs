@@ -10,14 +10,14 @@ public sealed record OptimizerConfig
 
     /// <summary>Which.</summary>
     [Key(
-        "Which optimizer. newton solves linear and logistic models, in double precision and whatever the seed; the others take steps towards a good network.",
+        "The optimizer type. newton solves linear and logistic models in double precision, independently of the seed; the others use gradient descent.",
         Name = "type"
     )]
     [Words("sgd", "adam", "adamw", "newton")]
     public OptimizerKind Kind { get; init; } = OptimizerKind.Adam;
 
     /// <summary>Peak rate, above 0.</summary>
-    [Key("Peak learning rate.", For = Stepping, Unset = "0.001, more for few rows")]
+    [Key("Peak learning rate.", For = Stepping, Unset = "0.001, higher for small datasets")]
     [Range(0, 10, Above = true)]
     public double LearningRate { get; init; } = 0.001;
 
@@ -52,13 +52,16 @@ public sealed record OptimizerConfig
 
     /// <summary>Whether its state is kept with the version, and goes on.</summary>
     [Key(
-        "Whether its state is kept with the version, and goes on from that of start_from; weights are three times as large then.",
+        "Whether the optimizer state is saved with the version and restored from start_from. This triples the size of the weights.",
         For = Stepping
     )]
     public bool Keep { get; init; }
 
     /// <summary>Newton only: the weight of half the sum of squared weights beside the sum of all rows' losses; biases are free.</summary>
-    [Key("Keeps weights small, as ridge's alpha and logistic regression's 1/C do.", For = "newton")]
+    [Key(
+        "L2 regularization strength, like alpha in ridge regression and 1/C in logistic regression.",
+        For = "newton"
+    )]
     [Range(0, 1e9, Above = true)]
     public double Penalty { get; init; } = 1;
 }

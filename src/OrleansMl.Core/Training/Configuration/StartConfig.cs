@@ -8,20 +8,20 @@ public sealed record StartConfig
 {
     /// <summary>The version: <c>fashion@7</c>, <c>fashion@champion</c>, or <c>fashion</c> for its champion, else its newest.</summary>
     [Key(
-        "The version: its model's name with a number or an alias; without one, champion, else the newest."
+        "The version to start from: a model name with a version number or alias. A bare name means champion, or else the latest version."
     )]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public required string Model { get; init; }
 
     /// <summary>What is taken of it.</summary>
     [Key(
-        "What is taken of it: all that fits, or the trunk (encoders and combiner), with outputs that begin anew."
+        "The weights to reuse: all that fit, or only the trunk (encoders and combiner), with newly initialized outputs."
     )]
     public StartPart Take { get; init; }
 
     /// <summary>Shares of the learning rate by part.</summary>
     [Key(
-        "Shares of the learning rate for parts of the network: trunk, heads, or the beginning of a parameter's name such as inputs.image; 0: frozen.",
+        "Learning rate multipliers for parts of the network: trunk, heads, or a parameter name prefix such as inputs.image; 0 freezes the part.",
         Unset = "1 for all"
     )]
     [Count(1, 100, Keys = "parts")]
@@ -31,7 +31,7 @@ public sealed record StartConfig
 
     /// <summary>When frozen parts are trained too.</summary>
     [Key(
-        "Epochs after which frozen parts are trained too.",
+        "Number of epochs after which frozen parts are unfrozen.",
         Name = "unfreeze_after",
         Alias = "thaw_after",
         Unset = "never"

@@ -14,7 +14,7 @@ namespace OrleansMl.Core.Training.Configuration;
 public sealed record TrainingConfig
 {
     /// <summary>A name for people.</summary>
-    [Key("A name of the run for people.", Unset = "the model's name")]
+    [Key("A display name for the run.", Unset = "the model's name")]
     [Text("a text of 1 to 200 characters", 200)]
     public string Name
     {
@@ -28,7 +28,7 @@ public sealed record TrainingConfig
     public required string Model { get; init; }
 
     /// <summary>What to train on.</summary>
-    [Key("What to train on; without a version, the latest when the run is submitted.")]
+    [Key("The training dataset; without a version, the latest when the run is submitted.")]
     [Text(
         "a dataset's name, optionally with a version: fashion, fashion@3 or fashion@latest",
         ResourceName.MaxLength + 12,
@@ -37,23 +37,17 @@ public sealed record TrainingConfig
     public required DatasetReference Dataset { get; init; }
 
     /// <summary>Each row's moment.</summary>
-    [Key(
-        "The dataset's column with each row's moment, for features that change with time.",
-        Unset = "none"
-    )]
+    [Key("The dataset's timestamp column, for features that change over time.", Unset = "none")]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
 
     /// <summary>What is put beside the rows.</summary>
-    [Key(
-        "Features that are put beside the rows, as they were known at each row's moment; more columns for inputs.",
-        Unset = "none"
-    )]
+    [Key("Features joined to the rows point-in-time, as additional input columns.", Unset = "none")]
     [Form(typeof(ShortListRule), typeof(FeatureAsk), 1, TrainingSetDocument.MaxViews)]
     public IReadOnlyList<FeatureAsk> Features { get; init; } = [];
 
     /// <summary>What the model gets: <see cref="Inputs"/>, or all columns but <see cref="InputsExcept"/>.</summary>
-    [Key("What the model gets: every column that is good for it, or those listed.")]
+    [Key("The model's inputs: every suitable column, or an explicit list.")]
     [Form(typeof(InputsRule))]
     public required InputsConfig InputFeatures { get; init; }
 
@@ -64,21 +58,21 @@ public sealed record TrainingConfig
 
     /// <summary>What learns.</summary>
     [Key(
-        "What learns: a network (without hidden layers, a linear model), boosted trees, or several models whose answers are averaged."
+        "The model type: a neural network (linear if it has no hidden layers), boosted trees, or an ensemble that averages several models."
     )]
     public ModelKind ModelType { get; init; }
 
     /// <summary>How trees are learnt.</summary>
-    [Key("How boosted trees are learnt; with model_type: trees.")]
+    [Key("Hyperparameters of boosted trees, for model_type: trees.")]
     public TreesConfig Trees { get; init; } = new();
 
     /// <summary>The models of an ensemble.</summary>
-    [Key("The models whose answers are averaged; with model_type: ensemble.", Unset = "none")]
+    [Key("The models whose predictions are averaged, for model_type: ensemble.", Unset = "none")]
     [Count(1, MemberConfig.Most)]
     public IReadOnlyList<MemberConfig> Members { get; init; } = [];
 
     /// <summary>How the inputs' features come together.</summary>
-    [Key("How the inputs' features come together.")]
+    [Key("How the encoded inputs are combined.")]
     public CombinerConfig Combiner { get; init; } = new();
 
     /// <summary>How to train.</summary>
@@ -87,13 +81,13 @@ public sealed record TrainingConfig
 
     /// <summary>How all rows judge the training; null: those that are set aside do.</summary>
     [Key(
-        "Judges by all rows, for tables with few: each part of them is answered by a model that learnt the others; absent: by those that are set aside."
+        "Cross-validation for small datasets: each fold is scored by a model trained on the other folds. If omitted, the held-out rows are used."
     )]
     [Form(typeof(ShortRule), typeof(CrossValidationConfig))]
     public CrossValidationConfig? CrossValidation { get; init; }
 
     /// <summary>When progress is saved.</summary>
-    [Key("When progress is saved.")]
+    [Key("When checkpoints are saved.")]
     public CheckpointConfig Checkpoints { get; init; } = new();
 
     /// <summary>Where to train.</summary>
@@ -101,51 +95,53 @@ public sealed record TrainingConfig
     public ComputeConfig Compute { get; init; } = new();
 
     /// <summary>The version that the training goes on from; null: it begins with nothing.</summary>
-    [Key("A version that the training goes on from; absent: it begins with nothing.")]
+    [Key("A model version to fine-tune. If omitted, training starts from scratch.")]
     [Form(typeof(ShortRule), typeof(StartConfig))]
     public StartConfig? StartFrom { get; init; }
 
     /// <summary>Which training rows are learnt from.</summary>
     [Key(
-        "The training rows that are learnt from: all, or those that the dataset gained since the version of start_from was trained."
+        "The rows to train on: all, or only those added since the start_from version was trained."
     )]
     public LearntRows Rows { get; init; }
 
     /// <summary>Earlier rows that are learnt again beside new ones; null: the data decides.</summary>
     [Key(
-        "Earlier rows that are learnt again beside new ones, as many of each class.",
-        Unset = "as many as are new, 5,000 at least; none with consolidation or distillation"
+        "Number of earlier rows replayed with the new ones, sampled equally from each class.",
+        Unset = "the number of new rows, at least 5,000; none with consolidation or distillation"
     )]
     [Range(0, 10_000_000)]
     public int? Replay { get; init; }
 
     /// <summary>How strongly weights that earlier rows need are held; 0: not at all.</summary>
     [Key(
-        "How strongly the weights that earlier rows need are held while new ones are learnt (elastic weight consolidation); 0: not at all."
+        "Strength of elastic weight consolidation, which preserves the weights important to earlier rows; 0 disables it."
     )]
     [Range(0, 1_000_000_000)]
     public double Consolidation { get; init; }
 
     /// <summary>How much the answers of the version that the training goes on from count beside the labels.</summary>
     [Key(
-        "How much the answers of the version of start_from count beside the labels (distillation); 0: not at all."
+        "Weight of the start_from version's predictions relative to the labels (knowledge distillation); 0 disables it."
     )]
     [Range(0, 1_000)]
     public double Distillation { get; init; }
 
     /// <summary>How the model learns from events; null: it learns from the dataset's rows.</summary>
     [Key(
-        "Learns from a topic's events, one after the other, instead of the dataset's rows, which give scales and classes; absent: from the rows."
+        "Online learning from a topic's events, in order; the dataset then only provides scaling and classes. If omitted, the dataset's rows are used."
     )]
     public OnlineConfig? Online { get; init; }
 
     /// <summary>How the training is shared between slots; null: it runs on one.</summary>
-    [Key("Slots that train the model together, each on its part of the rows; absent: one.")]
+    [Key(
+        "Data-parallel training on several slots, each with a shard of the rows. If omitted, one slot is used."
+    )]
     [Form(typeof(ShortRule), typeof(WorkersConfig))]
     public WorkersConfig? Workers { get; init; }
 
     /// <summary>When an alias moves; null: never.</summary>
-    [Key("When an alias moves to the version that the run registers; absent: no alias moves.")]
+    [Key("When an alias moves to the version that the run registers. If omitted, no alias moves.")]
     public PromotionConfig? Promotion { get; init; }
 
     /// <summary>The YAML that it was read from.</summary>

@@ -9,14 +9,14 @@ public sealed record WorkersConfig
     public const int Most = 256;
 
     /// <summary>Slots, of any silos.</summary>
-    [Key("Slots that train, of any silos.")]
+    [Key("Number of training slots, on any silos.")]
     [Range(1, Most)]
     public required int Count { get; init; }
 
     /// <summary>Steps between two sums.</summary>
     [Key(
-        "Steps that each takes on its own before their changes are summed.",
-        Unset = "a hundredth of all its steps, 10 to 500"
+        "Number of local steps that each worker takes before the updates are summed.",
+        Unset = "1% of a worker's steps, from 10 to 500"
     )]
     [Range(1, 1_000_000)]
     public int? Steps { get; init; }
@@ -26,18 +26,18 @@ public sealed record WorkersConfig
 
     /// <summary>How changes are sent.</summary>
     [Key(
-        "How changes are sent: in 32, 8 or 4 bits a weight. What is rounded off goes into the next change."
+        "Update encoding: 32, 8 or 4 bits per weight. The quantization error is carried into the next update."
     )]
     [Words("float32", "int8", "int4")]
     public string Encoding { get; init; } = "int8";
 
     /// <summary>How far the summed change goes.</summary>
-    [Key("How much of the mean change is taken over.")]
+    [Key("The outer learning rate, applied to the mean update.")]
     [Range(0, 10, Above = true)]
     public double LearningRate { get; init; } = 0.7;
 
     /// <summary>How much of the last sums goes on.</summary>
-    [Key("How much of the change before it goes on with each one (Nesterov's momentum).")]
+    [Key("The outer Nesterov momentum.")]
     [Range(0, 1, Below = true)]
     public double Momentum { get; init; } = 0.9;
 }

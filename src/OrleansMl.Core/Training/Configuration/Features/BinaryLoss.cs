@@ -7,13 +7,13 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 public sealed record BinaryLoss : LossConfig
 {
     /// <inheritdoc/>
-    [Key("Which loss.", Name = "type")]
+    [Key("The loss function.", Name = "type")]
     [Words("binary_cross_entropy")]
     public override LossKind Kind { get; init; } = LossKind.BinaryCrossEntropy;
 
     /// <inheritdoc/>
     [Key(
-        "Weights of false and true: both 1, rows / (2 × rows of the class), or your own (1 when left out).",
+        "Weights of false and true: both 1, rows / (2 × rows of the class), or explicit weights (1 if omitted).",
         For = "binary_cross_entropy"
     )]
     [Form(typeof(ClassWeightsRule), "'true' and 'false'", 2)]

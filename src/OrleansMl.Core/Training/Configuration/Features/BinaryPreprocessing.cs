@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 public sealed record BinaryPreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>
-    [Key("What stands in for a missing value.")]
+    [Key("How missing values are imputed.")]
     [Words("most_frequent", "assume_false", "assume_true", "refuse")]
     public override MissingValueKind Missing { get; init; } = MissingValueKind.MostFrequent;
 }

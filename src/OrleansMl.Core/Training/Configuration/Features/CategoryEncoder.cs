@@ -7,7 +7,7 @@ public sealed record CategoryEncoder : EncoderConfig
 {
     /// <inheritdoc/>
     [Key(
-        "Which encoder. Models that are solved (see trainer.optimizer) have one_hot when none is named.",
+        "The encoder type. Models fitted by a solver (see trainer.optimizer) default to one_hot.",
         Name = "type"
     )]
     [Words("embedding", "one_hot")]
@@ -15,7 +15,7 @@ public sealed record CategoryEncoder : EncoderConfig
 
     /// <summary>Embedding: width of a vector; null: by the size of the vocabulary.</summary>
     [Key(
-        "Width of a value's learned vector.",
+        "The embedding dimension.",
         For = "embedding",
         Unset = "1.6 · n^0.56 for n values, from 2 to 64"
     )]

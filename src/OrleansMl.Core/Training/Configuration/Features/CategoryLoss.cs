@@ -7,20 +7,20 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 public sealed record CategoryLoss : LossConfig
 {
     /// <inheritdoc/>
-    [Key("Which loss.", Name = "type")]
+    [Key("The loss function.", Name = "type")]
     [Words("cross_entropy")]
     public override LossKind Kind { get; init; } = LossKind.CrossEntropy;
 
     /// <inheritdoc/>
     [Key(
-        "A weight a class: all 1, rows / (classes × rows of the class), or your own (1 for labels left out).",
+        "Class weights: all 1, rows / (classes × rows of the class), or explicit weights (1 for omitted labels).",
         For = "cross_entropy"
     )]
     [Form(typeof(ClassWeightsRule), "labels", 10_000)]
     public override ClassWeights ClassWeights { get; init; } = new();
 
     /// <inheritdoc/>
-    [Key("Share of the target spread over all classes.", For = "cross_entropy")]
+    [Key("Fraction of the target probability spread over all classes.", For = "cross_entropy")]
     [Range(0, 1, Below = true)]
     public override double LabelSmoothing { get; init; }
 }

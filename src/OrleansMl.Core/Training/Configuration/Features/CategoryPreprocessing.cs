@@ -7,13 +7,13 @@ public sealed record CategoryPreprocessing : PreprocessingConfig
 {
     /// <summary>Largest vocabulary.</summary>
     [Key(
-        "Largest vocabulary: the most frequent values of the training rows; others count as unknown."
+        "Maximum vocabulary size. The most frequent training values are kept; others count as unknown."
     )]
     [Range(1, 1_000_000)]
     public int MaxValues { get; init; } = 10_000;
 
     /// <summary>Training rows that a value needs.</summary>
-    [Key("Training rows that a value needs to get into the vocabulary.")]
+    [Key("Minimum number of training rows for a value to enter the vocabulary.")]
     [Range(1, 1_000_000_000)]
     public long MinCount { get; init; } = 1;
 }

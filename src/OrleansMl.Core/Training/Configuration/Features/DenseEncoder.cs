@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 public sealed record DenseEncoder : EncoderConfig
 {
     /// <inheritdoc/>
-    [Key("Which encoder.", Name = "type")]
+    [Key("The encoder type.", Name = "type")]
     [Words("passthrough", "mlp")]
     public override EncoderKind Kind { get; init; } = EncoderKind.Passthrough;
 

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 public sealed record ImageEncoder : EncoderConfig
 {
     /// <inheritdoc/>
-    [Key("Which encoder.", Name = "type")]
+    [Key("The encoder type.", Name = "type")]
     [Words("cnn", "resnet", "mlp", "flatten")]
     public override EncoderKind Kind { get; init; } = EncoderKind.Cnn;
 
@@ -27,12 +27,12 @@ public sealed record ImageEncoder : EncoderConfig
     public IReadOnlyList<int> Stages { get; init; } = [16, 32, 64];
 
     /// <summary>Cnn: side of the kernels, odd.</summary>
-    [Key("Side of the convolutions' kernels, odd; the image keeps its size.", For = "cnn")]
+    [Key("Convolution kernel size, an odd number; the image size is preserved.", For = "cnn")]
     [Range(1, 15)]
     public int KernelSize { get; init; } = 3;
 
     /// <summary>Cnn: step of the first convolution.</summary>
-    [Key("Step of the first convolution; the others have 1.", For = "cnn")]
+    [Key("Stride of the first convolution; the others use 1.", For = "cnn")]
     [Range(1, 8)]
     public int Stride { get; init; } = 1;
 
@@ -42,24 +42,24 @@ public sealed record ImageEncoder : EncoderConfig
 
     /// <summary>Cnn: pooling.</summary>
     [Key(
-        "Pooling after convolutions. It stands before an activation that never falls, where the result is the same and less is computed.",
+        "Pooling after convolutions. It is applied before a non-decreasing activation, which gives the same result with less computation.",
         For = "cnn"
     )]
     [Words("max", "none")]
     public PoolingKind Pooling { get; init; } = PoolingKind.Max;
 
     /// <summary>Cnn: side and step of the pooling.</summary>
-    [Key("Side and step of the pooling.", For = "cnn")]
+    [Key("Size and stride of the pooling window.", For = "cnn")]
     [Range(2, 8)]
     public int PoolSize { get; init; } = 2;
 
     /// <summary>Cnn: convolutions between poolings.</summary>
-    [Key("Convolutions between poolings.", For = "cnn")]
+    [Key("Number of convolutions between pooling layers.", For = "cnn")]
     [Range(1, 64)]
     public int PoolEvery { get; init; } = 1;
 
     /// <summary>Cnn: ends in each channel's mean; a ResNet always does.</summary>
-    [Key("End in each channel's mean in place of all pixels.", For = "cnn")]
+    [Key("Use global average pooling instead of flattening all pixels.", For = "cnn")]
     public bool GlobalPooling { get; init; }
 
     /// <summary>ResNet: blocks in each stage.</summary>

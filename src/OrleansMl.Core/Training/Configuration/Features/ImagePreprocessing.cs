@@ -6,7 +6,9 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 public sealed record ImagePreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>
-    [Key("To [0, 1], or by the training pixels to mean 0 and deviation 1.")]
+    [Key(
+        "Scale to [0, 1], or standardize to mean 0 and standard deviation 1 over the training pixels."
+    )]
     [Words("unit", "standardize")]
     public override ScalingKind Scaling { get; init; } = ScalingKind.Unit;
 }

@@ -8,7 +8,7 @@ public sealed record InputFeatureConfig
     private const string Encoding = "How it becomes features.";
 
     /// <summary>What it is.</summary>
-    [Key("What the feature is.")]
+    [Key("The feature's type.")]
     [Words("number", "category", "binary", "image", "vector", "date", "text", "tags")]
     public required FeatureType Type { get; init; }
 
@@ -22,7 +22,7 @@ public sealed record InputFeatureConfig
     public required string Name { get; init; }
 
     /// <summary>The dataset's column.</summary>
-    [Key("The dataset's column.", Unset = "the name")]
+    [Key("The dataset's column.", Unset = "the feature's name")]
     [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
     public string Column
     {
@@ -31,13 +31,13 @@ public sealed record InputFeatureConfig
     }
 
     /// <summary>How raw values are changed.</summary>
-    [Key("How raw numbers are changed.", For = "number", As = typeof(NumberPreprocessing))]
+    [Key("Preprocessing of numeric values.", For = "number", As = typeof(NumberPreprocessing))]
     [Key("The vocabulary.", For = "category", As = typeof(CategoryPreprocessing))]
     [Key("How missing values are filled.", For = "binary", As = typeof(BinaryPreprocessing))]
     [Key("How pixels are scaled.", For = "image", As = typeof(ImagePreprocessing))]
     [Key("How elements are scaled.", For = "vector", As = typeof(VectorPreprocessing))]
-    [Key("Which tags count.", For = "tags", As = typeof(TagPreprocessing))]
-    [Key("How words become numbers.", For = "text", As = typeof(TextPreprocessing))]
+    [Key("The tag vocabulary.", For = "tags", As = typeof(TagPreprocessing))]
+    [Key("How text is vectorized.", For = "text", As = typeof(TextPreprocessing))]
     public PreprocessingConfig Preprocessing { get; init; } =
         new() { Missing = MissingValueKind.Mean };
 

@@ -9,14 +9,14 @@ public sealed record InputsConfig
     public IReadOnlyList<InputFeatureConfig> Listed { get; init; } = [];
 
     /// <summary>Every column that is good for an input is one, but for these and those that are predicted; null: <see cref="Listed"/>.</summary>
-    [Key("Columns that are no inputs, beside those that are predicted.")]
+    [Key("Columns to exclude from the inputs, in addition to the targets.")]
     [Count(0, 10_000)]
     [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
     public IReadOnlyList<string>? Except { get; init; } = [];
 
     /// <summary>Whether remarks and lists of tags are inputs, too.</summary>
     [Key(
-        "Whether texts of several words, another one in nearly every row as remarks are, are inputs of type text, else they are left out; and lists of tags are inputs of type tags, else of type category."
+        "Whether free-text columns (several words, nearly unique per row) become text inputs and tag lists become tags inputs. Otherwise free text is excluded and tag lists are category inputs."
     )]
     public bool Text { get; init; }
 }

@@ -6,13 +6,13 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 public sealed record NumberLoss : LossConfig
 {
     /// <inheritdoc/>
-    [Key("Which loss.", Name = "type")]
+    [Key("The loss function.", Name = "type")]
     [Words("mean_squared", "mean_absolute", "huber", "quantile")]
     public override LossKind Kind { get; init; } = LossKind.MeanSquared;
 
     /// <inheritdoc/>
     [Key(
-        "Where squared turns into absolute, in units of the scaled target.",
+        "The error at which the loss changes from squared to absolute, in units of the scaled target.",
         Name = "delta",
         For = "huber"
     )]

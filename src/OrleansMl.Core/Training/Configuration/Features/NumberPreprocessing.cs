@@ -6,19 +6,21 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 public sealed record NumberPreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>
-    [Key("By the training rows: to mean 0 and deviation 1, to [0, 1], or not at all.")]
+    [Key(
+        "Scaling fitted on the training rows: to mean 0 and standard deviation 1, to [0, 1], or none."
+    )]
     [Words("standardize", "min_max", "none")]
     public override ScalingKind Scaling { get; init; } = ScalingKind.Standardize;
 
     /// <inheritdoc/>
     [Key(
-        "What stands in for a missing value: the training rows' mean, the key fill's number, or nothing: such data is refused."
+        "How missing values are handled: impute the training mean, impute the value of fill, or reject the data."
     )]
     [Words("mean", "constant", "refuse")]
     public override MissingValueKind Missing { get; init; } = MissingValueKind.Mean;
 
     /// <summary>The raw value for <see cref="MissingValueKind.Constant"/>.</summary>
-    [Key("With missing: constant, the raw number in place of a missing one.")]
+    [Key("With missing: constant, the unscaled value to impute.")]
     [Range(-1e15, 1e15)]
     public double Fill { get; init; }
 }

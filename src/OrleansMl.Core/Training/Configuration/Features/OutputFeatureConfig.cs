@@ -9,7 +9,7 @@ public sealed record OutputFeatureConfig
     private const string Minimized = "What is minimized.";
 
     /// <summary>Category, Ordinal, Tags, Binary, Number or Representation.</summary>
-    [Key("What is predicted, or that a representation of the images is learnt, without labels.")]
+    [Key("The type of the target, or representation for self-supervised learning on images.")]
     [Words("category", "ordinal", "tags", "binary", "number", "representation")]
     public required FeatureType Type { get; init; }
 
@@ -25,7 +25,7 @@ public sealed record OutputFeatureConfig
     public required string Name { get; init; }
 
     /// <summary>The dataset's column; a representation has none.</summary>
-    [Key("The dataset's column.", Unset = "the name")]
+    [Key("The dataset's column.", Unset = "the feature's name")]
     [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
     public string Column
     {
@@ -34,17 +34,13 @@ public sealed record OutputFeatureConfig
     }
 
     /// <summary>Ordinal: the labels from the least to the most; none: whole numbers, by size.</summary>
-    [Key(
-        "The labels from the least to the most.",
-        For = "ordinal",
-        Unset = "whole numbers by size"
-    )]
+    [Key("The labels in ascending order.", For = "ordinal", Unset = "integers in numeric order")]
     [Count(2, 1_000)]
     [Text("a label", 1_000)]
     public IReadOnlyList<string> Order { get; init; } = [];
 
     /// <summary>Weight of its loss in the sum, above 0.</summary>
-    [Key("Weight of its loss in the sum over all outputs.")]
+    [Key("Weight of this output's loss in the total loss.")]
     [Range(0, 1_000_000, Above = true)]
     public double Weight { get; init; } = 1;
 
@@ -73,7 +69,7 @@ public sealed record OutputFeatureConfig
 
     /// <summary>The positive class of a category with two classes; null: it is chosen from the labels and their counts.</summary>
     [Key(
-        "Of two classes, the one that threshold, precision, recall, f1 and pr_auc refer to.",
+        "The positive class of a binary target, used by threshold, precision, recall, f1 and pr_auc.",
         For = "category",
         Unset = "true, yes or 1; otherwise the rarer class"
     )]

@@ -6,13 +6,13 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 public sealed record RepresentationLoss : LossConfig
 {
     /// <inheritdoc/>
-    [Key("Which loss.", Name = "type")]
+    [Key("The loss function.", Name = "type")]
     [Words("contrastive")]
     public override LossKind Kind { get; init; } = LossKind.Contrastive;
 
     /// <inheritdoc/>
     [Key(
-        "How much rows count that are nearly alike: the lower, the harder they are pushed apart.",
+        "Temperature of the contrastive loss; lower values push similar rows apart more strongly.",
         For = "contrastive"
     )]
     [Range(0, 100, Above = true)]

@@ -9,19 +9,19 @@ public sealed record TagPreprocessing : PreprocessingConfig
 {
     /// <summary>What stands between tags; null: the data decides.</summary>
     [Key(
-        "What stands between tags. Blanks, quotes and brackets around a tag are none of it.",
-        Unset = "of ; | and , the one that most rows have"
+        "The tag separator. Whitespace, quotes and brackets around a tag are stripped.",
+        Unset = "whichever of ; | and , occurs in the most rows"
     )]
     [Text("one character", 1)]
     public string? Separator { get; init; }
 
     /// <summary>Most tags.</summary>
-    [Key("The most tags: the most frequent of the training rows; others have no say.")]
+    [Key("Maximum number of tags. The most frequent training tags are kept; others are ignored.")]
     [Range(1, 1_000)]
     public int MaxValues { get; init; } = 100;
 
     /// <summary>Training rows that a tag needs.</summary>
-    [Key("Training rows that a tag needs to count.")]
+    [Key("Minimum number of training rows for a tag to be kept.")]
     [Range(1, 1_000_000_000)]
     public long MinCount { get; init; } = 2;
 

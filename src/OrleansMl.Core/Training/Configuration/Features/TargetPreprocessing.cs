@@ -7,7 +7,7 @@ public sealed record TargetPreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>
     [Key(
-        "What the network learns: the target by the training rows' mean and deviation, by their range, or as it is. Predictions come in the target's own unit."
+        "Target scaling during training: by the training mean and standard deviation, by the range, or none. Predictions are in the target's original unit."
     )]
     [Words("standardize", "min_max", "none")]
     public override ScalingKind Scaling { get; init; } = ScalingKind.Standardize;

@@ -16,7 +16,7 @@ public sealed record TextPreprocessing : PreprocessingConfig
 
     /// <summary>Words in a row that count as one, too.</summary>
     [Key(
-        "Up to how many words in a row have a place together, beside those that they have alone: 2 tells 'not good' from 'good'."
+        "Maximum length of the word n-grams hashed in addition to single words: 2 distinguishes 'not good' from 'good'."
     )]
     [Range(1, 3)]
     public int Ngrams { get; init; } = 1;

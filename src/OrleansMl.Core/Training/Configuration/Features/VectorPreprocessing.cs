@@ -7,7 +7,7 @@ public sealed record VectorPreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>
     [Key(
-        "By all elements of the training rows together: to mean 0 and deviation 1, to [0, 1], or not at all."
+        "Scaling fitted on all elements of the training rows together: to mean 0 and standard deviation 1, to [0, 1], or none."
     )]
     [Words("standardize", "min_max", "none")]
     public override ScalingKind Scaling { get; init; } = ScalingKind.Standardize;

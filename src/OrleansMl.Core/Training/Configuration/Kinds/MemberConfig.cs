@@ -9,24 +9,24 @@ public sealed record MemberConfig
     public const int Most = 32;
 
     /// <summary>How much its answers count.</summary>
-    [Key("How much its answers count.")]
+    [Key("The member's weight in the ensemble's average.")]
     [Range(0, 1_000_000, Above = true)]
     public double Weight { get; init; } = 1;
 
     /// <summary>Network or Trees.</summary>
-    [Key("What learns.")]
+    [Key("The member's model type.")]
     [Words("network", "trees")]
     public ModelKind ModelType { get; init; }
 
     /// <summary>As in the configuration itself.</summary>
-    [Key("As `trees` of the configuration itself.")]
+    [Key("Same as the top-level `trees`.")]
     public TreesConfig Trees { get; init; } = new();
 
     /// <summary>As in the configuration itself.</summary>
-    [Key("As `combiner` of the configuration itself.")]
+    [Key("Same as the top-level `combiner`.")]
     public CombinerConfig Combiner { get; init; } = new();
 
     /// <summary>As in the configuration itself.</summary>
-    [Key("As `trainer` of the configuration itself.")]
+    [Key("Same as the top-level `trainer`.")]
     public TrainerConfig Trainer { get; init; } = new();
 }

@@ -6,72 +6,72 @@ namespace OrleansMl.Core.Training.Configuration.Kinds;
 public sealed record TreesConfig
 {
     /// <summary>Trees, for each class where there are more than two.</summary>
-    [Key("Trees; for each class, where there are more than two.")]
+    [Key("Number of trees; per class if there are more than two classes.")]
     [Range(1, 100_000)]
     public int NumIterations { get; init; } = 100;
 
     /// <summary>How much of each tree's answer counts.</summary>
-    [Key("How much of each tree's answer counts.")]
+    [Key("Shrinkage applied to each tree's output.")]
     [Range(0, 1, Above = true)]
     public double LearningRate { get; init; } = 0.1;
 
     /// <summary>Leaves of a tree.</summary>
-    [Key("The most leaves of a tree.")]
+    [Key("Maximum number of leaves per tree.")]
     [Range(2, 131_072)]
     public int NumLeaves { get; init; } = 31;
 
     /// <summary>Decisions one after the other.</summary>
-    [Key("The most decisions from a tree's root to a leaf.", Unset = "no limit")]
+    [Key("Maximum tree depth.", Unset = "no limit")]
     [Range(1, 1_000)]
     public int? MaxDepth { get; init; }
 
     /// <summary>Rows of a leaf.</summary>
-    [Key("The fewest training rows of a leaf.")]
+    [Key("Minimum number of training rows per leaf.")]
     [Range(0, 1_000_000_000)]
     public int MinDataInLeaf { get; init; } = 20;
 
     /// <summary>Weight of a leaf.</summary>
-    [Key("The least weight of a leaf, as the sum of its rows' second derivatives.")]
+    [Key("Minimum sum of Hessians (second derivatives) per leaf.")]
     [Range(0, 1e9)]
     public double MinSumHessianInLeaf { get; init; } = 1e-3;
 
     /// <summary>Share of inputs that a tree may use.</summary>
-    [Key("Share of the inputs that each tree may use.")]
+    [Key("Fraction of the inputs that each tree may use.")]
     [Range(0, 1, Above = true)]
     public double FeatureFraction { get; init; } = 1;
 
     /// <summary>Share of rows that a tree learns from.</summary>
-    [Key("Share of the rows that each tree learns from.")]
+    [Key("Fraction of the rows that each tree is trained on.")]
     [Range(0, 1, Above = true)]
     public double BaggingFraction { get; init; } = 1;
 
     /// <summary>Penalty on leaves' answers.</summary>
-    [Key("Keeps the leaves' answers few.")]
+    [Key("L1 regularization of the leaf values.")]
     [Range(0, 1e9)]
     public double LambdaL1 { get; init; }
 
     /// <summary>Penalty on the squares of leaves' answers.</summary>
-    [Key("Keeps the leaves' answers small.")]
+    [Key("L2 regularization of the leaf values.")]
     [Range(0, 1e9)]
     public double LambdaL2 { get; init; }
 
     /// <summary>What a decision must gain.</summary>
-    [Key("The least that a decision must gain.")]
+    [Key("Minimum gain required for a split.")]
     [Range(0, 1e9)]
     public double MinGainToSplit { get; init; }
 
     /// <summary>Bins that an input's values are put into.</summary>
-    [Key("Bins that an input's values are put into while learning.")]
+    [Key("Maximum number of histogram bins per input.")]
     [Range(2, 65_535)]
     public int MaxBin { get; init; } = 255;
 
     /// <summary>How strongly rare categories are taken for average ones.</summary>
-    [Key("How strongly rare categories are taken for average ones.")]
+    [Key("Smoothing of rare categories toward the average.")]
     [Range(0, 1e9)]
     public double CatSmooth { get; init; } = 10;
 
     /// <summary>Rows of a group of categories.</summary>
-    [Key("The fewest training rows of a group of categories.")]
+    [Key("Minimum number of training rows per group of categories.")]
     [Range(1, 1_000_000_000)]
     public int MinDataPerGroup { get; init; } = 100;
 
@@ -87,7 +87,7 @@ public sealed record TreesConfig
 
     /// <summary>Trees without a better answer after which no more are learnt.</summary>
     [Key(
-        "Ends when so many trees made the answers on rows that aren't learnt from no better, and keeps those before.",
+        "Stop after this many trees without improvement on held-out rows, and keep the trees before them.",
         Unset = "never"
     )]
     [Range(1, 10_000)]
