@@ -21,7 +21,7 @@ internal static class OperationsEndpoints
             )
             .Needs(Permission.Read)
             .InArea("Cluster")
-            .WithSummary("The cluster at a glance: silos, slots, queue and counts");
+            .WithSummary("Show the cluster's status: silos, slots, queue and counts");
         routes
             .MapPost(
                 "/api/v1/upgrade/finish",
@@ -34,15 +34,15 @@ internal static class OperationsEndpoints
             .Needs(Permission.Administer)
             .Audited("cluster.upgrade.finish", "cluster")
             .InArea("Cluster")
-            .WithSummary(
-                "Declare an upgrade finished: silos of the last release don't start any more"
-            )
+            .WithSummary("Finish an upgrade; silos of the previous release can no longer start")
             .TakesNoBody();
         routes
             .MapGet("/api/v1/gateways", (ClusterStatusReader reader) => reader.ReadGateways())
             .Needs(Permission.Predict | Permission.Read)
             .InArea("Cluster")
-            .WithSummary("The gateways that take calls now, for clients that follow the cluster");
+            .WithSummary(
+                "List the gateways that currently accept requests, for client-side discovery"
+            );
     }
 
     // The pool knows runs by their ids alone, not by their models.

@@ -40,7 +40,7 @@ internal static class DatasetEndpoints
             .MapPost("/{name}/import-path", ImportPathAsync)
             .Needs(Permission.Train)
             .Audited("dataset.import-path", "dataset", "name")
-            .WithSummary("Import files that the server can read, where that is allowed")
+            .WithSummary("Import files from the server's file system, where allowed")
             .WithName("importDatasetPath")
             .Accepts<ImportPathRequest>("application/json")
             .Produces<DatasetManifest>(StatusCodes.Status201Created);
@@ -53,12 +53,12 @@ internal static class DatasetEndpoints
             .MapGet("/{name}/versions/{version}/rows", PreviewAsync)
             .WithSummary("Preview rows of a dataset version")
             .WithName("previewDataset")
+            .TakesQuery("offset", "Number of rows to skip; default 0.", JsonSchemaType.Integer)
             .TakesQuery(
-                "offset",
-                "How many rows are passed over; default 0.",
+                "limit",
+                "Maximum number of rows, 1 to 100; default 20.",
                 JsonSchemaType.Integer
-            )
-            .TakesQuery("limit", "The most rows, 1 to 100; default 20.", JsonSchemaType.Integer);
+            );
         datasets
             .MapGet("/{name}/versions/{version}/export", DatasetDownloads.SendAsync)
             .WithSummary("Download a dataset version or one of its splits as Parquet or CSV")
@@ -83,12 +83,12 @@ internal static class DatasetEndpoints
             .MapDelete("/{name}", DeleteAsync)
             .Needs(Permission.Operate)
             .Audited("dataset.delete", "dataset", "name")
-            .WithSummary("Delete a dataset that nothing needs");
+            .WithSummary("Delete an unused dataset");
         datasets
             .MapDelete("/{name}/versions/{version}", DeleteVersionAsync)
             .Needs(Permission.Operate)
             .Audited("dataset.version.delete", "dataset", "name")
-            .WithSummary("Delete a dataset version that nothing needs");
+            .WithSummary("Delete an unused dataset version");
         ExpectationEndpoints.Map(datasets);
     }
 

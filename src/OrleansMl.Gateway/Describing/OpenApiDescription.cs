@@ -20,14 +20,14 @@ internal static class OpenApiDescription
                 Type = SecuritySchemeType.Http,
                 Scheme = "bearer",
                 Description =
-                    "An API key or an issuer's token in the header Authorization. On loopback none is needed where none is configured.",
+                    "An API key or an issuer's token in the Authorization header. Not required on loopback if no authentication is configured.",
             },
             ["apiKey"] = new()
             {
                 Type = SecuritySchemeType.ApiKey,
                 In = ParameterLocation.Header,
                 Name = "X-Api-Key",
-                Description = "The same key in a header of its own.",
+                Description = "The same API key in a dedicated header.",
             },
         };
 

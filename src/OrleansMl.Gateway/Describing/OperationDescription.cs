@@ -84,7 +84,7 @@ internal static class OperationDescription
                     ["options"] = new OpenApiSchema
                     {
                         Type = JsonSchemaType.String,
-                        Description = "How to read them: a DatasetImportOptions as JSON.",
+                        Description = "Import options: a DatasetImportOptions object as JSON.",
                     },
                 },
             },
@@ -92,7 +92,7 @@ internal static class OperationDescription
             Json when schema is { Type: JsonSchemaType.String } => new OpenApiSchema
             {
                 Type = JsonSchemaType.Object,
-                Description = "The definition, with the keys that it has in YAML.",
+                Description = "The definition, with the same keys as in YAML.",
             },
             _ => schema,
         };

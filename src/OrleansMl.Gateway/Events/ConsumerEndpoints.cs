@@ -20,16 +20,18 @@ internal static class ConsumerEndpoints
         group.Needs(Permission.Predict, ModelScope.All);
         group
             .MapPost("/fetch", FetchAsync)
-            .WithSummary("Fetch events of the partitions that are this consumer's")
+            .WithSummary("Fetch events from the partitions assigned to this consumer")
             .Accepts<FetchRequest>("application/json");
         group
             .MapPost("/ack", AckAsync)
-            .WithSummary("Acknowledge what was done; an earlier consumer's is refused")
+            .WithSummary(
+                "Acknowledge processed events; acknowledgements from a previous consumer are rejected"
+            )
             .Accepts<AckRequest>("application/json");
         group
             .MapPost("/nack", NackAsync)
             .WithSummary(
-                "Say that an event failed; after as many tries as the group allows it is a dead letter"
+                "Report a failed event; it becomes a dead letter after the group's maximum number of attempts"
             )
             .Accepts<NackRequest>("application/json");
     }

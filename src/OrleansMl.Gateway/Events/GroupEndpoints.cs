@@ -28,18 +28,18 @@ internal static class GroupEndpoints
                         Groups = await groups.ListAsync(topic, context.RequestAborted),
                     }
             )
-            .WithSummary("A topic's groups, subscriptions and bridges included");
+            .WithSummary("List a topic's consumer groups, including subscriptions and bridges");
         topic
             .MapPut("/groups/{group}", PutGroupAsync)
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("group.put", "group", "group")
-            .WithSummary("Make a group of outside consumers, or change how it is served")
+            .WithSummary("Create or update a group of external consumers")
             .Accepts<ConsumerGroupSpec>("application/json");
         topic
             .MapPut("/subscriptions/{group}", PutSubscriptionAsync)
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("subscription.put", "subscription", "group")
-            .WithSummary("Let a model answer each event of the topic")
+            .WithSummary("Subscribe a model to make a prediction for each event of the topic")
             .Accepts<SubscriptionSpec>("application/json", "application/yaml");
         // One life for both: only their definitions differ.
         foreach (var what in new[] { "groups", "subscriptions" })
@@ -55,7 +55,7 @@ internal static class GroupEndpoints
                 (string topic, string group, IConsumerGroups groups, HttpContext context) =>
                     groups.GetAsync(new(topic, group), context.RequestAborted)
             )
-            .WithSummary("Where it stands: lag, position, owners, dead letters");
+            .WithSummary("Show a consumer group's status: lag, position, owners, dead letters");
         group
             .MapDelete(
                 "",
@@ -67,12 +67,12 @@ internal static class GroupEndpoints
             )
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("group.delete", "group", "group")
-            .WithSummary("Delete it with its dead letters");
+            .WithSummary("Delete a consumer group and its dead letters");
         group
             .MapPost("/pause", PauseAsync)
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("group.pause", "group", "group")
-            .WithSummary("Deliver nothing until it is resumed")
+            .WithSummary("Pause delivery to a consumer group")
             .Accepts<PauseRequest>("application/json");
         group
             .MapPost(
@@ -87,23 +87,23 @@ internal static class GroupEndpoints
             )
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("group.resume", "group", "group")
-            .WithSummary("Go on where it was")
+            .WithSummary("Resume delivery from the group's current position")
             .TakesNoBody();
         group
             .MapPost("/seek", SeekAsync)
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("group.seek", "group", "group")
-            .WithSummary("Consume anew from a position or a time")
+            .WithSummary("Move a consumer group to a given position or time")
             .Accepts<SeekRequest>("application/json");
         group
             .MapGet("/dead", ListDeadAsync)
-            .WithSummary("Its dead letters, oldest first")
+            .WithSummary("List a consumer group's dead letters, oldest first")
             .TakesPage();
         group
             .MapPost("/dead/retry", RetryDeadAsync)
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("group.dead.retry", "group", "group")
-            .WithSummary("Try dead letters again")
+            .WithSummary("Retry dead letters")
             .Accepts<DeadLetterSelection>("application/json");
         group
             .MapPost("/dead/discard", DiscardDeadAsync)

@@ -28,19 +28,19 @@ internal static class TopicEndpoints
                 async (IEventLog log, HttpContext context) =>
                     new TopicList { Topics = await log.ListTopicsAsync(context.RequestAborted) }
             )
-            .WithSummary("All topics");
+            .WithSummary("List topics");
         topics
             .MapGet(
                 "/{topic}",
                 (string topic, IEventLog log, HttpContext context) =>
                     log.GetTopicAsync(topic, context.RequestAborted)
             )
-            .WithSummary("A topic");
+            .WithSummary("Show a topic");
         topics
             .MapPut("/{topic}", PutAsync)
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("topic.put", "topic", "topic")
-            .WithSummary("Make a topic, or change how it keeps events")
+            .WithSummary("Create a topic or update its retention settings")
             .Accepts<TopicSpec>("application/json");
         topics
             .MapDelete(
@@ -57,20 +57,20 @@ internal static class TopicEndpoints
         topics
             .MapPost("/{topic}/events", PublishAsync)
             .Needs(Permission.Predict, ModelScope.All)
-            .WithSummary("Publish events, all or none; durable when this answers")
+            .WithSummary("Publish events atomically; they are durable when the response is sent")
             .WithName("publishEvents")
             .Accepts<PublishRequest>("application/json");
         topics
             .MapGet("/{topic}/events", ReadAsync)
-            .WithSummary("Events from a position on, waiting for the first if asked")
+            .WithSummary("Read events from a position, optionally waiting for the first")
             .TakesQuery(
                 "from",
                 "earliest, latest, a time (ISO 8601) or positions; default earliest."
             )
-            .TakesQuery("limit", "The most events.", JsonSchemaType.Integer)
+            .TakesQuery("limit", "Maximum number of events.", JsonSchemaType.Integer)
             .TakesQuery(
                 "waitSeconds",
-                "How long to wait for the first one; default 0.",
+                "Seconds to wait for the first event; default 0.",
                 JsonSchemaType.Integer
             );
         topics
@@ -88,7 +88,7 @@ internal static class TopicEndpoints
             .WithSummary("Follow a topic as Server-Sent Events")
             .WithName("followTopic")
             .TakesQuery("from", "earliest, latest, a time (ISO 8601) or positions; default latest.")
-            .TakesHeader("Last-Event-ID", "Where a stream that broke goes on.")
+            .TakesHeader("Last-Event-ID", "The position from which an interrupted stream resumes.")
             .Produces<EventRecord>(StatusCodes.Status200OK, "text/event-stream");
     }
 

@@ -32,7 +32,7 @@ internal static class FeatureEndpoints
             .WithSummary("List feature views, newest first")
             .TakesQuery(
                 "search",
-                "Words that a view's name, features, keys, description or owner have."
+                "Search terms, matched against a view's name, features, keys, description and owner."
             )
             .TakesPage()
             .Produces<CatalogPage>();
@@ -40,11 +40,11 @@ internal static class FeatureEndpoints
             .MapPut("/{view}", SaveAsync)
             .Needs(Permission.Train)
             .Audited("feature.save", "feature", "view")
-            .WithSummary("Make a feature view, or change it")
+            .WithSummary("Create or update a feature view")
             .Accepts<string>("application/json", DocumentText.Types);
         features
             .MapGet("/{view}", GetAsync)
-            .WithSummary("Show a feature view: what it gives, and how fresh that is")
+            .WithSummary("Show a feature view's features and freshness")
             .TakesQuery(
                 "version",
                 "The version; default the newest.",
@@ -54,11 +54,11 @@ internal static class FeatureEndpoints
             .MapDelete("/{view}", DeleteAsync)
             .Needs(Permission.Operate)
             .Audited("feature.delete", "feature", "view")
-            .WithSummary("Delete a feature view that nothing needs");
+            .WithSummary("Delete an unused feature view");
         features
             .MapPost("/read", ReadAsync)
             .WithName("readFeatures")
-            .WithSummary("Read features of some keys")
+            .WithSummary("Read the features of the given keys")
             .WithMetadata(ServedCall.Metadata)
             .TakesBody(typeof(FeatureReadBody))
             .Produces<FeatureReadAnswer>();

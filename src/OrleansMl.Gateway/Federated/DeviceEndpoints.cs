@@ -36,7 +36,7 @@ internal static class DeviceEndpoints
                 (DeviceRegistrar registrar, HttpContext context) => registrar.AnswerAsync(context)
             )
             .WithMetadata(ForStrangers.Metadata)
-            .WithSummary("Register a device, or renew its token by its secret")
+            .WithSummary("Register a device, or renew its token using its secret")
             .WithName("registerDevice")
             .Accepts<DeviceRegistration>("application/json")
             .Produces<DeviceRegistered>()
@@ -47,7 +47,7 @@ internal static class DeviceEndpoints
                 (CheckInEndpoint checkIn, HttpContext context) => checkIn.AnswerAsync(context)
             )
             .WithMetadata(QuickEndpoint.Metadata)
-            .WithSummary("Ask for work")
+            .WithSummary("Request a task")
             .WithName("checkIn")
             .Accepts<CheckInRequest>("application/json")
             .Produces<CheckInAnswer>()
@@ -58,7 +58,7 @@ internal static class DeviceEndpoints
                 (string task, WeightsEndpoint endpoint, HttpContext context) =>
                     endpoint.Plan(task, context)
             )
-            .WithSummary("What a task asks for, once more")
+            .WithSummary("Get a task's specification again")
             .Produces<DevicePlan>()
             .Refuses(401, 403, 409);
         task.MapMethods(
@@ -68,7 +68,7 @@ internal static class DeviceEndpoints
                     endpoint.WeightsAsync(task, context)
             )
             .WithSummary(
-                "The weights to begin with, safetensors; by ranges, too; with ?from=SHA256 perhaps the difference from weights that the device has"
+                "Download the base weights as safetensors; supports ranges, and with ?from=SHA256 may return a delta from weights that the device has"
             )
             .TakesQuery("from", "SHA-256 of weights that the device has.")
             .Produces<Stream>(StatusCodes.Status200OK, Tensors, WeightsEndpoint.DeltaType)
@@ -79,14 +79,14 @@ internal static class DeviceEndpoints
                 (string task, UpdateEndpoint endpoint, HttpContext context) =>
                     endpoint.Describe(task, context)
             )
-            .WithSummary("How much of an update is here")
+            .WithSummary("Get the upload progress of an update")
             .Produces(StatusCodes.Status200OK);
         task.MapGet(
                 "/steps/{step}",
                 (string task, string step, StepEndpoint endpoint, HttpContext context) =>
                     endpoint.AnswerAsync(task, step, context)
             )
-            .WithSummary("What a device needs for a step of secure aggregation")
+            .WithSummary("Get a device's input for a step of secure aggregation")
             .Produces<Stream>(StatusCodes.Status200OK, Tensors)
             .Produces<StepPending>(StatusCodes.Status202Accepted)
             .Refuses(401, 403, 409);
@@ -104,7 +104,7 @@ internal static class DeviceEndpoints
                 (string task, UpdateEndpoint endpoint, HttpContext context) =>
                     endpoint.TakeAsync(task, context)
             )
-            .WithSummary("Send an update, whole or in parts")
+            .WithSummary("Upload an update, whole or in chunks")
             .TakesQuery("sha256", "The whole update's SHA-256.", isRequired: true)
             .Accepts<Stream>(Tensors, "*/*")
             .Produces<UpdateAnswer>()

@@ -27,20 +27,16 @@ internal static class FederatedDeviceEndpoints
             )
             .Needs(Permission.Read, ModelScope.All)
             .WithSummary("Show a device");
-        Change(
-            "quarantine",
-            DeviceStatus.Quarantined,
-            "Keep a device from work until it is released"
-        );
-        Change("release", DeviceStatus.Active, "Let a device take part again");
-        Change("block", DeviceStatus.Blocked, "Keep a device from work for ever");
+        Change("quarantine", DeviceStatus.Quarantined, "Quarantine a device until it is released");
+        Change("release", DeviceStatus.Active, "Release a device so that it can take part again");
+        Change("block", DeviceStatus.Blocked, "Exclude a device permanently");
         federated
             .MapPost(
                 "/enrolments",
                 (DeviceOperations devices, HttpContext context) => devices.EnrolAsync(context)
             )
             .Audited("federated.enrolment.issue", "federated-enrolment")
-            .WithSummary("Issue a token with which devices register, and the labels that they get")
+            .WithSummary("Issue an enrolment token that registers devices with the given labels")
             .Accepts<EnrolmentRequest>("application/json")
             .Produces<EnrolmentAnswer>(StatusCodes.Status201Created);
         federated

@@ -39,18 +39,20 @@ internal static class FederatedJobEndpoints
             .Needs(Permission.Train, ModelScope.Checked)
             .Audited("federated.change", Kind, "job")
             .WithSummary(
-                "Change a federated job from its next round on; If-Match: the revision that was seen"
+                "Update a federated job from its next round; If-Match holds the expected revision"
             )
             .TakesHeader(
                 "If-Match",
-                "The revision that was seen: changed only if it has this one now."
+                "The expected revision; the job is updated only if it matches."
             )
             .Accepts<string>("application/json", DocumentText.Types);
         routes
             .MapPost("/api/v1/federated/check", CheckAsync)
             .InArea("Federated jobs")
             .Needs(Permission.Read, ModelScope.Checked)
-            .WithSummary("What a federated job's definition asks for; changes nothing")
+            .WithSummary(
+                "Show what a federated job's definition specifies, without changing anything"
+            )
             .WithName("checkFederatedJob")
             .Accepts<string>("application/json", DocumentText.Types);
         jobs.MapGet("/", ListAsync)
@@ -60,34 +62,34 @@ internal static class FederatedJobEndpoints
             .TakesQuery("status", "Only jobs in this phase.", isList: true);
         jobs.MapGet("/{job}", GetAsync)
             .WithSummary(
-                "Show a federated job; with ?wait=REVISION once it has another one, or after some 15 s"
+                "Show a federated job; ?wait=REVISION waits up to about 15 s for a different revision"
             )
             .TakesQuery(
                 "wait",
-                "The revision that is known: waits for another.",
+                "The last known revision; the request waits for a different one.",
                 JsonSchemaType.Integer
             );
         jobs.MapGet("/{job}/rounds", RoundsAsync)
-            .WithSummary("Rounds that are over, in order; ?from=ROUND&limit=N")
+            .WithSummary("List finished rounds in order; ?from=ROUND&limit=N")
             .TakesQuery("from", "The first round; default 1.", JsonSchemaType.Integer)
-            .TakesQuery("limit", "The most rounds.", JsonSchemaType.Integer);
+            .TakesQuery("limit", "Maximum number of rounds.", JsonSchemaType.Integer);
         jobs.MapGet("/{job}/events", EventsAsync)
-            .WithSummary("Follow a federated job by Server-Sent Events")
+            .WithSummary("Follow a federated job as Server-Sent Events")
             .WithName("followFederatedJob")
             .Produces<FederatedJobSnapshot>(StatusCodes.Status200OK, "text/event-stream");
         Command(
             "pause",
-            "Let the open round end and begin no other",
+            "Pause a federated job after its open round ends",
             (job, token) => job.PauseAsync(token)
         );
         Command(
             "resume",
-            "Go on after a pause, or from the last weights of a job that failed or was cancelled",
+            "Resume a paused job, or a failed or cancelled job from its latest weights",
             (job, token) => job.ResumeAsync(token)
         );
         Command(
             "cancel",
-            "End a federated job and drop its open round",
+            "Cancel a federated job and discard its open round",
             (job, token) => job.CancelAsync(token)
         );
 

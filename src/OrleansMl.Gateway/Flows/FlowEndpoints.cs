@@ -36,20 +36,20 @@ internal static class FlowEndpoints
             .MapPut("/{flow}", SetAsync)
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("flow.set", "flow", "flow")
-            .WithSummary("Make or replace a flow")
+            .WithSummary("Create or replace a flow")
             .TakesQuery(
                 "expected",
-                "Replaced only if it has this revision now.",
+                "The expected revision; the update applies only if it matches.",
                 JsonSchemaType.Integer
             )
             .Accepts<string>("application/json", DocumentText.Types);
         flows
             .MapPost("/check", CheckAsync)
-            .WithSummary("Check a flow, and say what it would do and when")
+            .WithSummary("Validate a flow and show what it would do and when")
             .Accepts<string>("application/json", DocumentText.Types);
         flows
             .MapGet("/{flow}", GetAsync)
-            .WithSummary("Show a flow: what it waits for, and what became of the last causes");
+            .WithSummary("Show a flow, its triggers and their recent outcomes");
         flows
             .MapPost(
                 "/{flow}/pause",
@@ -66,15 +66,13 @@ internal static class FlowEndpoints
             )
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("flow.resume", "flow", "flow")
-            .WithSummary(
-                "Let a paused flow go on; times that were due meanwhile are not made up for"
-            )
+            .WithSummary("Resume a paused flow; runs missed while it was paused are skipped")
             .TakesNoBody();
         flows
             .MapPost("/{flow}/run", RunAsync)
             .Needs(Permission.Train, ModelScope.All)
             .Audited("flow.run", "flow", "flow")
-            .WithSummary("Run a flow now; the same ?commandId= is the same run")
+            .WithSummary("Run a flow now; repeating a ?commandId= returns the same run")
             .TakesCommandId()
             .Accepts<FlowRunRequest>("application/json")
             .Produces<ScheduleFiring>(StatusCodes.Status202Accepted);
@@ -82,14 +80,14 @@ internal static class FlowEndpoints
             .MapPost("/{flow}/backfill", BackfillAsync)
             .Needs(Permission.Train, ModelScope.All)
             .Audited("flow.backfill", "flow", "flow")
-            .WithSummary("Run a flow for versions or times of before")
+            .WithSummary("Backfill a flow over past dataset versions or schedule times")
             .Accepts<FlowBackfill>("application/json")
             .Produces<WorkSnapshot>(StatusCodes.Status202Accepted);
         flows
             .MapDelete("/{flow}", DeleteAsync)
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("flow.delete", "flow", "flow")
-            .WithSummary("Delete a flow; its runs go on");
+            .WithSummary("Delete a flow; its active runs continue");
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>

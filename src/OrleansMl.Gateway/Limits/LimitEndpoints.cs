@@ -25,24 +25,26 @@ internal static class LimitEndpoints
             .Needs(Permission.Administer, ModelScope.All)
             .Audited("key.limit", "key", "id")
             .InArea("Trust")
-            .WithSummary("Replace what a key may use, in the whole cluster")
+            .WithSummary("Replace a key's cluster-wide rate limits and quotas")
             .Accepts<KeyLimitRequest>("application/json");
         routes
             .MapGet("/api/v1/keys/{id}/usage", OfKeyAsync)
             .Needs(Permission.Administer, ModelScope.All)
             .InArea("Trust")
-            .WithSummary("What a key has used today and this month, its limits and what is left");
+            .WithSummary(
+                "Show a key's usage today and this month, its limits and its remaining quota"
+            );
         routes
             .MapGet("/api/v1/usage", (Delegate)OfCallerAsync)
             .Needs(Permission.Read | Permission.Predict)
             .InArea("Trust")
-            .WithSummary("The same of the key that asks");
+            .WithSummary("Show the usage, limits and remaining quota of the caller's key");
         routes
             .MapGet("/api/v1/models/{model}/usage", OfModelAsync)
             .Needs(Permission.Read, ModelScope.Route)
             .InArea("Models")
             .WithSummary(
-                "What all callers of a model have used, where its serving policy limits it"
+                "Show a model's usage across all callers, if its serving policy sets limits"
             );
     }
 

@@ -25,11 +25,11 @@ internal static class LineageEndpoints
         lineage
             .MapGet("/{kind}/{name}", GetAsync)
             .WithSummary(
-                "Show what a thing was made of, or with ?from=true what was made of it: data/fashion@3, feature/carriers@2, model/fashion@champion, work/ID, file/SHA-256"
+                "Show the upstream lineage of a resource, or with ?from=true its downstream lineage: data/fashion@3, feature/carriers@2, model/fashion@champion, work/ID, file/SHA-256"
             )
             .TakesQuery(
                 "from",
-                "Whether to show what was made of it; default false.",
+                "Whether to show what was derived from the resource; default false.",
                 Microsoft.OpenApi.JsonSchemaType.Boolean
             );
     }

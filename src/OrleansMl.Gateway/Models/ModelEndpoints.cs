@@ -48,11 +48,11 @@ internal static class ModelEndpoints
         models
             .MapGet("/{model}/history", ReadHistoryAsync)
             .WithSummary(
-                "Show what a model's versions can on the rows that each dataset version brought"
+                "Show the scores of a model's versions on the rows that each dataset version added"
             )
             .TakesQuery(
                 "limit",
-                $"The most versions, newest first: 1 to {HistoryReading.Most}, usually {HistoryReading.Usual}.",
+                $"Maximum number of versions, newest first: 1 to {HistoryReading.Most}; default {HistoryReading.Usual}.",
                 JsonSchemaType.Integer
             );
         models
@@ -69,24 +69,28 @@ internal static class ModelEndpoints
             .TakesCommandId()
             .TakesQuery(
                 "expected",
-                "Removed only if it points at this version now.",
+                "Remove the alias only if it currently points at this version.",
                 JsonSchemaType.Integer
             )
-            .TakesQuery("reason", "Kept in its history.");
+            .TakesQuery("reason", "The reason, recorded in the alias history.");
         models
             .MapPost("/{model}/import", ImportAsync)
             .Needs(Permission.Operate, ModelScope.Route)
             .Audited("model.import", "model", "model")
             .WithSummary(
-                "Register an ONNX file, or the parts of a model in several, as the model's next version"
+                "Register an ONNX model, in one or several files, as the model's next version"
             )
             .TakesCommandId()
-            .TakesQuery("label", "A class's name; one for each, in their order.", isList: true)
+            .TakesQuery(
+                "label",
+                "A class label; repeat for each class, in index order.",
+                isList: true
+            )
             .TakesQuery("task", "classification, binary, regression or unknown.")
-            .TakesQuery("source", "Where it comes from.")
+            .TakesQuery("source", "A description of the model's origin.")
             .TakesQuery(
                 "missing",
-                "An input that may have missing values; 'all': every one that can.",
+                "An input that accepts missing values; 'all' selects every input that can.",
                 isList: true
             )
             .Accepts<Stream>(OnnxType, "multipart/form-data", "*/*")

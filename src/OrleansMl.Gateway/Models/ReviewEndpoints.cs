@@ -20,7 +20,7 @@ internal static class ReviewEndpoints
             .MapPut("/review", SetAsync)
             .Needs(Permission.Administer, ModelScope.Route)
             .Audited("model.review", "model", "model")
-            .WithSummary("Say whether a model's versions need approval, and by whom")
+            .WithSummary("Set whether a model's versions need approval, and by whom")
             .Accepts<ReviewRules>("application/json");
         models
             .MapPost("/versions/{reference}/propose", ProposeAsync)

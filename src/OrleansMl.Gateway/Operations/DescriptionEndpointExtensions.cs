@@ -42,10 +42,10 @@ internal static class DescriptionEndpointExtensions
     public static TBuilder TakesPage<TBuilder>(this TBuilder builder)
         where TBuilder : IEndpointConventionBuilder =>
         builder
-            .TakesQuery("offset", "How many are passed over; default 0.", JsonSchemaType.Integer)
+            .TakesQuery("offset", "Number of items to skip; default 0.", JsonSchemaType.Integer)
             .TakesQuery(
                 "limit",
-                $"The most that are given, 1 to {QueryReading.MaxPage}; default 100.",
+                $"Maximum number of items, 1 to {QueryReading.MaxPage}; default 100.",
                 JsonSchemaType.Integer
             );
 
@@ -54,7 +54,7 @@ internal static class DescriptionEndpointExtensions
         where TBuilder : IEndpointConventionBuilder =>
         builder.TakesQuery(
             "commandId",
-            "Chosen by the caller: the same id again gets the first answer again."
+            "Idempotency key chosen by the caller: repeating it returns the original response."
         );
 
     /// <summary>It takes the priority of what is submitted.</summary>
@@ -62,7 +62,7 @@ internal static class DescriptionEndpointExtensions
         where TBuilder : IEndpointConventionBuilder =>
         builder.TakesQuery(
             "priority",
-            "The higher, the sooner: -100 to 100; default 0.",
+            "Queue priority, -100 to 100; higher values run sooner; default 0.",
             JsonSchemaType.Integer
         );
 

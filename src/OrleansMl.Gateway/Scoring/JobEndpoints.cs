@@ -32,10 +32,10 @@ internal static class JobEndpoints
         jobs.MapPost("/", SubmitAsync)
             .Needs(Permission.Train, ModelScope.Checked)
             .Audited("job.submit", "job")
-            .WithSummary("Score the rows of a dataset version by a model, in the background")
+            .WithSummary("Score the rows of a dataset version with a model, in the background")
             .TakesQuery(
                 "jobId",
-                "The job's id, of the caller's choice: the same id again is the same job."
+                "A job ID chosen by the caller; repeating it returns the same job."
             )
             .Accepts<string>("application/json", DocumentText.Types)
             .Produces<InferenceJobSnapshot>(StatusCodes.Status202Accepted);
@@ -46,40 +46,44 @@ internal static class JobEndpoints
             .TakesQuery("status", "Only jobs in this phase.", isList: true);
         jobs.MapGet("/{id}", GetAsync)
             .WithSummary(
-                "Show a job; with ?seen=REVISION once it has another one, or after some 15 s"
+                "Show a job; ?seen=REVISION waits up to about 15 s for a different revision"
             )
             .TakesQuery(
                 "seen",
-                "The revision that is known: waits for another.",
+                "The last known revision; the request waits for a different one.",
                 JsonSchemaType.Integer
             );
         jobs.MapPost("/{id}/cancel", CancelAsync)
             .Needs(Permission.Train, ModelScope.Checked)
             .Audited("job.cancel", "job", "id")
-            .WithSummary("Stop a job")
+            .WithSummary("Cancel a job")
             .TakesNoBody();
         jobs.MapGet("/{id}/result", ResultAsync)
-            .WithSummary("The answer to a job's request, as the Open Inference Protocol has it")
+            .WithSummary("Get the response to a job's request, in Open Inference Protocol format")
             .Produces<InferAnswer>(
                 StatusCodes.Status200OK,
                 "application/json",
                 InferenceAnswer.OctetStream
             );
         jobs.MapMethods("/{id}/parts/{part}", ["GET", "HEAD"], PartAsync)
-            .WithSummary("Download a part of a job's result, in the rows' order: Parquet")
+            .WithSummary("Download a Parquet shard of a job's result; shards are in row order")
             .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream");
         routes
             .MapPost("/api/v1/models/{model}/jobs", SubmitRequestAsync)
             .InArea("Jobs")
             .Needs(Permission.Train, ModelScope.Route)
             .Audited("job.submit", "model", "model")
-            .WithSummary("Answer a request of the Open Inference Protocol in the background")
+            .WithSummary("Run an Open Inference Protocol request in the background")
             .TakesQuery(
                 "jobId",
-                "The job's id, of the caller's choice: the same id again is the same job."
+                "A job ID chosen by the caller; repeating it returns the same job."
             )
-            .TakesQuery("reference", "A version, alias or latest; default: the one that is served.")
-            .TakesQuery("keepSeconds", "How long the result is kept.", JsonSchemaType.Integer)
+            .TakesQuery("reference", "A version, alias or latest; default: the served version.")
+            .TakesQuery(
+                "keepSeconds",
+                "How long the result is kept, in seconds.",
+                JsonSchemaType.Integer
+            )
             .TakesBody(typeof(InferBody))
             .Produces<InferenceJobSnapshot>(StatusCodes.Status202Accepted);
     }

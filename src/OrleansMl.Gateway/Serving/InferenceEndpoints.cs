@@ -45,16 +45,16 @@ internal static class InferenceEndpoints
             )
             .Needs(Permission.Predict | Permission.Read)
             .WithName("getServerMetadata")
-            .WithSummary("The server");
+            .WithSummary("Get the server's metadata");
         v2.MapGet("/health/live", () => Results.Json(new { live = true }))
             .IsOpen()
             .WithName("getServerLive")
-            .WithSummary("Whether the process answers")
+            .WithSummary("Check whether the process is live")
             .Produces<IReadOnlyDictionary<string, bool>>();
         v2.MapGet("/health/ready", Ready)
             .IsOpen()
             .WithName("getServerReady")
-            .WithSummary("Whether the silo is an active member")
+            .WithSummary("Check whether the silo is an active cluster member")
             .Produces<IReadOnlyDictionary<string, bool>>();
         v2.MapGet(
                 "/models/{model}",
@@ -62,20 +62,22 @@ internal static class InferenceEndpoints
                     DescribeAsync(model, "", service, context)
             )
             .WithName("getModelMetadata")
-            .WithSummary("What the model's served version takes and gives");
+            .WithSummary("Get the inputs and outputs of the model's served version");
         v2.MapGet("/models/{model}/versions/{version}", DescribeAsync)
             .WithName("getModelVersionMetadata")
-            .WithSummary("What a version, by number, alias or 'latest', takes and gives");
+            .WithSummary("Get the inputs and outputs of a version, by number, alias or 'latest'");
         v2.MapGet(
                 "/models/{model}/ready",
                 (string model, InferenceService service, HttpContext context) =>
                     ModelReadyAsync(model, "", service, context)
             )
             .WithName("getModelReady")
-            .WithSummary("Whether the model's served version is loaded; asking loads it");
+            .WithSummary(
+                "Check whether the model's served version is loaded; the request triggers loading"
+            );
         v2.MapGet("/models/{model}/versions/{version}/ready", ModelReadyAsync)
             .WithName("getModelVersionReady")
-            .WithSummary("Whether a version is loaded; asking loads it");
+            .WithSummary("Check whether a version is loaded; the request triggers loading");
         var infer = v2.MapPost(
                 "/models/{model}/infer",
                 (
@@ -98,7 +100,7 @@ internal static class InferenceEndpoints
                 .TakesBody(typeof(Stream), InferenceAnswer.OctetStream)
                 .TakesHeader(
                     InferenceAnswer.HeaderLength,
-                    "Bytes of JSON at the beginning of a binary body; 0: the whole is the model's only input.",
+                    "Length in bytes of the JSON at the start of a binary body; 0 means that the whole body is the model's only input.",
                     JsonSchemaType.Integer
                 )
                 .Produces<InferAnswer>(

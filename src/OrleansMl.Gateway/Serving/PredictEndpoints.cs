@@ -32,13 +32,15 @@ internal static class PredictEndpoints
                 ) => PredictAsync(model, "", service, options, context)
             )
             .WithMetadata(ServedCall.Metadata)
-            .WithSummary("Predict for examples: the alias champion, else the newest version")
+            .WithSummary(
+                "Get predictions for examples from the champion alias, or else the latest version"
+            )
             .TakesBody(typeof(PredictBody))
             .Produces<PredictionResponse>();
         models
             .MapPost("/{model}/versions/{reference}/predict", PredictAsync)
             .WithMetadata(ServedCall.Metadata)
-            .WithSummary("Predict for examples by a version")
+            .WithSummary("Get predictions for examples from a specific version")
             .TakesBody(typeof(PredictBody))
             .Produces<PredictionResponse>();
         models
@@ -48,9 +50,11 @@ internal static class PredictEndpoints
                     files.AnswerAsync(model, "", context)
             )
             .WithName("predictModelFile")
-            .WithSummary("Predict for the rows of a file: CSV with the answers beside its columns")
-            .TakesQuery("name", "The file's name, for messages and to tell its form by.")
-            .TakesQuery("format", "The file's form, where its name doesn't tell.")
+            .WithSummary(
+                "Get predictions for the rows of a file, returned as CSV with the original columns"
+            )
+            .TakesQuery("name", "The file name, used in messages and to detect the format.")
+            .TakesQuery("format", "The file format, if the name does not indicate it.")
             .TakesTableKeys()
             .Accepts<Stream>("text/csv", "application/octet-stream", "*/*")
             .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");
@@ -61,9 +65,9 @@ internal static class PredictEndpoints
                     files.AnswerAsync(model, reference, context)
             )
             .WithName("predictModelVersionFile")
-            .WithSummary("Predict for the rows of a file by a version")
-            .TakesQuery("name", "The file's name, for messages and to tell its form by.")
-            .TakesQuery("format", "The file's form, where its name doesn't tell.")
+            .WithSummary("Get predictions for the rows of a file from a specific version")
+            .TakesQuery("name", "The file name, used in messages and to detect the format.")
+            .TakesQuery("format", "The file format, if the name does not indicate it.")
             .TakesTableKeys()
             .Accepts<Stream>("text/csv", "application/octet-stream", "*/*")
             .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");

@@ -22,12 +22,12 @@ internal static class ServingPolicyEndpoints
             .MapGroup("/api/v1/models")
             .InArea("Serving")
             .Needs(Permission.Read, ModelScope.Route);
-        models.MapGet("/{model}/serving", GetAsync).WithSummary("How the model is served");
+        models.MapGet("/{model}/serving", GetAsync).WithSummary("Get the model's serving policy");
         models
             .MapPut("/{model}/serving", SetAsync)
             .Needs(Permission.Operate, ModelScope.Route)
             .Audited("model.serving.set", "model", "model")
-            .WithSummary("Replace how the model is served")
+            .WithSummary("Replace the model's serving policy")
             .Accepts<ServingPolicyRequest>("application/json");
     }
 

@@ -24,22 +24,26 @@ internal static class TrafficEndpoints
         models
             .MapGet("/{model}/traffic", GetAsync)
             .WithSummary(
-                "A model's traffic: figures by version, shadows, the canary and what was decided"
+                "Show a model's traffic: statistics by version, shadows, the canary and past decisions"
             );
         models
             .MapGet("/{model}/traffic/comparison", CompareAsync)
             .WithSummary("Compare two versions with significance tests")
             .TakesQuery(
                 "baseline",
-                "A version's number; default: the one that is served.",
+                "The baseline version number; default: the served version.",
                 JsonSchemaType.Integer
             )
             .TakesQuery(
                 "candidate",
-                "The other's number; default: the canary or the next one.",
+                "The candidate version number; default: the canary or the next version.",
                 JsonSchemaType.Integer
             )
-            .TakesQuery("confidence", "Of the tests, between 0 and 1.", JsonSchemaType.Number);
+            .TakesQuery(
+                "confidence",
+                "Confidence level of the tests, between 0 and 1.",
+                JsonSchemaType.Number
+            );
         models
             .MapPost("/{model}/traffic/canary", CommandAsync)
             .Needs(Permission.Operate, ModelScope.Route)
@@ -50,7 +54,7 @@ internal static class TrafficEndpoints
         models
             .MapPost("/{model}/feedback", FeedbackAsync)
             .Needs(Permission.Predict, ModelScope.Route)
-            .WithSummary("Tell how predictions turned out, each once by its id")
+            .WithSummary("Report the actual outcomes of predictions, once per prediction ID")
             .WithName("sendModelFeedback")
             .Accepts<FeedbackRequest>("application/json");
     }

@@ -19,10 +19,12 @@ internal static class WatchEndpoints
             .Needs(Permission.Read, ModelScope.Route);
         models
             .MapGet("/{model}/watch", GetAsync)
-            .WithSummary("Live statistics of the model's versions beside the training data's");
+            .WithSummary(
+                "Compare the live statistics of a model's versions with those of the training data"
+            );
         models
             .MapGet("/{model}/alerts", AlertsAsync)
-            .WithSummary("Alerts that stand and the last that were cleared, newest first");
+            .WithSummary("List active and recently cleared alerts, newest first");
     }
 
     private static async Task<WatchSnapshot> GetAsync(string model, HttpContext context)

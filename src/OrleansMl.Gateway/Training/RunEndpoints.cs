@@ -45,22 +45,22 @@ internal static class RunEndpoints
             .WithSummary("Submit a training run")
             .TakesQuery(
                 "runId",
-                "The run's id, of the caller's choice: the same id again is the same run."
+                "A run ID chosen by the caller; repeating it returns the same run."
             )
             .TakesPriority()
             .TakesQuery(
                 "reuse",
-                "Whether a run that trained the same configuration on the same data is the answer, in place of another one; default false.",
+                "Whether to return an earlier run with the same configuration and data instead of starting a new one; default false.",
                 JsonSchemaType.Boolean
             )
             .Accepts<string>("application/json", DocumentText.AllTypes)
             .Produces<TrainingRunSnapshot>(StatusCodes.Status202Accepted);
         runs.MapPost("/check", CheckAsync)
-            .WithSummary("Tell what a training configuration would do, without training")
+            .WithSummary("Show what a training configuration would do, without training")
             .Accepts<string>("application/json", DocumentText.AllTypes);
         runs.MapPost("/template", (Delegate)TemplateAsync)
             .Needs(Permission.Read)
-            .WithSummary("Write a training configuration for a dataset and what is to be predicted")
+            .WithSummary("Generate a training configuration for a dataset and its targets")
             .Accepts<RunTemplateRequest>("application/json")
             .Produces<string>(StatusCodes.Status200OK, DocumentText.AllTypes[0]);
         runs.MapGet("/", ListAsync)
@@ -75,23 +75,27 @@ internal static class RunEndpoints
             .TakesQuery("split", "train, validation or test; default test.");
         runs.MapGet("/{id}", FindAsync).WithSummary("Show a run");
         runs.MapGet("/{id}/metrics", MetricsAsync)
-            .WithSummary("A run's metric points, by step")
+            .WithSummary("List a run's metric points by step")
             .TakesQuery("series", "step, train, validation or test; default: all.")
-            .TakesQuery("limit", "The most points; default 1,000.", JsonSchemaType.Integer);
+            .TakesQuery(
+                "limit",
+                "Maximum number of points; default 1,000.",
+                JsonSchemaType.Integer
+            );
         runs.MapGet("/{id}/events", EventsAsync)
-            .WithSummary("Follow a run by Server-Sent Events")
+            .WithSummary("Follow a run as Server-Sent Events")
             .WithName("followRun")
-            .TakesHeader("Last-Event-ID", "Where a stream that broke goes on.")
+            .TakesHeader("Last-Event-ID", "The position from which an interrupted stream resumes.")
             .Produces<TrainingEvent>(StatusCodes.Status200OK, "text/event-stream");
         runs.MapPost("/{id}/cancel", CancelAsync)
             .Needs(Permission.Train, ModelScope.Checked)
             .Audited("run.cancel", "run", "id")
-            .WithSummary("Stop a run")
+            .WithSummary("Cancel a run")
             .TakesNoBody();
         runs.MapPost("/{id}/resume", ResumeAsync)
             .Needs(Permission.Train, ModelScope.Checked)
             .Audited("run.resume", "run", "id")
-            .WithSummary("Queue a failed or cancelled run again, from its last checkpoint")
+            .WithSummary("Resume a failed or cancelled run from its latest checkpoint")
             .TakesNoBody();
     }
 

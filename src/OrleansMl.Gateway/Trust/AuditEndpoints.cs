@@ -18,20 +18,20 @@ internal static class AuditEndpoints
             .Needs(Permission.Administer, ModelScope.All)
             .InArea("Trust")
             .WithSummary(
-                "Who changed what, newest first; filters: actor, action, subject, request, from, to"
+                "List audit records, newest first; filters: actor, action, subject, request, from, to"
             )
-            .TakesQuery("actor", "Only what this caller did.")
+            .TakesQuery("actor", "Only actions by this caller.")
             .TakesQuery("action", "Only this action, such as model.alias.move.")
-            .TakesQuery("subject", "Only what was done to this, such as model/fashion.")
-            .TakesQuery("request", "Only what this request did.")
+            .TakesQuery("subject", "Only actions on this subject, such as model/fashion.")
+            .TakesQuery("request", "Only actions of the request with this ID.")
             .TakesQuery("from", "Only from this time on, ISO 8601.")
             .TakesQuery("to", "Only before this time, ISO 8601.")
             .TakesQuery(
                 "before",
-                "Only records before the one of this id: the next page.",
+                "Only records older than the one with this ID, for paging.",
                 JsonSchemaType.Integer
             )
-            .TakesQuery("limit", "The most records; default 100.", JsonSchemaType.Integer);
+            .TakesQuery("limit", "Maximum number of records; default 100.", JsonSchemaType.Integer);
 
     private static async Task<AuditPage> ListAsync(IAuditLog log, HttpContext context)
     {

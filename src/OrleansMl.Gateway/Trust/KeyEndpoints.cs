@@ -24,12 +24,12 @@ internal static class KeyEndpoints
             .WithSummary("List API keys, oldest first, without their secrets");
         keys.MapPost("/", CreateAsync)
             .Audited("key.create", "key")
-            .WithSummary("Create an API key; its secret is shown this once")
+            .WithSummary("Create an API key; its secret is shown only once")
             .Accepts<ApiKeyRequest>("application/json")
             .Produces<ApiKeyAnswer>(StatusCodes.Status201Created);
         keys.MapPost("/{id}/rotate", RotateAsync)
             .Audited("key.rotate", "key", "id")
-            .WithSummary("Replace an API key's secret; the old one is taken for a grace time")
+            .WithSummary("Rotate an API key's secret; the old one stays valid for a grace period")
             .Accepts<ApiKeyRotationRequest>("application/json");
         keys.MapDelete("/{id}", RevokeAsync)
             .Audited("key.revoke", "key", "id")

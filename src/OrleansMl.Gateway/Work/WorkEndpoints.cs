@@ -30,24 +30,24 @@ internal static class WorkEndpoints
             // Documents and results are the kinds' own, and may tell of any model.
             .Needs(Permission.Read, ModelScope.All);
         work.MapGet("/", ListAsync)
-            .WithSummary("List work, newest first")
+            .WithSummary("List tasks, newest first")
             .WithName("listWork")
             .TakesPage()
-            .TakesQuery("status", "Only work in this phase.", isList: true);
+            .TakesQuery("status", "Only tasks in this phase.", isList: true);
         // Named as below: to OpenAPI one path can't have two names for its parameter.
         work.MapPost("/{name}", SubmitAsync)
             .Needs(Permission.Train, ModelScope.All)
             .Audited("work.submit", "work")
-            .WithSummary("Submit work of the kind of this name, with its document")
+            .WithSummary("Submit a task of the named kind with its definition")
             .WithName("submitWork")
             .TakesQuery(
                 "workId",
-                "The work's id, of the caller's choice: the same id again is the same work."
+                "A task ID chosen by the caller; repeating it returns the same task."
             )
             .TakesPriority()
             .TakesQuery(
                 "keepSeconds",
-                "How long it is kept after its end; default: as its kind has it.",
+                "Retention after the task ends, in seconds; the default depends on the kind.",
                 JsonSchemaType.Integer
             )
             .TakesQuery(
@@ -56,23 +56,23 @@ internal static class WorkEndpoints
             )
             .TakesQuery(
                 "again",
-                "Whether it is done though the same was done before; default false.",
+                "Whether to run the task even if an identical one has already run; default false.",
                 JsonSchemaType.Boolean
             )
             .TakesQuery(
                 "slots",
-                "Slots that it needs at once, 1 to 256; default 1.",
+                "Number of slots that the task needs at the same time, 1 to 256; default 1.",
                 JsonSchemaType.Integer
             )
             .Accepts<string>("application/json", DocumentText.Types)
             .Produces<WorkSnapshot>(StatusCodes.Status202Accepted);
         work.MapGet("/{name}", GetAsync)
             .WithSummary(
-                "Show a piece of work by its id; with ?seen=REVISION once it has another one, or after some 15 s"
+                "Show a task; ?seen=REVISION waits up to about 15 s for a different revision"
             )
             .TakesQuery(
                 "seen",
-                "The revision that is known: waits for another.",
+                "The last known revision; the request waits for a different one.",
                 JsonSchemaType.Integer
             );
         work.MapPost(
@@ -82,7 +82,7 @@ internal static class WorkEndpoints
             )
             .Needs(Permission.Train, ModelScope.All)
             .Audited("work.cancel", "work", "name")
-            .WithSummary("Stop a piece of work")
+            .WithSummary("Cancel a task")
             .TakesNoBody();
         work.MapPost(
                 "/{name}/resume",
@@ -91,10 +91,10 @@ internal static class WorkEndpoints
             )
             .Needs(Permission.Train, ModelScope.All)
             .Audited("work.resume", "work", "name")
-            .WithSummary("Queue failed or cancelled work again, from what it had reached")
+            .WithSummary("Resume a failed or cancelled task from its latest checkpoint")
             .TakesNoBody();
         work.MapMethods("/{name}/files/{file}", ["GET", "HEAD"], FileAsync)
-            .WithSummary("Download a file that a piece of work made")
+            .WithSummary("Download a file that a task produced")
             .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream");
     }
 

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Federated.Simulation;
 /// <summary>The keys under <c>attack</c>.</summary>
 internal sealed record AttackContent : IMakes
 {
-    private const string Multiplies = "Multiplies the change that is sent.";
+    private const string Multiplies = "Factor applied to the update that is sent.";
     private const string FactorKey = "factor";
 
     [Key("The attack that malicious devices perform.")]

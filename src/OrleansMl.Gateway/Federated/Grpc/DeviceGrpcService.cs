@@ -53,7 +53,7 @@ internal sealed class DeviceGrpcService(
             )
             .WithTags("Federated devices")
             .IsOpen()
-            .WithSummary("The devices' protocol for gRPC clients")
+            .WithSummary("Download the device protocol definition for gRPC clients")
             .WithName("getDeviceProto")
             .Produces<string>(StatusCodes.Status200OK, "text/plain");
     }

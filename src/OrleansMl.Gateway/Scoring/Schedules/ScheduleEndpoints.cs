@@ -39,26 +39,28 @@ internal static class ScheduleEndpoints
             .MapPut("/{schedule}", SetAsync)
             .Needs(Permission.Train, ModelScope.Checked)
             .Audited("schedule.set", "schedule", "schedule")
-            .WithSummary("Make or replace a schedule, once its batch can be run as things are now")
+            .WithSummary(
+                "Create or replace a schedule, provided that its scoring job can currently run"
+            )
             .TakesQuery(
                 "expected",
-                "Replaced only if it has this revision now.",
+                "The expected revision; the update applies only if it matches.",
                 JsonSchemaType.Integer
             )
             .Accepts<string>("application/json", DocumentText.Types);
         schedules
             .MapPost("/validate", ValidateAsync)
-            .WithSummary("Check a schedule, and say when it would fire; ?count= of 1 to 100")
-            .TakesQuery("count", "How many firings, 1 to 100.", JsonSchemaType.Integer)
+            .WithSummary("Validate a schedule and show when it would fire; ?count= is 1 to 100")
+            .TakesQuery("count", "Number of firings, 1 to 100.", JsonSchemaType.Integer)
             .Accepts<string>("application/json", DocumentText.Types);
         schedules
             .MapGet("/{schedule}", GetAsync)
-            .WithSummary("Show a schedule: its next firings, and what became of the last ones");
+            .WithSummary("Show a schedule, its next firings and the outcomes of recent ones");
         schedules
             .MapGet("/{schedule}/next", NextAsync)
-            .WithSummary("When a schedule's next firings are due; ?count= of 1 to 100")
+            .WithSummary("List a schedule's next firing times; ?count= is 1 to 100")
             .WithName("listScheduleFirings")
-            .TakesQuery("count", "How many firings, 1 to 100.", JsonSchemaType.Integer);
+            .TakesQuery("count", "Number of firings, 1 to 100.", JsonSchemaType.Integer);
         schedules
             .MapPost(
                 "/{schedule}/pause",
@@ -75,13 +77,13 @@ internal static class ScheduleEndpoints
             )
             .Needs(Permission.Train, ModelScope.Checked)
             .Audited("schedule.resume", "schedule", "schedule")
-            .WithSummary("Let a paused schedule go on; what was due meanwhile is not made up for")
+            .WithSummary("Resume a paused schedule; firings missed while it was paused are skipped")
             .TakesNoBody();
         schedules
             .MapPost("/{schedule}/run", RunAsync)
             .Needs(Permission.Train, ModelScope.Checked)
             .Audited("schedule.run", "schedule", "schedule")
-            .WithSummary("Fire now; the same ?commandId= is the same firing")
+            .WithSummary("Fire a schedule now; repeating a ?commandId= returns the same firing")
             .TakesNoBody()
             .TakesCommandId()
             .Produces<ScheduleFiring>(StatusCodes.Status202Accepted);
@@ -89,7 +91,7 @@ internal static class ScheduleEndpoints
             .MapDelete("/{schedule}", DeleteAsync)
             .Needs(Permission.Train, ModelScope.Checked)
             .Audited("schedule.delete", "schedule", "schedule")
-            .WithSummary("Delete a schedule; its jobs go on");
+            .WithSummary("Delete a schedule; its active jobs continue");
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>

@@ -44,7 +44,7 @@ internal static class GrpcEndpoints
             .MapGet($"/proto/{ProtoFile}", Proto)
             .WithTags("Open Inference Protocol v2")
             .IsOpen()
-            .WithSummary("The protocol's file for gRPC clients")
+            .WithSummary("Download the protocol definition for gRPC clients")
             .WithName("getInferenceProto")
             .Produces<string>(StatusCodes.Status200OK, "text/plain");
     }

@@ -29,30 +29,23 @@ internal static class PipelineEndpoints
             .MapPut("/{pipeline}", SaveAsync)
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("pipeline.save", "pipeline", "pipeline")
-            .WithSummary(
-                "Save a pipeline as its next version, once it fits the models that it names"
-            )
+            .WithSummary("Validate a pipeline against its models and save it as the next version")
             .TakesCommandId()
             .TakesQuery(
                 "expected",
-                "Saved only if this is its newest version now.",
+                "Save only if this is the pipeline's latest version.",
                 JsonSchemaType.Integer
             )
             .Accepts<string>("application/json", DocumentText.AllTypes)
             .Produces<ModelVersionSnapshot>(StatusCodes.Status201Created);
         pipelines
             .MapPost("/validate", ValidateAsync)
-            .WithSummary(
-                "Check a pipeline against the models that it names, and say what it would take and give"
-            )
+            .WithSummary("Validate a pipeline against its models and show its inputs and outputs")
             .Accepts<string>("application/json", DocumentText.AllTypes);
         pipelines
             .MapGet("/{pipeline}", GetAsync)
-            .WithSummary("Show a pipeline: its document and what it takes and gives")
-            .TakesQuery(
-                "reference",
-                "A version, alias or latest; default: the one that is served."
-            );
+            .WithSummary("Show a pipeline's definition, inputs and outputs")
+            .TakesQuery("reference", "A version, alias or latest; default: the served version.");
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>

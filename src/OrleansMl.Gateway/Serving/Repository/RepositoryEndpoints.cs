@@ -40,7 +40,7 @@ internal static class RepositoryEndpoints
             .Needs(Permission.Operate, ModelScope.Route)
             .Audited("model.unload", "model", "model")
             .WithSummary(
-                "Let the served version, or parameters.version, go and refuse it until it is loaded again"
+                "Unload the served version, or parameters.version, and reject its requests until it is loaded again"
             )
             .WithName("unloadModel")
             .TakesBody(typeof(JsonElement))
@@ -51,11 +51,11 @@ internal static class RepositoryEndpoints
                     ConfigurationAsync(model, "", description, context)
             )
             .WithName("getModelConfiguration")
-            .WithSummary("How the served version is configured")
+            .WithSummary("Get the served version's configuration")
             .Produces<JsonElement>();
         v2.MapGet("/models/{model}/versions/{version}/config", ConfigurationAsync)
             .WithName("getModelVersionConfiguration")
-            .WithSummary("How a version is configured")
+            .WithSummary("Get a version's configuration")
             .Produces<JsonElement>();
         v2.MapGet(
                 "/models/stats",
@@ -64,7 +64,9 @@ internal static class RepositoryEndpoints
             )
             .Needs(Permission.Predict | Permission.Read)
             .WithName("listStatistics")
-            .WithSummary("What every version did that was called since the silos started")
+            .WithSummary(
+                "Get statistics for every version that received requests since the silos started"
+            )
             .Produces<JsonElement>();
         v2.MapGet(
                 "/models/{model}/stats",
@@ -72,11 +74,11 @@ internal static class RepositoryEndpoints
                     StatisticsAsync(model, "", description, context)
             )
             .WithName("listModelStatistics")
-            .WithSummary("What the model's versions did")
+            .WithSummary("Get statistics for a model's versions")
             .Produces<JsonElement>();
         v2.MapGet("/models/{model}/versions/{version}/stats", StatisticsAsync)
             .WithName("getModelVersionStatistics")
-            .WithSummary("What a version did")
+            .WithSummary("Get statistics for a version")
             .Produces<JsonElement>();
     }
 

@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 /// <summary>An input feature as asked for.</summary>
 public sealed record InputFeatureConfig
 {
-    private const string Encoding = "How it becomes features.";
+    private const string Encoding = "The encoder of the input.";
 
     /// <summary>What it is.</summary>
     [Key("The feature's type.")]

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 /// <summary>An output feature as asked for.</summary>
 public sealed record OutputFeatureConfig
 {
-    private const string Minimized = "What is minimized.";
+    private const string Minimized = "The loss function.";
 
     /// <summary>Category, Ordinal, Tags, Binary, Number or Representation.</summary>
     [Key("The type of the target, or representation for self-supervised learning on images.")]
