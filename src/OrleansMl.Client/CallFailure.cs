@@ -1,20 +1,20 @@
 namespace OrleansMl.Client;
 
-/// <summary>How far a failed call came, which says whether it may be repeated.</summary>
+/// <summary>How far a failed call progressed, which determines whether it can be retried.</summary>
 internal enum CallFailure
 {
-    /// <summary>Answered for good: a repetition gets the same answer.</summary>
+    /// <summary>Rejected permanently: a retry gets the same response.</summary>
     Refused = 0,
 
-    /// <summary>It never left.</summary>
+    /// <summary>The request was never sent.</summary>
     NotSent = 1,
 
-    /// <summary>Refused before anything was done, for now.</summary>
+    /// <summary>Rejected temporarily, before any work was done.</summary>
     Busy = 2,
 
-    /// <summary>Answered that it can't be done now; a part may have been.</summary>
+    /// <summary>The server reported that it is unavailable; the call may have been partly executed.</summary>
     Away = 3,
 
-    /// <summary>Sent and not answered; it may have been carried out.</summary>
+    /// <summary>Sent without a response; the call may have been executed.</summary>
     Lost = 4,
 }

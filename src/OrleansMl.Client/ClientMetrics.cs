@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client;
 
-/// <summary>What clients of this process count. Meter <c>OrleansMl.Client</c>; docs/operations/observability.md has the table.</summary>
+/// <summary>Metrics of this process's clients. Meter <c>OrleansMl.Client</c>; see docs/operations/observability.md.</summary>
 internal sealed class ClientMetrics(string transport)
 {
     private static readonly Meter Meter = new("OrleansMl.Client");
@@ -43,10 +43,10 @@ internal sealed class ClientMetrics(string transport)
 
     private readonly KeyValuePair<string, object?> _transport = new("transport", transport);
 
-    /// <summary>Whether anybody listens to the calls' durations.</summary>
+    /// <summary>Whether call durations have a listener.</summary>
     public static bool IsTimed => Duration.Enabled;
 
-    /// <summary>A call ended, in <c>ok</c>, <c>cancelled</c> or with an error's code.</summary>
+    /// <summary>Records a finished call with the outcome <c>ok</c>, <c>cancelled</c> or an error code.</summary>
     public void Called(TimeSpan duration, string outcome) =>
         Duration.Record(duration.TotalSeconds, _transport, new("outcome", outcome));
 

@@ -3,12 +3,15 @@ using System.Security.Cryptography;
 
 namespace OrleansMl.Client;
 
-/// <summary>Makes ids that sort by time: 26 characters of Crockford's base 32 in lower case, 48 bits of milliseconds, then 80 random bits (a ULID). Valid as names of runs and ids of commands.</summary>
+/// <summary>
+/// Generates time-sortable IDs (ULIDs): 26 lowercase Crockford base 32 characters, encoding 48 bits of milliseconds and 80 random
+/// bits. They are valid as run names and command IDs.
+/// </summary>
 public static class CommandId
 {
     private const string Alphabet = "0123456789abcdefghjkmnpqrstvwxyz";
 
-    /// <summary>A new id.</summary>
+    /// <summary>Generates an ID.</summary>
     /// <param name="timeProvider">The clock.</param>
     public static string New(TimeProvider timeProvider)
     {

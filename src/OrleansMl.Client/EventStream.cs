@@ -32,16 +32,16 @@ internal sealed class EventStream : IAsyncDisposable
         _items = _parser.EnumerateAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
     }
 
-    /// <summary>What to ask to go on after.</summary>
+    /// <summary>The ID of the event after which to resume.</summary>
     private string? LastEventId => _parser.LastEventId is { Length: > 0 } id ? id : null;
 
-    /// <summary>A stream's events, over as many connections as it takes, until the reader stops.</summary>
+    /// <summary>Streams events, reconnecting as needed, until the reader stops.</summary>
     /// <param name="transport">Connects.</param>
-    /// <param name="call">The stream's.</param>
-    /// <param name="resumes">Whether another connection goes on behind the last event; else it begins anew.</param>
-    /// <param name="isFinal">Whether an error that came as an event is thrown; others are waited out.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="OrleansMlException">Such an error; or too many connections broke on end without news.</exception>
+    /// <param name="call">The request that opens the stream.</param>
+    /// <param name="resumes">Whether a new connection resumes after the last event instead of starting over.</param>
+    /// <param name="isFinal">Whether an error event is thrown; other errors are retried.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <exception cref="OrleansMlException">A final error, or too many consecutive connections broke without an event.</exception>
     public static async IAsyncEnumerable<(EventStream Stream, SseItem<byte[]> Item)> FollowAsync(
         GatewayTransport transport,
         GatewayCall call,
@@ -111,7 +111,7 @@ internal sealed class EventStream : IAsyncDisposable
         }
     }
 
-    /// <summary>The next event; null when the connection ended or broke, which <see cref="FollowAsync"/> tells.</summary>
+    /// <summary>Reads the next event; null when the connection ended or broke, which <see cref="FollowAsync"/> handles.</summary>
     private async Task<SseItem<byte[]>?> ReadAsync()
     {
         try

@@ -18,7 +18,7 @@ internal sealed class FileContent : HttpContent
     }
 
     /// <summary>A file's length in bytes.</summary>
-    /// <exception cref="FileNotFoundException">It isn't there.</exception>
+    /// <exception cref="FileNotFoundException">The file does not exist.</exception>
     public static long LengthOf(string path)
     {
         var file = new FileInfo(path);

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace OrleansMl.Client;
 
-/// <summary>One download into a file beside the target, checked and then moved there. A broken connection begins it anew.</summary>
+/// <summary>Downloads to a temporary file next to the target, verifies it and moves it into place. Restarts after a broken connection.</summary>
 internal sealed class FileDownload(GatewayTransport transport, GatewayCall call, string path)
 {
     private const int BufferBytes = 1 << 20;

@@ -1,21 +1,21 @@
 namespace OrleansMl.Client;
 
-/// <summary>What the tries of one call share.</summary>
+/// <summary>State shared by the attempts of one call.</summary>
 internal sealed class GatewayCallState(GatewayCall call, CancellationToken caller)
 {
     public GatewayCall Call { get; } = call;
 
-    /// <summary>The caller's own wish to stop, apart from time limits.</summary>
+    /// <summary>The caller's cancellation token, without timeouts.</summary>
     public CancellationToken Caller { get; } = caller;
 
     public int Tries { get; set; }
 
-    /// <summary>The endpoints that it asked.</summary>
+    /// <summary>The endpoints already tried.</summary>
     public HashSet<Uri> Asked { get; } = [];
 
-    /// <summary>Whether a try that failed may have been carried out.</summary>
+    /// <summary>Whether a failed attempt may have been executed.</summary>
     public bool MayBeDone { get; set; }
 
-    /// <summary>What the last try met, for the message when all of them failed.</summary>
+    /// <summary>The last attempt's failure, for the message when all attempts fail.</summary>
     public string LastFailure { get; set; } = "no endpoint was asked";
 }

@@ -10,7 +10,7 @@ internal static class GatewayContent
 {
     private static readonly MediaTypeHeaderValue JsonType = new("application/json");
 
-    /// <summary>Serializes once, for all tries.</summary>
+    /// <summary>Serializes once, for all attempts.</summary>
     public static Func<HttpContent> Json<T>(T value) =>
         Bytes(JsonSerializer.SerializeToUtf8Bytes(value, ContractsJson.Options), JsonType);
 

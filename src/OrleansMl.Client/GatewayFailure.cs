@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client;
 
-/// <summary>Makes exceptions of what went wrong with a call.</summary>
+/// <summary>Converts call failures to exceptions.</summary>
 internal static class GatewayFailure
 {
     /// <summary>Whether the same call may succeed at another endpoint, or later.</summary>
@@ -17,7 +17,7 @@ internal static class GatewayFailure
                 or HttpStatusCode.ServiceUnavailable
                 or HttpStatusCode.GatewayTimeout;
 
-    /// <summary>Whether a connection may work at another endpoint, or later; certificates and limits don't mend themselves.</summary>
+    /// <summary>Whether a connection may succeed at another endpoint or later; certificate and limit errors are permanent.</summary>
     public static bool IsTransient(HttpRequestException exception) =>
         exception.HttpRequestError
             is not (
@@ -27,8 +27,8 @@ internal static class GatewayFailure
             );
 
     /// <summary>
-    /// How long the server asks to wait; null: it doesn't say. A date is compared with the one that the server gives itself: a device's
-    /// own clock may be off by days.
+    /// The delay that the server requests; null: none. A date is compared with the server's own date, since a device's clock may be off
+    /// by days.
     /// </summary>
     public static TimeSpan? RetryAfter(HttpResponseMessage response, TimeProvider time)
     {
@@ -37,7 +37,7 @@ internal static class GatewayFailure
         return delay < TimeSpan.Zero ? TimeSpan.Zero : delay;
     }
 
-    /// <summary>The exception for an answer that isn't a success. Reads its body.</summary>
+    /// <summary>Reads an error response's body and creates its exception.</summary>
     public static async Task<OrleansMlException> ReadAsync(
         GatewayCall call,
         HttpResponseMessage response,
@@ -63,13 +63,13 @@ internal static class GatewayFailure
             };
     }
 
-    /// <summary>How far a call came that was answered with this status.</summary>
+    /// <summary>Classifies a failed call by its status code.</summary>
     public static CallFailure FailureOf(HttpStatusCode status) =>
         status == HttpStatusCode.TooManyRequests ? CallFailure.Busy
         : IsTransient(status) ? CallFailure.Away
         : CallFailure.Refused;
 
-    /// <summary>How far a call came that met this.</summary>
+    /// <summary>Classifies a failed call by its exception.</summary>
     public static CallFailure FailureOf(HttpRequestException exception) =>
         exception.HttpRequestError
             is HttpRequestError.ConnectionError
@@ -79,7 +79,7 @@ internal static class GatewayFailure
         : IsTransient(exception) ? CallFailure.Lost
         : CallFailure.Refused;
 
-    /// <summary>The exception for an error of the gateway, in an answer or a stream of events.</summary>
+    /// <summary>Creates the exception for a gateway error in a response or event stream.</summary>
     public static OrleansMlException Of(HttpStatusCode? status, ApiError error) =>
         new(status, error.Code, Text(error), error.Details);
 

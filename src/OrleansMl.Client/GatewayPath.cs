@@ -6,12 +6,12 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client;
 
-/// <summary>A path of a cluster's gateways, built with its query, escaped; then it is asked.</summary>
+/// <summary>Builds an escaped gateway path with its query, and sends requests to it.</summary>
 internal sealed class GatewayPath(GatewayTransport transport, string root)
 {
     private const int PageSize = 500;
 
-    /// <summary>What a waiting request may take: a gateway answers it after some 15 s at the latest.</summary>
+    /// <summary>The time allowed for a long-polling request; a gateway responds within about 15 s.</summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(20);
 
     private readonly StringBuilder _text = new(root);
@@ -82,7 +82,7 @@ internal sealed class GatewayPath(GatewayTransport transport, string root)
             file
         ).RunAsync(cancellationToken);
 
-    /// <summary>The summaries of all things in a list, newest first, at most <paramref name="limit"/>.</summary>
+    /// <summary>Lists at most <paramref name="limit"/> summaries, newest first.</summary>
     public async IAsyncEnumerable<T> ListAsync<T>(
         int limit,
         [EnumeratorCancellation] CancellationToken cancellationToken
@@ -111,7 +111,7 @@ internal sealed class GatewayPath(GatewayTransport transport, string root)
         }
     }
 
-    /// <summary>The thing as it goes on: as it is first, as it ended last.</summary>
+    /// <summary>Streams a resource's states, from the current to the final one.</summary>
     public async IAsyncEnumerable<T> FollowAsync<T>(
         Func<T, long> revisionOf,
         Func<T, bool> hasEnded,

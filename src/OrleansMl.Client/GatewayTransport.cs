@@ -10,8 +10,8 @@ using Polly.Timeout;
 namespace OrleansMl.Client;
 
 /// <summary>
-/// Sends calls to a cluster. A pipeline, outermost first: a limit on the whole call; new tries with a growing, jittered delay,
-/// at the next endpoint at once; a limit on each try. Safe for threads.
+/// Sends calls to a cluster. The pipeline, outermost first: a total timeout; retries with jittered exponential back-off, or
+/// immediately at the next endpoint; a timeout per attempt. Thread-safe.
 /// </summary>
 internal sealed class GatewayTransport : IDisposable
 {
@@ -63,11 +63,11 @@ internal sealed class GatewayTransport : IDisposable
         _http.Dispose();
     }
 
-    /// <summary>A path to ask, from its beginning.</summary>
+    /// <summary>Starts building a request path.</summary>
     public GatewayPath At(string root) => new(this, root);
 
-    /// <summary>Sends a call and reads the JSON of its answer.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused it or gave no answer.</exception>
+    /// <summary>Sends a call and reads the JSON of its response.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public async Task<T> SendAsync<T>(GatewayCall call, CancellationToken cancellationToken)
     {
         using var response = await SendAsync(call, needsBody: true, cancellationToken);
@@ -90,8 +90,8 @@ internal sealed class GatewayTransport : IDisposable
         }
     }
 
-    /// <summary>Sends a call; its answer is a success, or it throws.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused it or gave no answer.</exception>
+    /// <summary>Sends a call and returns its successful response, or throws.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public Task<HttpResponseMessage> SendAsync(
         GatewayCall call,
         CancellationToken cancellationToken
@@ -126,7 +126,7 @@ internal sealed class GatewayTransport : IDisposable
         }
     }
 
-    /// <summary>A delay before try number <paramref name="retry"/> of something that the pipeline doesn't see whole, such as a stream.</summary>
+    /// <summary>Returns the delay before retry number <paramref name="retry"/> of an operation outside the pipeline, such as a stream.</summary>
     public TimeSpan Backoff(int retry)
     {
         var median = _options.RetryDelay.TotalMilliseconds * Math.Pow(2, Math.Min(retry, 30));

@@ -17,9 +17,8 @@ using OrleansMl.Contracts.Operations;
 namespace OrleansMl.Client;
 
 /// <summary>
-/// A typed client of a cluster's gateways. Make one and share it: it is safe for threads and pools its connections.
-/// Every call is tried again, at the next endpoint first, while the cluster doesn't answer; commands carry ids, so a
-/// repetition is never a second command.
+/// A typed client for a cluster's gateways. Create one instance and share it: it is thread-safe and pools its connections. Calls that
+/// get no response are retried, at the next endpoint first. Commands carry IDs, so a retry never executes a command twice.
 /// </summary>
 /// <example>
 /// <code>
@@ -33,7 +32,7 @@ public sealed class OrleansMlClient : IDisposable
     private readonly GatewayTransport _transport;
     private readonly InferenceClient _inference;
 
-    /// <summary>Makes a client of one gateway, with default options.</summary>
+    /// <summary>Creates a client for one gateway, with default options.</summary>
     /// <exception cref="InvalidInputException">The address is not an http or https one.</exception>
     public OrleansMlClient(string endpoint)
         : this(
@@ -43,7 +42,7 @@ public sealed class OrleansMlClient : IDisposable
             }
         ) { }
 
-    /// <summary>Makes a client.</summary>
+    /// <summary>Creates a client.</summary>
     /// <exception cref="InvalidInputException">An option is out of range; the message names it.</exception>
     public OrleansMlClient(OrleansMlClientOptions options)
     {
@@ -84,7 +83,7 @@ public sealed class OrleansMlClient : IDisposable
     /// <summary>Topics, consumer groups and subscriptions.</summary>
     public TopicsClient Topics { get; }
 
-    /// <summary>What is loaded, and what it did.</summary>
+    /// <summary>Loaded model versions and their statistics.</summary>
     public RepositoryClient Repository { get; }
 
     /// <summary>API keys and the audit log.</summary>
@@ -96,46 +95,49 @@ public sealed class OrleansMlClient : IDisposable
     /// <summary>Long-running inference: batch scoring and requests that take minutes.</summary>
     public JobsClient Jobs { get; }
 
-    /// <summary>Flows: steps that run at their times, for new data, alerts and other flows.</summary>
+    /// <summary>Flows: workflows triggered by schedules, new data, alerts and other flows.</summary>
     public FlowsClient Flows { get; }
 
     /// <summary>Schedules: batch scoring at the times of a cron expression.</summary>
     public SchedulesClient Schedules { get; }
 
-    /// <summary>Work of any kind that the silos know: imports of data sets, and what your own silos add.</summary>
+    /// <summary>Background tasks of any kind registered on the silos, such as dataset imports and custom kinds.</summary>
     public WorkClient Work { get; }
 
     /// <summary>Federated jobs: training on devices.</summary>
     public FederatedClient Federated { get; }
 
-    /// <summary>Runs models by their tensors.</summary>
+    /// <summary>Runs models on tensors.</summary>
     public IInferenceClient Inference => _inference;
 
-    /// <summary>A model to predict with.</summary>
+    /// <summary>Returns a client for a model's predictions.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="reference">A version's number, an alias or <c>latest</c>. Default: the alias <c>champion</c> where it exists, else the newest.</param>
+    /// <param name="reference">A version number, an alias or <c>latest</c>. Default: the alias <c>champion</c> where it exists, else the newest.</param>
     public ModelClient Model(string name, string? reference = null) =>
         new(_transport, _inference, Models, name, reference);
 
-    /// <summary>A model as a function of .NET types: each property of <typeparamref name="TIn"/> is an input, each of <typeparamref name="TOut"/> an output. Nothing is sent yet.</summary>
+    /// <summary>
+    /// Returns a typed client for a model: each property of <typeparamref name="TIn"/> is an input, and each property of
+    /// <typeparamref name="TOut"/> is an output. Sends no request.
+    /// </summary>
     /// <param name="name">Its name.</param>
-    /// <param name="reference">A version's number, an alias or <c>latest</c>; null: the model's traffic decides.</param>
+    /// <param name="reference">A version number, an alias or <c>latest</c>; null: the model's traffic policy decides.</param>
     [RequiresDynamicCode("Compiles access to the properties of TIn and TOut.")]
     [RequiresUnreferencedCode("Reads the properties of TIn and TOut by reflection.")]
     public TypedModel<TIn, TOut> Model<TIn, TOut>(string name, string? reference = null) =>
         _inference.Model<TIn, TOut>(name, reference);
 
-    /// <summary>The cluster at a glance.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Gets the cluster's status.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public Task<ClusterStatus> StatusAsync(CancellationToken cancellationToken = default) =>
         _transport.At("api/v1/status").GetAsync<ClusterStatus>(cancellationToken);
 
-    /// <summary>What a thing was made of, step by step, or what was made of it.</summary>
+    /// <summary>Gets the upstream or downstream lineage of a resource.</summary>
     /// <param name="kind"><c>data</c>, <c>feature</c>, <c>model</c>, <c>work</c> or <c>file</c>.</param>
     /// <param name="name">Its name: <c>fashion@3</c>, <c>fashion@champion</c>, an id, a SHA-256.</param>
-    /// <param name="from">Whether to show what was made of it.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such version, or no answer.</exception>
+    /// <param name="from">Whether to return the resources derived from it (downstream) instead of its sources.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
     public Task<LineageSnapshot> LineageAsync(
         string kind,
         string name,
@@ -148,13 +150,13 @@ public sealed class OrleansMlClient : IDisposable
             .With("from", from ? true : null)
             .GetAsync<LineageSnapshot>(cancellationToken);
 
-    /// <summary>Declares an upgrade finished, when all silos run the new release and there is no way back to the last one any more. A repetition changes nothing.</summary>
-    /// <exception cref="OrleansMlException">A silo runs another release, or the cluster gave no answer.</exception>
+    /// <summary>Finishes an upgrade once all silos run the new release. A rollback is no longer possible afterwards. Idempotent.</summary>
+    /// <exception cref="OrleansMlException">A silo runs another release, or the cluster did not respond.</exception>
     public Task<ClusterStatus> FinishUpgradeAsync(CancellationToken cancellationToken = default) =>
         _transport.At("api/v1/upgrade/finish").PostAsync<ClusterStatus>(cancellationToken);
 
     /// <summary>Waits until a gateway can serve, at most <see cref="OrleansMlClientOptions.Timeout"/>.</summary>
-    /// <exception cref="OrleansMlException">None could in time.</exception>
+    /// <exception cref="OrleansMlException">No gateway became ready in time.</exception>
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken = default)
     {
         using var _ = await _transport.SendAsync(

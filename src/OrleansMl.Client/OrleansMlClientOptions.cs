@@ -12,20 +12,20 @@ namespace OrleansMl.Client;
 public sealed class OrleansMlClientOptions
 {
     /// <summary>
-    /// Base addresses of gateways of one cluster. Default: <c>http://127.0.0.1:8080</c>. With more than one, a call that an
-    /// endpoint doesn't answer goes to the next at once, so callers don't notice a killed silo.
+    /// Base addresses of one cluster's gateways. Default: <c>http://127.0.0.1:8080</c>. With several, a call that gets no response fails
+    /// over to the next endpoint immediately, so callers do not notice a killed silo.
     /// </summary>
     public IReadOnlyList<Uri> Endpoints { get; set; } = [new("http://127.0.0.1:8080")];
 
     /// <summary>
-    /// Whether the list of endpoints follows the cluster or DNS. Default: it is <see cref="Endpoints"/>, which reach the cluster in any
-    /// network; choose <see cref="EndpointDiscovery.Cluster"/> where silos are added and removed while the client runs.
+    /// How endpoints are discovered. Default: only <see cref="Endpoints"/>, which works in any network. Choose
+    /// <see cref="EndpointDiscovery.Cluster"/> if silos are added and removed while the client runs.
     /// </summary>
     public EndpointDiscovery Discovery { get; set; }
 
     /// <summary>
-    /// How old the list may be before a call has it looked up anew, beside itself. Default: 5 s, about what a cluster takes to
-    /// welcome a silo; a failed call looks it up at once.
+    /// The age at which a call triggers a background refresh of the endpoint list. Default: 5 s, about the time a silo takes to join. A
+    /// failed call triggers a refresh immediately.
     /// </summary>
     public TimeSpan DiscoveryInterval { get; set; } = TimeSpan.FromSeconds(5);
 
@@ -33,69 +33,71 @@ public sealed class OrleansMlClientOptions
     public string? ApiKey { get; set; }
 
     /// <summary>
-    /// The most time for one call, all its tries included. Default: 60 s, twice what a cluster takes to notice and replace
-    /// a dead silo with ample reserve. Uploads, downloads and watches are bounded by <see cref="TransferTimeout"/> instead.
+    /// The timeout for one call, including all attempts. Default: 60 s, twice a generous estimate of the time to detect and replace a
+    /// dead silo. Uploads, downloads and watches use <see cref="TransferTimeout"/> instead.
     /// </summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// The most time for one try. Default: 10 s. Less fails over from a hung silo sooner, but gives up on slow models and
+    /// The timeout for one attempt. Default: 10 s. A smaller value fails over from a hung silo sooner, but times out on slow models and
     /// cold starts.
     /// </summary>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The most time for an upload or a download. Default: 1 hour: a few GB over a slow line.</summary>
+    /// <summary>The timeout for an upload or download. Default: 1 hour, enough for a few GB over a slow connection.</summary>
     public TimeSpan TransferTimeout { get; set; } = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// How long a stream of events may stay silent before it is taken for dead and opened anew. Default: 45 s; gateways
-    /// send a sign of life every 15 s.
+    /// The idle time after which an event stream is considered dead and reopened. Default: 45 s; gateways send a heartbeat every 15 s.
     /// </summary>
     public TimeSpan StreamIdleTimeout { get; set; } = TimeSpan.FromSeconds(45);
 
-    /// <summary>Tries after the first of a call. Default: 12, which outlasts the death of a silo at the default delays.</summary>
+    /// <summary>The maximum number of retries per call. Default: 12, which outlasts a silo failure at the default delays.</summary>
     public int MaxRetries { get; set; } = 12;
 
     /// <summary>
-    /// Median delay before the second try of one endpoint; it grows exponentially, with jitter, so that callers of a
-    /// recovering silo don't come all at once. Default: 200 ms.
+    /// The median delay before the first retry at the same endpoint. It grows exponentially, with jitter, so that callers of a recovering
+    /// silo do not retry all at once. Default: 200 ms.
     /// </summary>
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The longest such delay. A server's <c>Retry-After</c> may ask for more. Default: 5 s.</summary>
+    /// <summary>The maximum retry delay. A server's <c>Retry-After</c> can exceed it. Default: 5 s.</summary>
     public TimeSpan MaxRetryDelay { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Calls of models that are slow are sent a second time, to another endpoint. Default: none are, since it costs load; set it where the
-    /// slowest calls matter more.
+    /// Hedging: slow inference calls are also sent to another endpoint. Default: off, since it adds load; enable it where tail latency
+    /// matters more.
     /// </summary>
     public HedgingOptions? Hedging { get; set; }
 
-    /// <summary>Calls of models leave an endpoint alone for a while that doesn't answer. Default: on; null: off.</summary>
+    /// <summary>The circuit breaker, with which inference calls temporarily avoid an unresponsive endpoint. Default: on; null: off.</summary>
     public BreakerOptions? Breaker { get; set; } = new();
 
-    /// <summary>Largest answer read into memory, in bytes. Default: 256 MiB, many times what a batch of predictions needs.</summary>
+    /// <summary>The maximum size of a response read into memory, in bytes. Default: 256 MiB, far more than a batch of predictions needs.</summary>
     public long MaxResponseBytes { get; set; } = 256L << 20;
 
     /// <summary>
-    /// How tensors travel over HTTP. Default: binary, which costs a fraction of JSON's processor time at both ends; a number that isn't
-    /// finite then comes back as it is, and one that is sent is refused by the gateway. gRPC and grains are binary always.
+    /// The encoding of tensors over HTTP. Default: binary, which needs a fraction of JSON's CPU time at both ends. In binary, non-finite
+    /// outputs are returned unchanged, and the gateway rejects non-finite inputs. gRPC and grains always use binary.
     /// </summary>
     public TensorFormat TensorFormat { get; set; } = TensorFormat.Binary;
 
     /// <summary>Where the client logs. Default: nowhere.</summary>
     public ILoggerFactory LoggerFactory { get; set; } = NullLoggerFactory.Instance;
 
-    /// <summary>The clock of time limits and delays.</summary>
+    /// <summary>The clock for timeouts and delays.</summary>
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 
-    /// <summary>The source of the jitter. Guarded by the client, so it need not be safe for threads.</summary>
+    /// <summary>The source of jitter. The client synchronizes access, so it need not be thread-safe.</summary>
     public Random Random { get; set; } = new();
 
-    /// <summary>Called before each new try; it must not block.</summary>
+    /// <summary>Called before each retry; it must not block.</summary>
     public Action<RetryNotice>? OnRetry { get; set; }
 
-    /// <summary>What sends the requests, for example with certificates of its own. Default: a pooled handler. The client doesn't dispose one given here.</summary>
+    /// <summary>
+    /// A custom HTTP handler, for example with its own certificates. Default: a pooled handler. The client does not dispose a handler set
+    /// here.
+    /// </summary>
     public HttpMessageHandler? MessageHandler { get; set; }
 
     /// <summary>Checks the values.</summary>

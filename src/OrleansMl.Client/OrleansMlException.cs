@@ -3,22 +3,22 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client;
 
-/// <summary>A call that the cluster refused, or that got no answer.</summary>
+/// <summary>The exception thrown when the cluster rejects a call or does not respond.</summary>
 public sealed class OrleansMlException : Exception
 {
-    /// <summary>Makes the error with an empty message.</summary>
+    /// <summary>Creates an exception with an empty message.</summary>
     public OrleansMlException()
         : this("") { }
 
-    /// <summary>Makes the error of a cluster out of reach.</summary>
+    /// <summary>Creates an exception for an unreachable cluster.</summary>
     public OrleansMlException(string message)
         : this(null, OrleansMlErrorCodes.Unavailable, message) { }
 
-    /// <summary>Makes the error of a cluster out of reach, with what was behind it.</summary>
+    /// <summary>Creates an exception for an unreachable cluster, with an inner exception.</summary>
     public OrleansMlException(string message, Exception innerException)
         : this(null, OrleansMlErrorCodes.Unavailable, message, [], innerException) { }
 
-    /// <summary>Makes the error.</summary>
+    /// <summary>Creates an exception.</summary>
     public OrleansMlException(
         HttpStatusCode? status,
         string code,
@@ -33,21 +33,21 @@ public sealed class OrleansMlException : Exception
         Details = details ?? [];
     }
 
-    /// <summary>The answer's status; null when no endpoint answered.</summary>
+    /// <summary>The HTTP status of the response; null if no endpoint responded.</summary>
     public HttpStatusCode? Status { get; }
 
-    /// <summary>A stable word for programs: see docs/reference/http-api.md and <see cref="OrleansMlErrorCodes"/>.</summary>
+    /// <summary>A stable, machine-readable error code; see docs/reference/http-api.md and <see cref="OrleansMlErrorCodes"/>.</summary>
     public string Code { get; }
 
-    /// <summary>A stable word that says more than the code, where the gateway gives one; else null.</summary>
+    /// <summary>A stable identifier more specific than the code, if the gateway provides one; otherwise null.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>How long the cluster asked to wait before the call is repeated; null: it didn't say.</summary>
+    /// <summary>The delay that the cluster requested before a retry; null: none.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>How far the call came.</summary>
+    /// <summary>How far the call progressed.</summary>
     internal CallFailure Failure { get; init; }
 
-    /// <summary>Places in a training configuration, one for each error there; empty for other errors.</summary>
+    /// <summary>The location of each error in a training configuration; empty for other errors.</summary>
     public IReadOnlyList<ApiErrorDetail> Details { get; }
 }

@@ -3,12 +3,12 @@ using Polly.Retry;
 
 namespace OrleansMl.Client;
 
-/// <summary>New tries of calls as the client's options have them: with a growing, jittered delay.</summary>
+/// <summary>Retries calls according to the client's options, with jittered exponential back-off.</summary>
 internal sealed class Retries(OrleansMlClientOptions options)
 {
     private readonly Lock _gate = new();
 
-    /// <summary>So many tries, in words.</summary>
+    /// <summary>Formats a number of attempts for a message.</summary>
     public static string Count(int tries) => tries == 1 ? "1 try" : $"{tries} tries";
 
     /// <summary>The jitter's next number, 0 to 1.</summary>
@@ -18,10 +18,10 @@ internal sealed class Retries(OrleansMlClientOptions options)
             return options.Random.NextDouble();
     }
 
-    /// <summary>Polly's part of it.</summary>
-    /// <param name="isWorthIt">Whether an outcome calls for another try.</param>
-    /// <param name="delay">How long that one waits; null: as the options have it.</param>
-    /// <param name="notice">Notices that it comes, and gives what the last one met.</param>
+    /// <summary>Creates the Polly retry strategy.</summary>
+    /// <param name="isWorthIt">Whether an outcome should be retried.</param>
+    /// <param name="delay">The delay before the retry; null: from the options.</param>
+    /// <param name="notice">Called before a retry; returns the last attempt's failure.</param>
     public RetryStrategyOptions<T> Strategy<T>(
         Func<ResilienceContext, Outcome<T>, bool> isWorthIt,
         Func<ResilienceContext, Outcome<T>, TimeSpan?> delay,

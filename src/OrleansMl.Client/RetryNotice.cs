@@ -1,7 +1,7 @@
 namespace OrleansMl.Client;
 
-/// <summary>A call is about to be tried again.</summary>
-/// <param name="Retry">1 for the first try after the first.</param>
-/// <param name="Delay">How long it waits before it.</param>
-/// <param name="Reason">What the try before it met.</param>
+/// <summary>A notification that a call is about to be retried.</summary>
+/// <param name="Retry">The retry number, starting at 1.</param>
+/// <param name="Delay">The delay before the retry.</param>
+/// <param name="Reason">The failure of the previous attempt.</param>
 public sealed record RetryNotice(int Retry, TimeSpan Delay, string Reason);

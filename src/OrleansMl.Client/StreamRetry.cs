@@ -1,11 +1,11 @@
 namespace OrleansMl.Client;
 
-/// <summary>Counts connections of a stream of events that broke one after the other without news, and waits between them.</summary>
+/// <summary>Counts consecutive event stream connections that broke without an event, and waits between them.</summary>
 internal sealed class StreamRetry(GatewayTransport transport, string what)
 {
     private int _broken;
 
-    /// <summary>News came: the stream works.</summary>
+    /// <summary>Resets the count after an event arrived.</summary>
     public void Reset() => _broken = 0;
 
     /// <summary>Waits before the next connection.</summary>

@@ -16,6 +16,6 @@ public sealed class StorageOptions
     /// <summary>The tables of federated jobs.</summary>
     public FederatedStorageOptions Federated { get; set; } = new();
 
-    /// <summary>What is wrong with these options, each error naming its key; empty when nothing is.</summary>
+    /// <summary>Returns the validation errors, each naming its key; empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate() => [.. StorageOptionsCheck.Errors(this)];
 }

@@ -3,42 +3,47 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Bridges.Events;
 
-/// <summary>Bridges between topics and NATS JetStream; section <c>Bridges:Nats</c>. Every silo of the cluster has the same; one at a time works on each bridge's partition.</summary>
+/// <summary>
+/// Bridges between topics and NATS JetStream; section <c>Bridges:Nats</c>. All silos need the same values; each partition of a bridge
+/// is processed by one silo at a time.
+/// </summary>
 public sealed class NatsOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Bridges:Nats";
 
-    /// <summary>The server's address, <c>nats://HOST:PORT</c>, several with commas; <c>tls://</c> asks for TLS.</summary>
+    /// <summary>The server address, <c>nats://HOST:PORT</c>, or a comma-separated list; <c>tls://</c> requires TLS.</summary>
     /// <value>The default is empty: no bridges.</value>
     public string Url { get; set; } = "";
 
-    /// <summary>A credentials file of NATS; empty: none.</summary>
+    /// <summary>The NATS credentials file; empty: none.</summary>
     public string CredentialsFile { get; set; } = "";
 
-    /// <summary>A user's name; empty: none.</summary>
+    /// <summary>The user name; empty: none.</summary>
     public string Username { get; set; } = "";
 
-    /// <summary>That user's password.</summary>
+    /// <summary>The user's password.</summary>
     public string Password { get; set; } = "";
 
-    /// <summary>From streams into topics: a bridge's name to <c>STREAM TOPIC</c>, or <c>STREAM SUBJECT TOPIC</c> for a part of the stream.</summary>
+    /// <summary>
+    /// Bridges from streams to topics. Maps a bridge name to <c>STREAM TOPIC</c>, or to <c>STREAM SUBJECT TOPIC</c> to filter by subject.
+    /// </summary>
     public IDictionary<string, string> Incoming { get; set; } = new Dictionary<string, string>();
 
-    /// <summary>From topics onto subjects that a stream takes: a bridge's name to <c>TOPIC SUBJECT</c>.</summary>
+    /// <summary>Bridges from topics to subjects that a stream captures. Maps a bridge name to <c>TOPIC SUBJECT</c>.</summary>
     public IDictionary<string, string> Outgoing { get; set; } = new Dictionary<string, string>();
 
-    /// <summary>Messages or events of one commit, 1 to 1,000.</summary>
+    /// <summary>Messages or events per commit, 1 to 1,000.</summary>
     /// <value>The default is 100.</value>
     [Range(1, 1_000)]
     public int BatchSize { get; set; } = 100;
 
-    /// <summary>Seconds after which JetStream delivers a message again that was not acknowledged, 1 to 3,600: what a killed silo's messages wait.</summary>
+    /// <summary>Seconds until JetStream redelivers an unacknowledged message, 1 to 3,600. A killed silo's messages are delayed this long.</summary>
     /// <value>The default is 10.</value>
     [Range(1, 3_600)]
     public double AckWaitSeconds { get; set; } = 10;
 
-    /// <summary>What is wrong with these values: each entry names the key, what is expected and what came.</summary>
+    /// <summary>Returns the validation errors, each with the key, the expected value and the actual value.</summary>
     public IEnumerable<string> Validate() => DeclaredRanges.Problems(this, $"{Section}:");
 
     IEnumerable<string> ICheckedOptions.Problems()

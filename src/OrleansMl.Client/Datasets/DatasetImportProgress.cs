@@ -1,9 +1,9 @@
 namespace OrleansMl.Client.Datasets;
 
-/// <summary>How far an import is.</summary>
-/// <param name="Stage">What it is doing.</param>
+/// <summary>The progress of an import.</summary>
+/// <param name="Stage">The current stage.</param>
 /// <param name="Bytes">Bytes sent, or read by the gateway.</param>
-/// <param name="TotalBytes">Of so many.</param>
+/// <param name="TotalBytes">The total number of bytes.</param>
 /// <param name="Rows">Rows read; 0 while uploading.</param>
 public readonly record struct DatasetImportProgress(
     DatasetImportStage Stage,

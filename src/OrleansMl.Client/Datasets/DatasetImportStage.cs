@@ -1,9 +1,9 @@
 namespace OrleansMl.Client.Datasets;
 
-/// <summary>What an import is doing.</summary>
+/// <summary>The stage of an import.</summary>
 public enum DatasetImportStage
 {
-    /// <summary>Bytes go to the gateway.</summary>
+    /// <summary>The files are being sent to the gateway.</summary>
     Uploading = 0,
 
     /// <summary>The gateway reads, checks and stores the rows.</summary>

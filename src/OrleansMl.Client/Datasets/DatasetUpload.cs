@@ -5,7 +5,10 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Client.Datasets;
 
-/// <summary>One import: the upload, then the gateway's events. A broken connection begins it anew with the same command id, so it is one import.</summary>
+/// <summary>
+/// One import: the upload, then the gateway's events. After a broken connection it restarts with the same command ID, so the data is
+/// imported once.
+/// </summary>
 internal sealed class DatasetUpload
 {
     private readonly GatewayTransport _transport;

@@ -3,10 +3,10 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Client.Datasets;
 
-/// <summary>Datasets.</summary>
+/// <summary>Manages datasets.</summary>
 public sealed class DatasetsClient
 {
-    /// <summary>The most rows that one preview gives.</summary>
+    /// <summary>The maximum number of rows in a preview.</summary>
     public const int MaxPreviewRows = 100;
 
     private readonly GatewayTransport _transport;
@@ -15,12 +15,12 @@ public sealed class DatasetsClient
 
     /// <summary>Uploads files and imports them as a new version; it is durable when this returns. Files are streamed, whatever their size.</summary>
     /// <param name="name">The dataset's name; it may be new.</param>
-    /// <param name="paths">Local files, under names that tell images from labels and training from test where the format asks for it.</param>
-    /// <param name="options">Format, splits, kinds of columns, append. Without a command id one is made and kept through all tries.</param>
-    /// <param name="progress">Told of bytes sent and of rows read.</param>
-    /// <param name="cancellationToken">Ends the import unless it was already committed.</param>
-    /// <exception cref="FileNotFoundException">A file isn't there.</exception>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> with the file and what is wrong in it, <c>body_too_large</c>, <c>storage_full</c>, …; or no answer.</exception>
+    /// <param name="paths">Local files. Where the format requires it, their names must distinguish images from labels and training from test data.</param>
+    /// <param name="options">Format, splits, column types and append mode. A missing command ID is generated and reused for all attempts.</param>
+    /// <param name="progress">Receives the number of bytes sent and rows read.</param>
+    /// <param name="cancellationToken">Cancels the import unless it was already committed.</param>
+    /// <exception cref="FileNotFoundException">A file does not exist.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> with the file and what is wrong in it, <c>body_too_large</c>, <c>storage_full</c>, …; or no response.</exception>
     public Task<DatasetManifest> ImportAsync(
         string name,
         IReadOnlyList<string> paths,
@@ -43,38 +43,38 @@ public sealed class DatasetsClient
         return upload.RunAsync(cancellationToken);
     }
 
-    /// <summary>Datasets, newest first.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Lists datasets, newest first.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public IAsyncEnumerable<DatasetSummary> ListAsync(
         int limit = int.MaxValue,
         CancellationToken cancellationToken = default
     ) => _transport.At("api/v1/datasets").ListAsync<DatasetSummary>(limit, cancellationToken);
 
-    /// <summary>A dataset with its versions.</summary>
-    /// <exception cref="OrleansMlException">No such dataset, or no answer.</exception>
+    /// <summary>Gets a dataset with its versions.</summary>
+    /// <exception cref="OrleansMlException">No such dataset, or no response.</exception>
     public Task<DatasetSnapshot> GetAsync(
         string name,
         CancellationToken cancellationToken = default
     ) => Path(name).GetAsync<DatasetSnapshot>(cancellationToken);
 
-    /// <summary>A version's manifest.</summary>
+    /// <summary>Gets a version's manifest.</summary>
     /// <param name="name">The dataset.</param>
-    /// <param name="version">Its number; null means the newest.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such version, or no answer.</exception>
+    /// <param name="version">The version number; null means the newest.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
     public Task<DatasetManifest> GetVersionAsync(
         string name,
         int? version = null,
         CancellationToken cancellationToken = default
     ) => Version(name, version).GetAsync<DatasetManifest>(cancellationToken);
 
-    /// <summary>Some rows of a version, of every split, in the order of its shards.</summary>
+    /// <summary>Gets a page of a version's rows from all splits, in shard order.</summary>
     /// <param name="name">The dataset.</param>
-    /// <param name="version">Its number; null means the newest.</param>
-    /// <param name="offset">Rows to pass over.</param>
+    /// <param name="version">The version number; null means the newest.</param>
+    /// <param name="offset">The number of rows to skip.</param>
     /// <param name="limit">1 to <see cref="MaxPreviewRows"/>.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such version, or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
     public Task<DatasetPreview> PreviewAsync(
         string name,
         int? version = null,
@@ -119,11 +119,11 @@ public sealed class DatasetsClient
         );
     }
 
-    /// <summary>What a version's rows are, written as expectations of new ones: YAML to read over and keep.</summary>
+    /// <summary>Generates expectations for new rows from a version's rows, as YAML to review and save.</summary>
     /// <param name="name">The dataset.</param>
-    /// <param name="version">Its number; null means the newest.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such version, or no answer.</exception>
+    /// <param name="version">The version number; null means the newest.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
     public async Task<string> DescribeAsync(
         string name,
         int? version = null,
@@ -141,11 +141,11 @@ public sealed class DatasetsClient
         return await answer.Content.ReadAsStringAsync(cancellationToken);
     }
 
-    /// <summary>Keeps what new rows are expected to be: each import is checked by it from now on.</summary>
+    /// <summary>Sets the expectations against which all future imports are validated.</summary>
     /// <param name="name">The dataset.</param>
     /// <param name="expectations">YAML; null: new rows are not checked.</param>
-    /// <param name="cancellationToken">Ends the wait; it may have been kept.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with places in the document; no such dataset, or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait; the expectations may have been saved.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document; no such dataset, or no response.</exception>
     public Task<DatasetSnapshot> ExpectAsync(
         string name,
         string? expectations,
@@ -162,7 +162,7 @@ public sealed class DatasetsClient
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version.</param>
     /// <param name="reason">The reason, which is stored with the verdict.</param>
-    /// <param name="cancellationToken">Ends the wait; the version may have been blocked.</param>
+    /// <param name="cancellationToken">Cancels the wait; the version may have been blocked.</param>
     /// <returns>The dataset; <see cref="DatasetSnapshot.Note"/> describes the effect on its rows.</returns>
     /// <exception cref="OrleansMlException">No such version, or no response.</exception>
     public Task<DatasetSnapshot> BlockAsync(
@@ -176,7 +176,7 @@ public sealed class DatasetsClient
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version.</param>
     /// <param name="reason">The reason, which is stored with the verdict.</param>
-    /// <param name="cancellationToken">Ends the wait; the version may have been unblocked.</param>
+    /// <param name="cancellationToken">Cancels the wait; the version may have been unblocked.</param>
     /// <returns>The dataset; <see cref="DatasetSnapshot.Note"/> describes the effect on its rows.</returns>
     /// <exception cref="OrleansMlException"><c>conflict</c> when the rows no longer fit the dataset; no such version, or no response.</exception>
     public Task<DatasetSnapshot> UnblockAsync(
@@ -191,7 +191,7 @@ public sealed class DatasetsClient
     /// <param name="version">The version.</param>
     /// <param name="isBlocked">Whether it is blocked from now on.</param>
     /// <param name="reason">The reason, which is stored with the verdict.</param>
-    /// <param name="cancellationToken">Ends the wait; the verdict may have been stored.</param>
+    /// <param name="cancellationToken">Cancels the wait; the verdict may have been stored.</param>
     /// <exception cref="OrleansMlException">No such version, or no response.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<DatasetSnapshot> JudgeAsync(
@@ -216,8 +216,8 @@ public sealed class DatasetsClient
     /// <summary>Deletes a version, or the whole dataset.</summary>
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version's number; null deletes all.</param>
-    /// <param name="cancellationToken">Ends the wait; it may have been deleted.</param>
-    /// <exception cref="OrleansMlException"><c>conflict</c> while a run or model version needs it; no such version, or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait; the deletion may have been applied.</param>
+    /// <exception cref="OrleansMlException"><c>conflict</c> while a run or model version needs it; no such version, or no response.</exception>
     public async Task DeleteAsync(
         string name,
         int? version = null,

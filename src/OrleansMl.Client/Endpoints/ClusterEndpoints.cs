@@ -6,12 +6,12 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client.Endpoints;
 
-/// <summary>The cluster's own list of gateways, from the first endpoint that gives it.</summary>
-/// <param name="http">What asks; not disposed here.</param>
-/// <param name="isGrpc">Whether the endpoints are gRPC's, which speak HTTP/2 alone.</param>
-/// <param name="isSecure">Whether only https will do: what was configured with TLS alone sends no key without it.</param>
-/// <param name="apiKey">Sent where the gateways want one.</param>
-/// <param name="limit">The most time for one endpoint's answer.</param>
+/// <summary>Gets the cluster's list of gateways from the first endpoint that returns it.</summary>
+/// <param name="http">Sends the requests; not disposed here.</param>
+/// <param name="isGrpc">Whether the endpoints are gRPC endpoints, which use HTTP/2 only.</param>
+/// <param name="isSecure">Whether only https is accepted, so that a client configured with TLS never sends its key without it.</param>
+/// <param name="apiKey">Sent to gateways that require one.</param>
+/// <param name="limit">The timeout per endpoint.</param>
 /// <param name="time">The clock.</param>
 internal sealed class ClusterEndpoints(
     HttpMessageInvoker http,

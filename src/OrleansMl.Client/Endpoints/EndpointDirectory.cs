@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace OrleansMl.Client.Endpoints;
 
 /// <summary>
-/// The endpoints of a cluster, which come and go, and which of them is asked. The list is looked up anew beside the calls, never in
-/// their way: when it is old as a call begins, and at once after a failure. Safe for threads.
+/// Tracks a cluster's changing endpoints and selects the one to call. The list is refreshed in the background when a call finds it
+/// stale, and immediately after a failure. Thread-safe.
 /// </summary>
 internal sealed partial class EndpointDirectory : IDisposable
 {
@@ -61,14 +61,14 @@ internal sealed partial class EndpointDirectory : IDisposable
         }
     }
 
-    /// <summary>The endpoints, for a call that begins now.</summary>
+    /// <summary>Returns the endpoints for a call that starts now.</summary>
     public IReadOnlyList<Uri> Begin()
     {
         RefreshAfter(_interval);
         return _endpoints;
     }
 
-    /// <summary>An endpoint failed: turns to the next, unless another caller already turned away from this one.</summary>
+    /// <summary>Fails over to the next endpoint, unless another caller already did.</summary>
     public void TurnFrom(Uri endpoint)
     {
         lock (_gate)

@@ -1,18 +1,20 @@
 namespace OrleansMl.Client.Endpoints;
 
-/// <summary>Where a client has its list of endpoints from.</summary>
+/// <summary>The source of a client's endpoint list.</summary>
 public enum EndpointDiscovery
 {
-    /// <summary>The configured endpoints alone.</summary>
+    /// <summary>Only the configured endpoints.</summary>
     Configured = 0,
 
     /// <summary>
-    /// The cluster's own list of the gateways that take calls now: asked of any endpoint that answers, the configured ones last. For
-    /// clients that reach the addresses that silos advertise, not for those behind a load balancer. Where all configured endpoints are
-    /// https, no other is taken from the list.
+    /// The cluster's list of available gateways, fetched from any endpoint that responds (the configured ones last). Use it when the
+    /// client can reach the addresses that silos advertise, not behind a load balancer. If all configured endpoints are https, only https
+    /// endpoints are used.
     /// </summary>
     Cluster = 1,
 
-    /// <summary>All addresses of the configured hosts' names. Without TLS alone: a certificate names a host, not its addresses.</summary>
+    /// <summary>
+    /// All addresses to which the configured host names resolve. Only without TLS, since a certificate names a host, not its addresses.
+    /// </summary>
     Dns = 2,
 }

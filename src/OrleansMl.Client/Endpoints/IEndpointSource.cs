@@ -1,11 +1,11 @@
 namespace OrleansMl.Client.Endpoints;
 
-/// <summary>Tells which endpoints there are now.</summary>
+/// <summary>Discovers the current endpoints.</summary>
 internal interface IEndpointSource
 {
-    /// <summary>The endpoints; none: the source doesn't know.</summary>
-    /// <param name="known">Endpoints that may be asked, the likeliest first.</param>
-    /// <param name="cancellationToken">Ends the look-up.</param>
+    /// <summary>Lists the endpoints; empty if they are unknown.</summary>
+    /// <param name="known">Endpoints that can be queried, the most promising first.</param>
+    /// <param name="cancellationToken">Cancels the look-up.</param>
     Task<IReadOnlyList<Uri>> ListAsync(
         IReadOnlyList<Uri> known,
         CancellationToken cancellationToken

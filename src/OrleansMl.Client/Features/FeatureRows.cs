@@ -2,9 +2,9 @@ using System.Text.Json;
 
 namespace OrleansMl.Client.Features;
 
-/// <summary>Features that were read.</summary>
-/// <param name="Snapshot">The snapshot that all values are of.</param>
-/// <param name="Rows">The features by their names, for each that was asked for.</param>
+/// <summary>The result of a feature read.</summary>
+/// <param name="Snapshot">The snapshot from which all values were read.</param>
+/// <param name="Rows">The feature values by name, for each requested row.</param>
 public sealed record FeatureRows(
     long Snapshot,
     IReadOnlyList<IReadOnlyDictionary<string, JsonElement>> Rows

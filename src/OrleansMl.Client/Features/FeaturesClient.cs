@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Features;
 
 namespace OrleansMl.Client.Features;
 
-/// <summary>Feature views: values by key and time, computed once for training and answers.</summary>
+/// <summary>Manages feature views: values by key and time, computed once for both training and serving.</summary>
 public sealed class FeaturesClient
 {
     private const string Root = "api/v1/features";
@@ -11,11 +11,11 @@ public sealed class FeaturesClient
 
     internal FeaturesClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Makes a view, or changes it; the same document again changes nothing.</summary>
+    /// <summary>Creates or updates a view; saving the same document again has no effect.</summary>
     /// <param name="view">Its name.</param>
     /// <param name="document">YAML or JSON: dataset, keys, time, features and more.</param>
-    /// <param name="cancellationToken">Ends the wait; it may have been saved.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with places in the document, <c>invalid_input</c> where it doesn't fit its source; or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> where it doesn't fit its source; or no response.</exception>
     public Task<FeatureViewSnapshot> SaveAsync(
         string view,
         string document,
@@ -29,11 +29,11 @@ public sealed class FeaturesClient
             .PutAsync<FeatureViewSnapshot>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>Views, newest first.</summary>
-    /// <param name="search">Words that a view's name, features, keys, description or owner have; null: all.</param>
-    /// <param name="limit">The most that are given.</param>
-    /// <param name="cancellationToken">Ends the listing.</param>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Lists views, newest first.</summary>
+    /// <param name="search">Words to find in a view's name, features, keys, description or owner; null: all views.</param>
+    /// <param name="limit">The maximum number of results.</param>
+    /// <param name="cancellationToken">Cancels the listing.</param>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public IAsyncEnumerable<FeatureViewSummary> ListAsync(
         string? search = null,
         int limit = int.MaxValue,
@@ -44,11 +44,11 @@ public sealed class FeaturesClient
             .With("search", search)
             .ListAsync<FeatureViewSummary>(limit, cancellationToken);
 
-    /// <summary>A view: what it gives, and how fresh that is.</summary>
+    /// <summary>Gets a view with its features and their freshness.</summary>
     /// <param name="view">Its name.</param>
     /// <param name="version">The version; null: the newest.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such view, or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such view, or no response.</exception>
     public Task<FeatureViewSnapshot> GetAsync(
         string view,
         int? version = null,
@@ -60,12 +60,12 @@ public sealed class FeaturesClient
             .With("version", version)
             .GetAsync<FeatureViewSnapshot>(cancellationToken);
 
-    /// <summary>Reads features of some keys, all of one snapshot.</summary>
-    /// <param name="features">Such as <c>carriers</c>, all of a view's, and <c>carriers:late_share</c>.</param>
-    /// <param name="rows">Whose: the keys' values by their names.</param>
-    /// <param name="at">As they were known then; null: now.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">A feature or key isn't there, a view isn't published yet, or no answer.</exception>
+    /// <summary>Reads features for a set of keys from a single snapshot.</summary>
+    /// <param name="features">Feature references, such as <c>carriers</c> (all features of a view) or <c>carriers:late_share</c>.</param>
+    /// <param name="rows">The entities to read, each as key values by name.</param>
+    /// <param name="at">The time as of which values are read; null: now.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">A feature or key is missing, a view is not published yet, or no response.</exception>
     public Task<FeatureRows> ReadAsync(
         IReadOnlyList<string> features,
         IReadOnlyList<IReadOnlyDictionary<string, object?>> rows,
@@ -88,7 +88,7 @@ public sealed class FeaturesClient
             );
 
     /// <summary>Deletes a view.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> where a model that is served or another view needs it; or no answer.</exception>
+    /// <exception cref="OrleansMlException"><c>conflict</c> if a served model or another view uses it; or no response.</exception>
     public async Task DeleteAsync(string view, CancellationToken cancellationToken = default)
     {
         await _transport.At(Root).Add(view).DeleteAsync(cancellationToken);

@@ -5,7 +5,7 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>The devices' protocol, docs/reference/device-protocol.md, for one device. Registers anew when its token has run out.</summary>
+/// <summary>Implements docs/reference/device-protocol.md for one device. Registers again when its token has expired.</summary>
 internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistration registration)
 {
     private const string Root = "fl/v1";
@@ -25,7 +25,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
 
     public TimeProvider Time => transport.Options.TimeProvider;
 
-    /// <summary>Makes the device known, or renews its token.</summary>
+    /// <summary>Registers the device, or renews its token.</summary>
     public async Task RegisterAsync(string? enrolmentToken, CancellationToken cancellationToken) =>
         _device = await transport.SendAsync<DeviceRegistered>(
             transport.At($"{Root}/devices").Call(HttpMethod.Post) with
@@ -52,11 +52,11 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
             cancellationToken
         );
 
-    /// <summary>The weights that a task begins with, checked against their hash.</summary>
+    /// <summary>Downloads a task's base weights and verifies their hash.</summary>
     /// <param name="task">The task.</param>
-    /// <param name="expected">What the check-in told of them.</param>
-    /// <param name="before">Former weights that the device has: the cluster may send the difference alone. Null: none.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="expected">The weights' metadata from the check-in.</param>
+    /// <param name="before">Earlier weights on the device, against which the cluster may send a delta. Null: none.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<byte[]> GetWeightsAsync(
         string task,
         BaseWeights expected,
@@ -100,7 +100,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
         }
     }
 
-    /// <summary>Sends an update whole. Repeating it is harmless: the first answer comes again.</summary>
+    /// <summary>Sends a complete update. Idempotent: a retry gets the original response.</summary>
     public Task<UpdateAnswer> SendUpdateAsync(
         string task,
         byte[] update,
@@ -132,7 +132,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
         );
     }
 
-    /// <summary>What the device needs for a step, once the one before has ended.</summary>
+    /// <summary>Gets the device's input for a step, once the previous step has ended.</summary>
     public async Task<byte[]> GetStepAsync(
         string task,
         string step,

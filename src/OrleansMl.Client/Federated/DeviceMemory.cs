@@ -2,13 +2,15 @@ using System.Runtime.InteropServices;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>What a device remembers from round to round: arrays as long as the weights, as strategies and encodings ask for them, and the weights' last file.</summary>
+/// <summary>
+/// State that a device keeps between rounds: weight-sized arrays required by strategies and encodings, and the last weights file.
+/// </summary>
 internal sealed class DeviceMemory(IDeviceStore store)
 {
     /// <summary>SCAFFOLD's control variate of the device, cᵢ.</summary>
     public const string Control = "control";
 
-    /// <summary>What top-k left out so far.</summary>
+    /// <summary>The accumulated residual of top-k sparsification.</summary>
     public const string Residual = "residual";
 
     /// <summary>The weights that stay on the device.</summary>
@@ -17,7 +19,7 @@ internal sealed class DeviceMemory(IDeviceStore store)
     /// <summary>The weights' file of the last round.</summary>
     public const string Base = "base";
 
-    /// <summary>Overwrites values with what is remembered; leaves them when it is nothing, or of another length.</summary>
+    /// <summary>Overwrites values with the stored array, unless it is missing or has a different length.</summary>
     public async ValueTask RecallAsync(
         string what,
         string job,
@@ -32,7 +34,7 @@ internal sealed class DeviceMemory(IDeviceStore store)
             bytes.CopyTo(MemoryMarshal.AsBytes(into.Span));
     }
 
-    /// <summary>What is remembered; zeros when it is nothing, or of another length, as after a change of the model.</summary>
+    /// <summary>Reads the stored array; zeros if it is missing or has a different length, as after a model change.</summary>
     public async ValueTask<float[]> ReadAsync(
         string what,
         string job,

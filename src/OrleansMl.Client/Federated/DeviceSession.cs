@@ -7,8 +7,8 @@ using OrleansMl.Updates.Secure;
 namespace OrleansMl.Client.Federated;
 
 /// <summary>
-/// A device that takes part in federated training: it asks for work, trains by a delegate on examples that never leave it, and sends the
-/// change of the weights. One thread at a time.
+/// A device that takes part in federated training. It requests work, calls a delegate to train on examples that never leave the
+/// device, and sends the weight update. Not thread-safe.
 /// </summary>
 /// <example>
 /// <code>
@@ -19,7 +19,7 @@ namespace OrleansMl.Client.Federated;
 /// </example>
 public sealed class DeviceSession
 {
-    /// <summary>The store's entry with the device's secret, 32 random bytes. Whoever has it is the device.</summary>
+    /// <summary>The name of the store entry with the device's secret, 32 random bytes. Anyone who has the secret can act as the device.</summary>
     public const string SecretEntry = "secret";
 
     private const int SecretBytes = 32;
@@ -54,7 +54,7 @@ public sealed class DeviceSession
     /// <summary>The device's number in the cluster.</summary>
     public long Device => _connection.Number;
 
-    /// <summary>Makes the device known, or goes on as the one whose secret the store has.</summary>
+    /// <summary>Registers the device, or resumes as the device whose secret is in the store.</summary>
     internal static async Task<DeviceSession> OpenAsync(
         GatewayTransport transport,
         DeviceSessionOptions options,
@@ -87,10 +87,10 @@ public sealed class DeviceSession
         return new DeviceSession(options, connection);
     }
 
-    /// <summary>Checks in once; when there is work, does it and sends the update.</summary>
+    /// <summary>Checks in once and, if there is work, trains and sends the update.</summary>
     /// <param name="training">Trains on the device's examples.</param>
-    /// <param name="cancellationToken">Ends it; what was sent may count.</param>
-    /// <exception cref="OrleansMlException">The cluster can't be reached, or refuses the device.</exception>
+    /// <param name="cancellationToken">Cancels the operation; an update that was already sent may count.</param>
+    /// <exception cref="OrleansMlException">The cluster can't be reached, or rejects the device.</exception>
     public async Task<RoundOutcome> TakePartAsync(
         LocalTraining training,
         CancellationToken cancellationToken = default
@@ -173,11 +173,11 @@ public sealed class DeviceSession
         }
     }
 
-    /// <summary>Takes part again and again, at the pace that the cluster asks for, until it is cancelled.</summary>
+    /// <summary>Takes part in rounds until cancelled, at the pace that the cluster requests.</summary>
     /// <param name="training">Trains on the device's examples.</param>
-    /// <param name="onRound">Told of each check-in's outcome.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="OrleansMlException">The cluster refuses the device. A cluster that can't be reached is asked again later.</exception>
+    /// <param name="onRound">Receives the outcome of each check-in.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <exception cref="OrleansMlException">The cluster rejects the device. An unreachable cluster is retried later.</exception>
     public async Task RunAsync(
         LocalTraining training,
         Action<RoundOutcome>? onRound = null,

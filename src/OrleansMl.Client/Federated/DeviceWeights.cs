@@ -2,7 +2,7 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>A model's tensors, one after the other, each row-major: first those that devices share, then those that stay on this one.</summary>
+/// <summary>A model's tensors, concatenated in row-major order: first the shared tensors, then those that stay on this device.</summary>
 public sealed class DeviceWeights
 {
     private readonly Dictionary<string, (int Start, int Length)> _places = new(
@@ -20,16 +20,16 @@ public sealed class DeviceWeights
         }
     }
 
-    /// <summary>All of them.</summary>
+    /// <summary>The values of all tensors.</summary>
     public float[] Values { get; }
 
-    /// <summary>Their names, in order.</summary>
+    /// <summary>The tensor names, in order.</summary>
     public IEnumerable<string> Names => Layout.Tensors.Select(static tensor => tensor.Name);
 
     internal UpdateLayout Layout { get; }
 
-    /// <summary>A tensor's values, to be read and changed.</summary>
-    /// <exception cref="KeyNotFoundException">The model has none of this name.</exception>
+    /// <summary>Gets a tensor's values for reading and writing.</summary>
+    /// <exception cref="KeyNotFoundException">The model has no tensor with this name.</exception>
     public Span<float> this[string name]
     {
         get
@@ -39,8 +39,8 @@ public sealed class DeviceWeights
         }
     }
 
-    /// <summary>A tensor's dimensions.</summary>
-    /// <exception cref="KeyNotFoundException">The model has none of this name.</exception>
+    /// <summary>Gets a tensor's dimensions.</summary>
+    /// <exception cref="KeyNotFoundException">The model has no tensor with this name.</exception>
     public IReadOnlyList<long> ShapeOf(string name) =>
         Layout.Tensors.FirstOrDefault(tensor => tensor.Name == name)?.Shape ?? throw Unknown(name);
 

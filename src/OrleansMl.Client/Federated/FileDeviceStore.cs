@@ -1,13 +1,16 @@
 namespace OrleansMl.Client.Federated;
 
-/// <summary>A folder with a file an entry, of this device alone. Whoever reads it can act as the device: put it where the platform keeps an app's private data.</summary>
+/// <summary>
+/// Stores one device's entries as files in a folder. Anyone who can read the folder can act as the device, so use the app's private
+/// data location.
+/// </summary>
 public sealed class FileDeviceStore : IDeviceStore
 {
     private const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private readonly string _folder;
 
-    /// <summary>Makes the folder if it isn't there.</summary>
+    /// <summary>Creates the folder if it does not exist.</summary>
     public FileDeviceStore(string folder)
     {
         ArgumentException.ThrowIfNullOrEmpty(folder);

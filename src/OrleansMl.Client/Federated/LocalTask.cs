@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>A device's part in a round.</summary>
+/// <summary>A device's training task in a round.</summary>
 /// <example>
-/// Of a job with several models, a device trains the one that fits its examples best:
+/// In a job with several models, a device trains the one that fits its examples best:
 /// <code>
 /// if (task.Models.Count > 1)
-///     task.Choose(weights => MeanLoss(weights, examples));
+/// task.Choose(weights => MeanLoss(weights, examples));
 /// </code>
 /// </example>
 public sealed class LocalTask
@@ -22,42 +22,47 @@ public sealed class LocalTask
     /// <summary>The round.</summary>
     public required int Round { get; init; }
 
-    /// <summary>What is asked: <see cref="DevicePlan.Work"/> says how to train.</summary>
+    /// <summary>The training plan; <see cref="DevicePlan.Work"/> specifies how to train.</summary>
     public required DevicePlan Plan { get; init; }
 
-    /// <summary>The model's weights. Training changes them in place. Where there are several models, they are those of the one that was chosen.</summary>
+    /// <summary>The model's weights, which training changes in place. With several models, the weights of the chosen one.</summary>
     public required DeviceWeights Weights
     {
         get => _weights;
         init => _weights = value;
     }
 
-    /// <summary>The weights that it began with, in the order of <see cref="DeviceWeights.Values"/>. FedProx pulls towards them: with μ of the plan's work, add μ·(w − base) to the gradient.</summary>
+    /// <summary>
+    /// The initial weights, in the order of <see cref="DeviceWeights.Values"/>. For FedProx, add μ·(w − base) to the gradient, with μ
+    /// from the plan's work.
+    /// </summary>
     public required ReadOnlyMemory<float> Base
     {
         get => _base;
         init => _base = value;
     }
 
-    /// <summary>To be added to each step's gradient, in the order of <see cref="DeviceWeights.Values"/>; empty: nothing. SCAFFOLD's c − cᵢ.</summary>
+    /// <summary>
+    /// SCAFFOLD's correction c − cᵢ, to add to each step's gradient, in the order of <see cref="DeviceWeights.Values"/>; empty: none.
+    /// </summary>
     public ReadOnlyMemory<float> Correction { get; init; }
 
-    /// <summary>How long the round goes on at most from the check-in, by the server's clock.</summary>
+    /// <summary>The maximum time left in the round at check-in, by the server's clock.</summary>
     public required TimeSpan Remaining { get; init; }
 
-    /// <summary>The job's models, as they came: none of them is to be changed. Where there are several, <see cref="Choose(int)"/> one before the training.</summary>
+    /// <summary>The job's models as received; do not modify them. If there are several, call <see cref="Choose(int)"/> before training.</summary>
     public IReadOnlyList<DeviceWeights> Models
     {
         get => _models ?? [Weights];
         init => _models = value;
     }
 
-    /// <summary>The place in <see cref="Models"/> of the model that is trained; null: none of several was chosen yet.</summary>
+    /// <summary>The index in <see cref="Models"/> of the model being trained; null: there are several and none is chosen yet.</summary>
     public int? Chosen { get; private set; }
 
-    /// <summary>Takes one of several models to train: <see cref="Weights"/> and <see cref="Base"/> are its own from here on.</summary>
-    /// <param name="model">Its place in <see cref="Models"/>: of the one with the lowest mean loss on the device's examples.</param>
-    /// <exception cref="ArgumentOutOfRangeException">There is none.</exception>
+    /// <summary>Selects the model to train; <see cref="Weights"/> and <see cref="Base"/> then refer to it.</summary>
+    /// <param name="model">The index in <see cref="Models"/> of the model with the lowest mean loss on the device's examples.</param>
+    /// <exception cref="ArgumentOutOfRangeException">No model has this index.</exception>
     public void Choose(int model)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(model);
@@ -70,9 +75,9 @@ public sealed class LocalTask
         _weights = new DeviceWeights(Models[model].Layout, [.. Models[model].Values]);
     }
 
-    /// <summary>Takes the model with the lowest loss.</summary>
+    /// <summary>Selects the model with the lowest loss.</summary>
     /// <param name="loss">The mean loss of a model on the device's examples.</param>
-    /// <returns>Its place in <see cref="Models"/>.</returns>
+    /// <returns>Its index in <see cref="Models"/>.</returns>
     public int Choose(Func<DeviceWeights, double> loss)
     {
         ArgumentNullException.ThrowIfNull(loss);

@@ -1,8 +1,11 @@
 namespace OrleansMl.Client.Federated;
 
-/// <summary>Trains on the device's own examples: changes <see cref="LocalTask.Weights"/> in place as the task's plan says, and tells of it.</summary>
-/// <param name="task">The weights to begin with and the plan.</param>
-/// <param name="cancellationToken">The session ends, or the round does.</param>
+/// <summary>
+/// Trains on the device's examples: updates <see cref="LocalTask.Weights"/> in place according to the task's plan, and returns
+/// training statistics.
+/// </summary>
+/// <param name="task">The initial weights and the plan.</param>
+/// <param name="cancellationToken">Cancelled when the session or the round ends.</param>
 public delegate Task<LocalUpdate> LocalTraining(
     LocalTask task,
     CancellationToken cancellationToken

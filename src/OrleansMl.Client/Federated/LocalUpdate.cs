@@ -1,18 +1,18 @@
 namespace OrleansMl.Client.Federated;
 
-/// <summary>What a device tells of its training beside the weights.</summary>
+/// <summary>Training statistics that a device reports with its weights.</summary>
 public sealed record LocalUpdate
 {
-    /// <summary>Examples that it trained on, at least 1: the update's weight.</summary>
+    /// <summary>The number of training examples, at least 1; used as the update's weight.</summary>
     public required long Examples { get; init; }
 
-    /// <summary>Optimizer steps that it took. SCAFFOLD and FedNova need them; 0 says nothing.</summary>
+    /// <summary>The number of optimizer steps, required by SCAFFOLD and FedNova; 0: not reported.</summary>
     public int Steps { get; init; }
 
-    /// <summary>The mean loss over its examples with the weights that it got; null: not measured. q-FedAvg needs it.</summary>
+    /// <summary>The mean loss of the initial weights on the device's examples, required by q-FedAvg; null: not measured.</summary>
     public double? Loss { get; init; }
 
-    /// <summary>Scores, for example <c>accuracy</c>: the round's history has their mean over examples.</summary>
+    /// <summary>Metrics, such as <c>accuracy</c>. The round's history records their mean, weighted by examples.</summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 }

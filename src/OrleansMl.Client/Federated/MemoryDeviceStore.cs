@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>Forgets with the process.</summary>
+/// <summary>An in-memory store, lost when the process exits.</summary>
 public sealed class MemoryDeviceStore : IDeviceStore
 {
     private readonly ConcurrentDictionary<string, byte[]> _entries = new(StringComparer.Ordinal);

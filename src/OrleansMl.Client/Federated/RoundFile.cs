@@ -3,7 +3,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>Reads a round's weights as they came.</summary>
+/// <summary>Reads a round's weights file.</summary>
 internal static class RoundFile
 {
     /// <summary>The shared tensors, and behind them those of the file that stay on the device (FedPer: Arivazhagan et al. 2019, arXiv 1912.00818).</summary>

@@ -1,29 +1,38 @@
 namespace OrleansMl.Client.Federated;
 
-/// <summary>What came of one check-in.</summary>
+/// <summary>The outcome of one check-in.</summary>
 public sealed record RoundOutcome
 {
-    /// <summary>The <see cref="Refusal"/> of a device that takes no further part in a secure round, since it could no longer be sure that nobody sees its update alone.</summary>
+    /// <summary>
+    /// The <see cref="Refusal"/> of a device that left a secure round because it could no longer be sure that its individual update stays
+    /// hidden.
+    /// </summary>
     public const string Unsafe = "unsafe";
 
     /// <summary>The job; null: there was no work.</summary>
     public string? Job { get; init; }
 
-    /// <summary>The round in which the update counts; null: in none.</summary>
+    /// <summary>The round in which the update counts; null: it does not count.</summary>
     public int? Round { get; init; }
 
-    /// <summary>Of a job with several models, the one that fits the device's examples: it is registered with <c>-cluster-</c> and this number behind its name. Null: there is one model, or the update doesn't count.</summary>
+    /// <summary>
+    /// In a job with several models, the one that best fits the device's examples. It is registered with the name suffix <c>-cluster-</c>
+    /// and this number. Null: there is one model, or the update does not count.
+    /// </summary>
     public int? Model { get; init; }
 
-    /// <summary>Why the update doesn't count, a word of docs/reference/device-protocol.md such as <c>round_closed</c>; null: it does, or there was no work.</summary>
+    /// <summary>
+    /// The rejection code from docs/reference/device-protocol.md, such as <c>round_closed</c>; null: the update counts, or there was no
+    /// work.
+    /// </summary>
     public string? Refusal { get; init; }
 
-    /// <summary>The refusal, or why there was no work, for people.</summary>
+    /// <summary>A human-readable explanation of the rejection, or of why there was no work.</summary>
     public string? Reason { get; init; }
 
     /// <summary>How long the server asks to wait before the next check-in.</summary>
     public TimeSpan ComeBackIn { get; init; }
 
-    /// <summary>Whether the update counts, durably. One of a secure round does if enough devices stay to its end.</summary>
+    /// <summary>Whether the update was durably accepted. In a secure round, it counts only if enough devices stay until the end.</summary>
     public bool Accepted => Round is not null;
 }

@@ -9,7 +9,7 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>One round on a device: the weights as they came, and what becomes of them after the training.</summary>
+/// <summary>One round on a device: the received weights and their processing after training.</summary>
 internal sealed class RoundWork(
     LocalTask task,
     DeviceMemory memory,
@@ -25,11 +25,11 @@ internal sealed class RoundWork(
 
     private readonly DevicePlan _plan = task.Plan;
 
-    /// <summary>What the training gets.</summary>
+    /// <summary>The input of the training delegate.</summary>
     public LocalTask Task => task;
 
-    /// <summary>Reads the weights and what the device remembers.</summary>
-    /// <exception cref="InvalidDataException">The file isn't what the plan says.</exception>
+    /// <summary>Reads the weights and the device's stored state.</summary>
+    /// <exception cref="InvalidDataException">The file does not match the plan.</exception>
     public static async Task<RoundWork> BeginAsync(
         CheckInAnswer answer,
         DevicePlan plan,
@@ -90,8 +90,8 @@ internal sealed class RoundWork(
         return new RoundWork(task, memory, device, layout, common, own, residual);
     }
 
-    /// <summary>The update's file.</summary>
-    /// <exception cref="ArgumentException">What was told of the training can't be.</exception>
+    /// <summary>Encodes the update file.</summary>
+    /// <exception cref="ArgumentException">The reported training statistics are invalid.</exception>
     public byte[] Encode(LocalUpdate told)
     {
         var delta = Change(told);
@@ -112,11 +112,11 @@ internal sealed class RoundWork(
         return builder.ToBytes(Describe(told));
     }
 
-    /// <summary>The update's file under masks: a sum's part that says nothing by itself.</summary>
-    /// <param name="client">At the step of the update.</param>
-    /// <param name="answer">What the server told for it.</param>
-    /// <param name="told">Of the training.</param>
-    /// <exception cref="SecureFailedException">The update must stay here; the message says why.</exception>
+    /// <summary>Encodes the masked update file, which reveals nothing except as part of the sum.</summary>
+    /// <param name="client">The protocol client, at the update step.</param>
+    /// <param name="answer">The server's response for this step.</param>
+    /// <param name="told">The training statistics.</param>
+    /// <exception cref="SecureFailedException">The update must not be sent; the message says why.</exception>
     public byte[] Mask(SecureClient client, byte[] answer, LocalUpdate told)
     {
         var delta = Change(told);
@@ -138,7 +138,7 @@ internal sealed class RoundWork(
         return MaskedUpdate.Write(ring, quantizer.RingBits, told.Steps);
     }
 
-    /// <summary>Remembers what the next round needs; after the update was accepted, since one that doesn't count changes nothing.</summary>
+    /// <summary>Stores state for the next round. Called only after the update was accepted, so that a rejected update changes nothing.</summary>
     public async ValueTask KeepAsync(CancellationToken cancellationToken)
     {
         if (own.Length > 0)
@@ -186,7 +186,7 @@ internal sealed class RoundWork(
         return change;
     }
 
-    /// <summary>What the training changed of the shared tensors.</summary>
+    /// <summary>Computes the change that training made to the shared tensors.</summary>
     private float[] Change(LocalUpdate told)
     {
         if (told.Examples < 1)
@@ -218,7 +218,7 @@ internal sealed class RoundWork(
             TensorPrimitives.Multiply(delta, (float)(privacy.Clip / norm), delta);
     }
 
-    /// <summary>The noise of local differential privacy, where the plan asks for it.</summary>
+    /// <summary>Adds local differential privacy noise if the plan requires it.</summary>
     private void AddNoise(float[] delta)
     {
         if (_plan.Privacy is not { Noise: > 0 } privacy)
@@ -236,7 +236,10 @@ internal sealed class RoundWork(
             delta[i] = (float)Math.ScaleB(values[i], -bits);
     }
 
-    /// <summary>What goes with the update. Under local differential privacy nothing that was computed from the examples, not even their number.</summary>
+    /// <summary>
+    /// Builds the update's metadata. Under local differential privacy it includes nothing derived from the examples, not even their
+    /// count.
+    /// </summary>
     private Dictionary<string, string> Describe(LocalUpdate told)
     {
         if (_plan.Privacy is { Noise: > 0 })

@@ -5,8 +5,8 @@ using OrleansMl.Updates.Secure;
 namespace OrleansMl.Client.Federated;
 
 /// <summary>
-/// A device's way through the steps of secure aggregation. Its secrets live as long as this: an app that is closed meanwhile drops out of the round,
-/// and nobody can make it tell what it told before.
+/// Runs the steps of secure aggregation on a device. Its secrets live only as long as this object: an app that closes drops out of
+/// the round, and cannot be made to repeat its earlier messages.
 /// </summary>
 internal sealed class SecureTurn(
     DeviceConnection connection,
@@ -19,7 +19,7 @@ internal sealed class SecureTurn(
     private readonly string? _group = task.Group;
 
     /// <summary>Masks the update, sends it, and helps to unmask the sum.</summary>
-    /// <exception cref="SecureFailedException">The device stopped: too few others are left to hide its update, or the server asks for what it must not have.</exception>
+    /// <exception cref="SecureFailedException">The device aborted: too few others remain to hide its update, or the server requested data that it must not have.</exception>
     public async Task<UpdateAnswer> SendAsync(
         RoundWork work,
         LocalUpdate told,

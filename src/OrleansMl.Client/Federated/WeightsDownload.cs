@@ -4,12 +4,15 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>Gets the weights of a device's rounds: none that it has already, and where the cluster offers it only what changed since the last ones.</summary>
-/// <param name="connection">To the cluster.</param>
-/// <param name="memory">Keeps the last file; null: nothing does.</param>
+/// <summary>
+/// Downloads the weights for a device's rounds. Skips weights that the device already has, and uses a delta if the cluster offers
+/// one.
+/// </summary>
+/// <param name="connection">The connection to the cluster.</param>
+/// <param name="memory">Stores the last file; null: it is not stored.</param>
 internal sealed class WeightsDownload(DeviceConnection connection, DeviceMemory? memory)
 {
-    /// <summary>The file with which a task begins, checked against its hash.</summary>
+    /// <summary>Gets a task's base weights file and verifies its hash.</summary>
     public async Task<byte[]> GetAsync(
         string task,
         string job,

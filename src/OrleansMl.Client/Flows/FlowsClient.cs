@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Flows;
 
-/// <summary>Flows: steps that run at their times, for new data, alerts and other flows.</summary>
+/// <summary>Manages flows: workflows triggered by schedules, new data, alerts and other flows.</summary>
 public sealed class FlowsClient
 {
     private const string Root = "api/v1/flows";
@@ -12,12 +12,12 @@ public sealed class FlowsClient
 
     internal FlowsClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Makes a flow or replaces it; the same document again changes nothing.</summary>
+    /// <summary>Creates or replaces a flow; saving the same document again has no effect.</summary>
     /// <param name="flow">Its name, at most 40 characters.</param>
     /// <param name="document">YAML.</param>
-    /// <param name="expected">When given: set only if this is its revision now; 0: there is none.</param>
-    /// <param name="cancellationToken">Ends the wait; it may have been set.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with places in the document, <c>conflict</c> for another revision; or no answer.</exception>
+    /// <param name="expected">If given, the document is saved only if this is its current revision (0: it does not exist).</param>
+    /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>conflict</c> for another revision; or no response.</exception>
     public Task<FlowSnapshot> SetAsync(
         string flow,
         string document,
@@ -31,8 +31,8 @@ public sealed class FlowsClient
             .PutAsync<FlowSnapshot>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>Checks a flow, and says what it would do and when; nothing is set.</summary>
-    /// <exception cref="OrleansMlException">The document is wrong; or no answer.</exception>
+    /// <summary>Validates a flow and reports what it would do and when, without saving it.</summary>
+    /// <exception cref="OrleansMlException">The document is invalid; or no response.</exception>
     public Task<FlowCheck> CheckAsync(
         string document,
         CancellationToken cancellationToken = default
@@ -45,29 +45,29 @@ public sealed class FlowsClient
             .PostAsync<FlowCheck>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>Flows, newest first.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Lists flows, newest first.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public IAsyncEnumerable<FlowSummary> ListAsync(
         int limit = int.MaxValue,
         CancellationToken cancellationToken = default
     ) => _transport.At(Root).ListAsync<FlowSummary>(limit, cancellationToken);
 
-    /// <summary>A flow: what it waits for, and what became of the last causes.</summary>
-    /// <exception cref="OrleansMlException">No such flow, or no answer.</exception>
+    /// <summary>Gets a flow with its triggers and the outcomes of the most recent ones.</summary>
+    /// <exception cref="OrleansMlException">No such flow, or no response.</exception>
     public Task<FlowSnapshot> GetAsync(
         string flow,
         CancellationToken cancellationToken = default
     ) => Path(flow).GetAsync<FlowSnapshot>(cancellationToken);
 
     /// <summary>Pauses a flow.</summary>
-    /// <exception cref="OrleansMlException">No such flow, or no answer.</exception>
+    /// <exception cref="OrleansMlException">No such flow, or no response.</exception>
     public Task<FlowSnapshot> PauseAsync(
         string flow,
         CancellationToken cancellationToken = default
     ) => Path(flow).Add("pause").PostAsync<FlowSnapshot>(cancellationToken);
 
-    /// <summary>Lets a paused flow go on.</summary>
-    /// <exception cref="OrleansMlException">No such flow, or no answer.</exception>
+    /// <summary>Resumes a paused flow.</summary>
+    /// <exception cref="OrleansMlException">No such flow, or no response.</exception>
     public Task<FlowSnapshot> ResumeAsync(
         string flow,
         CancellationToken cancellationToken = default
@@ -75,10 +75,10 @@ public sealed class FlowsClient
 
     /// <summary>Runs a flow now.</summary>
     /// <param name="flow">The flow.</param>
-    /// <param name="request">Other values, or a step to begin at; null: all of it.</param>
-    /// <param name="commandId">The same id is the same run; null: a new one.</param>
-    /// <param name="cancellationToken">Ends the wait; it may have begun.</param>
-    /// <exception cref="OrleansMlException">No such flow, or no answer.</exception>
+    /// <param name="request">Parameter overrides, or a step to start from; null: run the whole flow.</param>
+    /// <param name="commandId">An idempotency key: the same ID returns the same run; null: a new ID.</param>
+    /// <param name="cancellationToken">Cancels the wait; the run may have started.</param>
+    /// <exception cref="OrleansMlException">No such flow, or no response.</exception>
     public Task<ScheduleFiring> RunAsync(
         string flow,
         FlowRunRequest? request = null,
@@ -94,9 +94,9 @@ public sealed class FlowsClient
             : path.PostAsync<ScheduleFiring>(GatewayContent.Json(request), cancellationToken);
     }
 
-    /// <summary>Runs a flow for what was before it; what has run for one is not done again.</summary>
-    /// <returns>The work that does so.</returns>
-    /// <exception cref="OrleansMlException">There is nothing to run for, or no answer.</exception>
+    /// <summary>Backfills a flow over past dataset versions or schedule times, skipping those that already have a run.</summary>
+    /// <returns>The backfill task.</returns>
+    /// <exception cref="OrleansMlException">There is nothing to backfill, or no response.</exception>
     public Task<WorkSnapshot> BackfillAsync(
         string flow,
         FlowBackfill backfill,
@@ -106,8 +106,8 @@ public sealed class FlowsClient
             .Add("backfill")
             .PostAsync<WorkSnapshot>(GatewayContent.Json(backfill), cancellationToken);
 
-    /// <summary>Deletes a flow; its runs go on.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Deletes a flow; its runs continue.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public Task DeleteAsync(string flow, CancellationToken cancellationToken = default) =>
         Path(flow).DeleteAsync(cancellationToken);
 

@@ -3,9 +3,9 @@ namespace OrleansMl.Client.Models;
 /// <summary>A file of a model version.</summary>
 public enum ModelFile
 {
-    /// <summary>The ONNX graph that serves, preprocessing inside.</summary>
+    /// <summary>The ONNX graph used for serving, including preprocessing.</summary>
     Onnx = 0,
 
-    /// <summary>The weights that training goes on from, safetensors. Imported versions have none.</summary>
+    /// <summary>The weights from which training can continue, as safetensors. Imported versions have none.</summary>
     Weights = 1,
 }

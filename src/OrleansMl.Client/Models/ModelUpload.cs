@@ -2,14 +2,14 @@ using System.Text.Json;
 
 namespace OrleansMl.Client.Models;
 
-/// <summary>The body of an import: the ONNX file itself, or parts when more comes with it.</summary>
+/// <summary>The body of an import: the ONNX file itself, or multipart content if there are additional files.</summary>
 internal sealed class ModelUpload
 {
     private readonly (string Path, long Length)[] _files;
     private readonly ModelImportOptions _options;
     private readonly IProgress<long>? _sent;
 
-    /// <exception cref="FileNotFoundException">A file isn't there.</exception>
+    /// <exception cref="FileNotFoundException">A file does not exist.</exception>
     public ModelUpload(string path, ModelImportOptions options, IProgress<long>? sent)
     {
         _files =
@@ -27,7 +27,7 @@ internal sealed class ModelUpload
         }
     }
 
-    /// <summary>Makes the body, anew for every try.</summary>
+    /// <summary>Creates the body for each attempt.</summary>
     public HttpContent Body()
     {
         var total = 0L;

@@ -13,44 +13,44 @@ public sealed class ModelsClient
 
     internal ModelsClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Models, newest first.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Lists models, newest first.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public IAsyncEnumerable<ModelSummary> ListAsync(
         int limit = int.MaxValue,
         CancellationToken cancellationToken = default
     ) => _transport.At("api/v1/models").ListAsync<ModelSummary>(limit, cancellationToken);
 
-    /// <summary>A model's versions, newest first.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no answer.</exception>
+    /// <summary>Lists a model's versions, newest first.</summary>
+    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
     public IAsyncEnumerable<ModelVersionSummary> VersionsAsync(
         string model,
         int limit = int.MaxValue,
         CancellationToken cancellationToken = default
     ) => Path(model).Add("versions").ListAsync<ModelVersionSummary>(limit, cancellationToken);
 
-    /// <summary>A model: its newest version, aliases and their history.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no answer.</exception>
+    /// <summary>Gets a model with its newest version, aliases and alias history.</summary>
+    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
     public Task<ModelSnapshot> GetAsync(
         string model,
         CancellationToken cancellationToken = default
     ) => Path(model).GetAsync<ModelSnapshot>(cancellationToken);
 
-    /// <summary>A version: signature, lineage, scores.</summary>
+    /// <summary>Gets a version with its signature, lineage and scores.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="reference">A number, an alias or <c>latest</c>.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such version, or no answer.</exception>
+    /// <param name="reference">A version number, an alias or <c>latest</c>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
     public Task<ModelVersionSnapshot> GetVersionAsync(
         string model,
         string reference = "latest",
         CancellationToken cancellationToken = default
     ) => Version(model, reference).GetAsync<ModelVersionSnapshot>(cancellationToken);
 
-    /// <summary>What its versions can on the rows that each version of their dataset brought, newest first.</summary>
+    /// <summary>Gets the scores of a model's versions on the rows added by each version of their dataset, newest first.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="limit">The most versions, 1 to 200.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such model, or no answer.</exception>
+    /// <param name="limit">The maximum number of versions, 1 to 200.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
     public Task<ModelHistory> GetHistoryAsync(
         string model,
         int limit = 30,
@@ -61,11 +61,11 @@ public sealed class ModelsClient
     /// <param name="model">The model.</param>
     /// <param name="alias">The alias; it may be new.</param>
     /// <param name="version">The version's number.</param>
-    /// <param name="expected">When given: moved only if the alias points there now (0: nowhere).</param>
-    /// <param name="reason">Why, for the history.</param>
-    /// <param name="force">Moved even though a serving silo could not load the version.</param>
-    /// <param name="cancellationToken">Ends the wait; it may have been moved.</param>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when it doesn't point where expected; no such version, or no answer.</exception>
+    /// <param name="expected">If given, the alias moves only if it currently points to this version (0: it does not exist).</param>
+    /// <param name="reason">The reason, recorded in the history.</param>
+    /// <param name="force">Whether to move the alias even if a serving silo could not load the version.</param>
+    /// <param name="cancellationToken">Cancels the wait; the alias may have been moved.</param>
+    /// <exception cref="OrleansMlException"><c>conflict</c> if the alias does not point to the expected version; no such version, or no response.</exception>
     public Task<ModelSnapshot> MoveAliasAsync(
         string model,
         string alias,
@@ -92,7 +92,7 @@ public sealed class ModelsClient
             );
 
     /// <summary>Removes an alias.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when it doesn't point where expected; no such model, or no answer.</exception>
+    /// <exception cref="OrleansMlException"><c>conflict</c> if the alias does not point to the expected version; no such model, or no response.</exception>
     public Task<ModelSnapshot> RemoveAliasAsync(
         string model,
         string alias,
@@ -107,8 +107,8 @@ public sealed class ModelsClient
             .With("commandId", CommandId.New(_transport.Options.TimeProvider))
             .DeleteAsync<ModelSnapshot>(cancellationToken);
 
-    /// <summary>Says whether a model's versions need approval before they answer callers, and by whom.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no answer.</exception>
+    /// <summary>Sets whether a model's versions need approval before they are served, and who can approve them.</summary>
+    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
     public Task<ModelSnapshot> SetReviewAsync(
         string model,
         ReviewRules rules,
@@ -119,7 +119,7 @@ public sealed class ModelsClient
             .PutAsync<ModelSnapshot>(GatewayContent.Json(rules), cancellationToken);
 
     /// <summary>Proposes a version for the alias <c>champion</c>.</summary>
-    /// <exception cref="OrleansMlException">No such version, or no answer.</exception>
+    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
     public Task<ModelSnapshot> ProposeAsync(
         string model,
         string reference,
@@ -127,13 +127,13 @@ public sealed class ModelsClient
         CancellationToken cancellationToken = default
     ) => ReviewAsync(model, reference, "propose", new() { Reason = reason }, cancellationToken);
 
-    /// <summary>Approves a proposed version; it answers callers when this returns.</summary>
+    /// <summary>Approves a proposed version; it is being served when this returns.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="reference">A number, an alias or <c>latest</c>.</param>
-    /// <param name="reason">Why.</param>
-    /// <param name="keepsAlias">The alias <c>champion</c> stays where it is, for a canary or a flow to move.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when it is for somebody else to decide; it was not proposed, or no answer.</exception>
+    /// <param name="reference">A version number, an alias or <c>latest</c>.</param>
+    /// <param name="reason">The reason for the approval.</param>
+    /// <param name="keepsAlias">Whether to leave the alias <c>champion</c> unchanged, for a canary or a flow to move.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException"><c>conflict</c> if another reviewer must decide; the version was not proposed, or no response.</exception>
     public Task<ModelSnapshot> ApproveAsync(
         string model,
         string reference,
@@ -150,7 +150,7 @@ public sealed class ModelsClient
         );
 
     /// <summary>Declines a proposed version.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when it is for somebody else to decide; it was not proposed, or no answer.</exception>
+    /// <exception cref="OrleansMlException"><c>conflict</c> if another reviewer must decide; the version was not proposed, or no response.</exception>
     public Task<ModelSnapshot> DeclineAsync(
         string model,
         string reference,
@@ -158,14 +158,14 @@ public sealed class ModelsClient
         CancellationToken cancellationToken = default
     ) => ReviewAsync(model, reference, "decline", new() { Reason = reason }, cancellationToken);
 
-    /// <summary>Uploads a foreign ONNX file and registers it as a version; it was loaded and run once before this returns.</summary>
+    /// <summary>Uploads an external ONNX file and registers it as a version. The model is loaded and run once before this returns.</summary>
     /// <param name="model">The model; it may be new.</param>
     /// <param name="path">The file, streamed.</param>
     /// <param name="options">Labels, task, source, files with weights, a sample.</param>
-    /// <param name="sent">Told of the bytes sent so far.</param>
-    /// <param name="cancellationToken">Ends the upload; it may have been registered.</param>
-    /// <exception cref="FileNotFoundException">A file isn't there.</exception>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a file that isn't ONNX or can't be loaded; or no answer.</exception>
+    /// <param name="sent">Receives the number of bytes sent so far.</param>
+    /// <param name="cancellationToken">Cancels the upload; the version may have been registered.</param>
+    /// <exception cref="FileNotFoundException">A file does not exist.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a file that isn't ONNX or can't be loaded; or no response.</exception>
     public Task<ModelVersionSnapshot> ImportAsync(
         string model,
         string path,
@@ -193,14 +193,14 @@ public sealed class ModelsClient
         );
     }
 
-    /// <summary>Downloads a version's file. The target appears whole and checked against its SHA-256, or not at all.</summary>
+    /// <summary>Downloads a version's file. The target is written atomically, after its SHA-256 is verified.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="reference">A number, an alias or <c>latest</c>.</param>
-    /// <param name="file">Which file.</param>
-    /// <param name="path">Where it goes; an older file there is replaced.</param>
-    /// <param name="cancellationToken">Ends the download.</param>
+    /// <param name="reference">A version number, an alias or <c>latest</c>.</param>
+    /// <param name="file">The file to download.</param>
+    /// <param name="path">The target path; an existing file is replaced.</param>
+    /// <param name="cancellationToken">Cancels the download.</param>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException">No such version or file, or no answer, or other bytes than its hash says.</exception>
+    /// <exception cref="OrleansMlException">No such version or file, a checksum mismatch, or no response.</exception>
     /// <exception cref="IOException">The target can't be written.</exception>
     public Task<long> DownloadAsync(
         string model,
@@ -219,20 +219,20 @@ public sealed class ModelsClient
         return new FileDownload(_transport, call, path).RunAsync(cancellationToken);
     }
 
-    /// <summary>How a model is served.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no answer.</exception>
+    /// <summary>Gets a model's serving policy.</summary>
+    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
     public Task<ServingPolicySnapshot> GetServingAsync(
         string model,
         CancellationToken cancellationToken = default
     ) => Path(model).Add("serving").GetAsync<ServingPolicySnapshot>(cancellationToken);
 
-    /// <summary>Replaces how a model is served, whole; versions that it newly routes to are loaded on every serving silo first.</summary>
+    /// <summary>Replaces a model's entire serving policy. Newly routed versions are first loaded on every serving silo.</summary>
     /// <param name="model">The model.</param>
     /// <param name="policy">The new policy.</param>
-    /// <param name="expected">When given: changed only if the policy has this revision now.</param>
-    /// <param name="force">Changed even though a serving silo could not load a version.</param>
-    /// <param name="cancellationToken">Ends the wait; it may have been changed.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a wrong policy; <c>conflict</c> for another revision, or a silo that can't serve a version; no such model, or no answer.</exception>
+    /// <param name="expected">If given, the policy changes only if this is its current revision.</param>
+    /// <param name="force">Whether to change the policy even if a serving silo could not load a version.</param>
+    /// <param name="cancellationToken">Cancels the wait; the policy may have been changed.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> for an invalid policy; <c>conflict</c> for another revision, or a silo that can't serve a version; no such model, or no response.</exception>
     public Task<ServingPolicySnapshot> SetServingAsync(
         string model,
         ServingPolicy policy,
@@ -255,20 +255,20 @@ public sealed class ModelsClient
                 cancellationToken
             );
 
-    /// <summary>A model's traffic: figures by version, shadows, the canary, what was decided.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no answer.</exception>
+    /// <summary>Gets a model's traffic: statistics by version, shadows, the canary and past decisions.</summary>
+    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
     public Task<TrafficSnapshot> GetTrafficAsync(
         string model,
         CancellationToken cancellationToken = default
     ) => Path(model).Add("traffic").GetAsync<TrafficSnapshot>(cancellationToken);
 
-    /// <summary>Compares two versions by what was counted of them.</summary>
+    /// <summary>Compares two versions by their traffic statistics.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="baseline">The version compared with; null: the traffic's own.</param>
-    /// <param name="candidate">The version compared; null: the traffic's own.</param>
+    /// <param name="baseline">The baseline version; null: the one in the model's traffic.</param>
+    /// <param name="candidate">The candidate version; null: the one in the model's traffic.</param>
     /// <param name="confidence">0.5 to 0.9999.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such model, no such versions in its traffic, or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such model, no such versions in its traffic, or no response.</exception>
     public Task<VersionComparison> CompareTrafficAsync(
         string model,
         int? baseline = null,
@@ -284,7 +284,7 @@ public sealed class ModelsClient
             .GetAsync<VersionComparison>(cancellationToken);
 
     /// <summary>Advances, promotes or rolls back a model's canary.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when there is none or it has ended; no such model, or no answer.</exception>
+    /// <exception cref="OrleansMlException"><c>conflict</c> if there is no canary or it has ended; no such model, or no response.</exception>
     public Task<TrafficSnapshot> MoveCanaryAsync(
         string model,
         CanaryAction action,
@@ -305,8 +305,11 @@ public sealed class ModelsClient
                 cancellationToken
             );
 
-    /// <summary>Tells how predictions turned out, 1 to 1,000 at a time, each once by its id.</summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> when one is wrong: none was counted; <c>conflict</c> when the model's policy has no traffic section; or no answer.</exception>
+    /// <summary>Reports the outcomes of 1 to 1,000 predictions; each is counted once, by its ID.</summary>
+    /// <exception cref="OrleansMlException">
+    /// <c>invalid_input</c> if any item is invalid (none is counted); <c>conflict</c> if the model's policy has no traffic section; or no
+    /// response.
+    /// </exception>
     public Task<FeedbackResult> SendFeedbackAsync(
         string model,
         IReadOnlyList<OutcomeReport> outcomes,
@@ -319,15 +322,15 @@ public sealed class ModelsClient
                 cancellationToken
             );
 
-    /// <summary>Live statistics of a watched model's versions beside the training data's.</summary>
-    /// <exception cref="OrleansMlException">No such model, it is not watched, or no answer.</exception>
+    /// <summary>Gets live statistics of a monitored model's versions, compared with the training data.</summary>
+    /// <exception cref="OrleansMlException">No such model, the model is not monitored, or no response.</exception>
     public Task<WatchSnapshot> GetWatchAsync(
         string model,
         CancellationToken cancellationToken = default
     ) => Path(model).Add("watch").GetAsync<WatchSnapshot>(cancellationToken);
 
-    /// <summary>A model's alerts that stand and the last that were cleared, newest first.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no answer.</exception>
+    /// <summary>Gets a model's active and recently cleared alerts, newest first.</summary>
+    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
     public Task<IReadOnlyList<AlertSnapshot>> GetAlertsAsync(
         string model,
         CancellationToken cancellationToken = default

@@ -1,9 +1,12 @@
 namespace OrleansMl.Client.Serving;
 
-/// <summary>What a classifier says of one example.</summary>
+/// <summary>A classifier's prediction for one example.</summary>
 /// <param name="Label">The likeliest class.</param>
-/// <param name="Probability">Its probability, 0 to 1; NaN when the model gives labels alone.</param>
-/// <param name="Probabilities">Every class's, in the order of <see cref="ClassificationResponse.Labels"/>; empty when the model gives labels alone.</param>
+/// <param name="Probability">Its probability, 0 to 1; NaN if the model outputs only labels.</param>
+/// <param name="Probabilities">
+/// The probabilities of all classes, in the order of <see cref="ClassificationResponse.Labels"/>; empty if the model outputs only
+/// labels.
+/// </param>
 public sealed record ClassPrediction(
     string Label,
     float Probability,

@@ -1,10 +1,10 @@
 namespace OrleansMl.Client.Serving;
 
-/// <summary>A classifier's answers to a batch.</summary>
-/// <param name="Model">Its name.</param>
-/// <param name="Version">The version that answered.</param>
+/// <summary>A classifier's predictions for a batch.</summary>
+/// <param name="Model">The model's name.</param>
+/// <param name="Version">The version that served the request.</param>
 /// <param name="Labels">Class labels by index.</param>
-/// <param name="Predictions">One an example, in their order.</param>
+/// <param name="Predictions">One prediction per example, in input order.</param>
 public sealed record ClassificationResponse(
     string Model,
     int Version,

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>A model's answers to the rows of a file, while they come; dispose it to end the call.</summary>
+/// <summary>A stream of a model's predictions for the rows of a file. Dispose it to end the call.</summary>
 public sealed class FileAnswers : IDisposable
 {
     private const string ReadingHeader = "X-Table-Reading";
@@ -14,17 +14,19 @@ public sealed class FileAnswers : IDisposable
     private FileAnswers(HttpResponseMessage response, Stream content) =>
         (_response, Content) = (response, content);
 
-    /// <summary>The answers: CSV with the file's columns before them, or a JSON object a line. Reading throws where the answer is cut off.</summary>
+    /// <summary>
+    /// The predictions: CSV with the file's columns first, or one JSON object per line. Reading throws if the response is truncated.
+    /// </summary>
     public Stream Content { get; }
 
-    /// <summary>What was decided about the file (separator, decimal mark, …), sentences for people.</summary>
+    /// <summary>Human-readable notes on how the file was parsed (separator, decimal mark, …).</summary>
     public IReadOnlyList<string> Reading =>
         _response.Headers.TryGetValues(ReadingHeader, out var values)
             ? Uri.UnescapeDataString(string.Concat(values))
                 .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             : [];
 
-    /// <summary>How the rows got their features; null: the model uses no feature view.</summary>
+    /// <summary>How features were joined to the rows; null: the model uses no feature view.</summary>
     public FeatureJoinSummary? Features =>
         _response.Headers.TryGetValues(FeaturesHeader, out var values)
             ? JsonSerializer.Deserialize<FeatureJoinSummary>(

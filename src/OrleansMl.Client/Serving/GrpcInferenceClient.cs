@@ -7,7 +7,7 @@ using OrleansMl.Gateway.Serving.Grpc.Protocol;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Runs models over gRPC: single requests with all of <see cref="InferenceClient"/>'s care, and streams. Safe for threads.</summary>
+/// <summary>Runs models over gRPC: single requests with the resilience of <see cref="InferenceClient"/>, and streams. Thread-safe.</summary>
 public sealed class GrpcInferenceClient : IInferenceClient
 {
     private readonly InferenceClient _client;
@@ -36,15 +36,15 @@ public sealed class GrpcInferenceClient : IInferenceClient
     ) => _client.DescribeAsync(model, options, cancellationToken);
 
     /// <summary>
-    /// Sends requests as they come on one call and gives their answers in the requests' order. The gateway runs several side by side and
-    /// reads no further while too many are under way, which holds <paramref name="requests"/> back. A stream is of one gateway: when that
-    /// dies, it ends with an exception, and what was not answered may be sent again.
+    /// Streams requests over one call and returns the responses in request order. The gateway runs several concurrently and stops reading
+    /// while too many are in flight, which applies backpressure to <paramref name="requests"/>. A stream uses one gateway: if that fails,
+    /// the stream throws, and requests without a response can be resent.
     /// </summary>
     /// <param name="model">The model's name.</param>
-    /// <param name="requests">The requests; each one's memory must not change until its answer came.</param>
-    /// <param name="options">Version, key, and the most time for the whole stream: none by default.</param>
-    /// <param name="cancellationToken">Ends the stream.</param>
-    /// <exception cref="OrleansMlException">The stream could not be opened, or broke. A wrong request has its own answer instead.</exception>
+    /// <param name="requests">The requests; the memory of each must not change until its response arrives.</param>
+    /// <param name="options">The version, the key and the timeout for the whole stream (none by default).</param>
+    /// <param name="cancellationToken">Cancels the stream.</param>
+    /// <exception cref="OrleansMlException">The stream could not be opened, or broke. An invalid request gets an error response instead.</exception>
     public async IAsyncEnumerable<InferenceStreamAnswer> StreamAsync(
         string model,
         IAsyncEnumerable<InferenceRequest> requests,

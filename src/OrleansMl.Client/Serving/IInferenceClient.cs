@@ -4,19 +4,19 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Client.Serving;
 
 /// <summary>
-/// Runs models. The same call gives the same answer and fails with the same exceptions whether it goes over HTTP, over gRPC or, in or
-/// beside the cluster, through a grain. Safe for threads.
+/// Runs models. A call returns the same response and throws the same exceptions over HTTP, over gRPC, or through a grain (from a silo
+/// or an Orleans client). Thread-safe.
 /// </summary>
 public interface IInferenceClient : IDisposable
 {
     /// <summary>Runs a model on tensors.</summary>
     /// <param name="model">The model's name.</param>
     /// <param name="request">The tensors, as the model's signature names them. Their memory must not change until the call is done.</param>
-    /// <param name="options">What is asked of this call; null: <see cref="InferenceCallOptions.Default"/>.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
-    /// <returns>The answer. <see cref="InferenceResponse.Release"/> gives its memory back to a pool; not to call it is safe.</returns>
-    /// <exception cref="InvalidInputException">The model's name, a version or the time limit can't be one.</exception>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> when a tensor is wrong; no such model or version, a full queue, or no answer in time.</exception>
+    /// <param name="options">The call's options; null: <see cref="InferenceCallOptions.Default"/>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The response. Calling <see cref="InferenceResponse.Release"/> returns its memory to a pool, and is optional.</returns>
+    /// <exception cref="InvalidInputException">The model name, version or timeout is invalid.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> when a tensor is wrong; no such model or version, a full queue, or no response in time.</exception>
     Task<InferenceResponse> InferAsync(
         string model,
         InferenceRequest request,
@@ -24,11 +24,11 @@ public interface IInferenceClient : IDisposable
         CancellationToken cancellationToken = default
     );
 
-    /// <summary>What the version that would answer takes and gives.</summary>
+    /// <summary>Gets the inputs and outputs of the version that would serve a request.</summary>
     /// <param name="model">The model's name.</param>
-    /// <param name="options">Which version; null: the one that calls without a version go to.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
-    /// <exception cref="OrleansMlException">No such model or version, or no answer in time.</exception>
+    /// <param name="options">Selects the version; null: the one that serves calls without a version.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="OrleansMlException">No such model or version, or no response in time.</exception>
     Task<ModelDescription> DescribeAsync(
         string model,
         InferenceCallOptions? options = null,

@@ -1,12 +1,12 @@
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Images to classify: pixels of 8 bits, in the order image, height, width, channel, as the model's signature says.</summary>
+/// <summary>Images to classify: 8-bit pixels in the order image, height, width, channel, matching the model's signature.</summary>
 public readonly struct ImageBatch
 {
-    /// <summary>A batch of images that lie one after the other.</summary>
+    /// <summary>Creates a batch from contiguous images.</summary>
     /// <param name="pixels">All pixels; the memory must not change until the call is done.</param>
-    /// <param name="count">How many images, 1 or more; it divides the number of pixels.</param>
-    /// <exception cref="ArgumentException">The pixels can't be shared out evenly.</exception>
+    /// <param name="count">The number of images, at least 1; it must divide the number of pixels.</param>
+    /// <exception cref="ArgumentException">The pixels cannot be divided evenly among the images.</exception>
     public ImageBatch(ReadOnlyMemory<byte> pixels, int count)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
@@ -22,10 +22,10 @@ public readonly struct ImageBatch
     /// <summary>All pixels.</summary>
     public ReadOnlyMemory<byte> Pixels { get; }
 
-    /// <summary>How many images.</summary>
+    /// <summary>The number of images.</summary>
     public int Count { get; }
 
-    /// <summary>A batch of images of one size; copies them.</summary>
+    /// <summary>Creates a batch by copying images of equal size.</summary>
     /// <exception cref="ArgumentException">There are none, or their sizes differ.</exception>
     public static ImageBatch Of(params IReadOnlyList<ReadOnlyMemory<byte>> images)
     {

@@ -1,20 +1,27 @@
 namespace OrleansMl.Client.Serving;
 
-/// <summary>What is asked of one call beside its tensors.</summary>
+/// <summary>Options for one inference call.</summary>
 public sealed record InferenceCallOptions
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>The default options.</summary>
     public static InferenceCallOptions Default { get; } = new();
 
-    /// <summary>A version's number, an alias or <c>latest</c>. Default: none, the model's traffic decides, else the alias <c>champion</c>, else the newest.</summary>
+    /// <summary>
+    /// A version number, an alias or <c>latest</c>. Default: none; the model's traffic policy decides, falling back to the alias
+    /// <c>champion</c>, then the newest version.
+    /// </summary>
     public string? Reference { get; init; }
 
-    /// <summary>Keeps a caller on one version of a split: for example a user's id, at most 200 characters. Default: none.</summary>
+    /// <summary>
+    /// A routing key that keeps a caller on one version of a traffic split, such as a user ID; at most 200 characters. Default: none.
+    /// </summary>
     public string? Key { get; init; }
 
-    /// <summary>The most time for the call, all its tries included. Default: the client's. What is left of it goes along with each try.</summary>
+    /// <summary>The timeout for the call, including all attempts. Default: the client's. The remaining time is sent with each attempt.</summary>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>Whether a second try may be sent beside a slow one, where the client hedges. Default: yes; requests of a sequence never are.</summary>
+    /// <summary>
+    /// Whether a slow request may be hedged, if the client has hedging enabled. Default: true; requests of a sequence are never hedged.
+    /// </summary>
     public bool Hedge { get; init; } = true;
 }

@@ -9,8 +9,8 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Client.Serving;
 
 /// <summary>
-/// Runs models over HTTP, gRPC or grains, with deadlines, retries, hedging and a circuit for each endpoint. Make one and share it: it is safe
-/// for threads and pools its connections.
+/// Runs models over HTTP, gRPC or grains, with deadlines, retries, hedging and a circuit breaker per endpoint. Create one instance
+/// and share it: it is thread-safe and pools its connections.
 /// </summary>
 /// <example>
 /// <code>
@@ -37,7 +37,7 @@ public sealed class InferenceClient : IInferenceClient
         _tries = new InferenceTries(transport, endpoints, options);
     }
 
-    /// <summary>A client over HTTP, tensors in binary.</summary>
+    /// <summary>Creates an HTTP client with binary tensors.</summary>
     /// <exception cref="InvalidInputException">An option is out of range; the message names it.</exception>
     public static InferenceClient OverHttp(OrleansMlClientOptions options)
     {
@@ -51,7 +51,7 @@ public sealed class InferenceClient : IInferenceClient
         );
     }
 
-    /// <summary>A client over gRPC; the endpoints are the gateways' gRPC addresses.</summary>
+    /// <summary>Creates a gRPC client; the endpoints are the gateways' gRPC addresses.</summary>
     /// <exception cref="InvalidInputException">An option is out of range; the message names it.</exception>
     public static GrpcInferenceClient OverGrpc(OrleansMlClientOptions options)
     {
@@ -67,8 +67,8 @@ public sealed class InferenceClient : IInferenceClient
     }
 
     /// <summary>
-    /// A client over grains, for code in a silo and for Orleans clients. Orleans chooses the silo: endpoints, keys, hedging and circuits of
-    /// the options don't apply.
+    /// Creates a client that calls grains, for code in a silo and for Orleans clients. Orleans chooses the silo, so the endpoint, key,
+    /// hedging and circuit breaker options do not apply.
     /// </summary>
     /// <param name="grains">A silo's <see cref="IGrainFactory"/>, or an Orleans client. Not disposed here.</param>
     /// <param name="options">Limits and retries; null: the defaults.</param>
@@ -92,7 +92,7 @@ public sealed class InferenceClient : IInferenceClient
         );
     }
 
-    /// <summary>A client over HTTP beside other calls to the same endpoints, whose list it shares.</summary>
+    /// <summary>Creates an HTTP client that shares its endpoint list with other calls.</summary>
     internal static InferenceClient OverHttp(
         OrleansMlClientOptions options,
         EndpointDirectory endpoints

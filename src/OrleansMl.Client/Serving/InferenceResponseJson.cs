@@ -6,13 +6,13 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Reads answers of the Open Inference Protocol, data flat or nested. Null, which stands for a number that isn't finite, becomes NaN.</summary>
+/// <summary>Reads Open Inference Protocol responses with flat or nested data. Null denotes a non-finite number and becomes NaN.</summary>
 internal static class InferenceResponseJson
 {
     private static readonly TextValue Text = new();
 
-    /// <summary>Reads an answer.</summary>
-    /// <exception cref="FormatException">It isn't one; the message says where.</exception>
+    /// <summary>Reads a response.</summary>
+    /// <exception cref="FormatException">The response is malformed; the message says where.</exception>
     public static InferenceResponse Read(ReadOnlyMemory<byte> utf8)
     {
         try
@@ -53,8 +53,8 @@ internal static class InferenceResponseJson
         return ReadTensor(name, datatype, shape, tensor.GetProperty("data"));
     }
 
-    /// <summary>Reads a tensor of which the elements are this JSON, flat or nested.</summary>
-    /// <exception cref="FormatException">They are other than its datatype and shape say.</exception>
+    /// <summary>Reads a tensor from flat or nested JSON elements.</summary>
+    /// <exception cref="FormatException">The elements do not match the datatype and shape.</exception>
     public static InferenceTensor ReadTensor(
         string name,
         string datatype,

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>The answer to one request of a stream: a response or an error, after which the stream goes on.</summary>
+/// <summary>The result of one request in a stream: a response or an error. The stream continues after an error.</summary>
 /// <param name="Response">The response; null when the request failed.</param>
-/// <param name="Error">What was wrong with the request; null when it went well.</param>
+/// <param name="Error">The request's error; null if it succeeded.</param>
 public sealed record InferenceStreamAnswer(InferenceResponse? Response, OrleansMlException? Error);

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Long-running inference: batch scoring of data sets, and requests that take minutes.</summary>
+/// <summary>Long-running inference: batch scoring of datasets, and requests that take minutes.</summary>
 public sealed class JobsClient
 {
     private const string Root = "api/v1/jobs";
@@ -10,11 +10,11 @@ public sealed class JobsClient
 
     internal JobsClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Submits the scoring of a data set; it is durable when this returns.</summary>
+    /// <summary>Submits a job that scores a dataset; it is durable when this returns.</summary>
     /// <param name="document">YAML or JSON: model, dataset, split, keep, prefix, output.</param>
-    /// <param name="jobId">The job's id: the same id with the same ask is the same job. Default: a new one, kept through all tries.</param>
-    /// <param name="cancellationToken">Ends the wait; the job may have been accepted.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with places in the document, <c>invalid_input</c> where the rows don't fit the model, <c>conflict</c> for an id taken by another ask; or no answer.</exception>
+    /// <param name="jobId">The job's id: the same ID with the same request returns the same job. Default: a new ID, reused for all attempts.</param>
+    /// <param name="cancellationToken">Cancels the wait; the job may have been accepted.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> where the rows don't fit the model, <c>conflict</c> for an id taken by a different request; or no response.</exception>
     public Task<InferenceJobSnapshot> SubmitAsync(
         string document,
         string? jobId = null,
@@ -28,14 +28,14 @@ public sealed class JobsClient
             .PostAsync<InferenceJobSnapshot>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>Submits a request of the Open Inference Protocol, to be answered in the background; it is durable when this returns.</summary>
+    /// <summary>Submits an Open Inference Protocol request to run in the background; it is durable when this returns.</summary>
     /// <param name="model">The model.</param>
     /// <param name="request">The request's JSON, UTF-8.</param>
-    /// <param name="reference">A version's number, an alias or <c>latest</c>; it is resolved now.</param>
-    /// <param name="keepFor">How long the answer is kept after the job's end.</param>
-    /// <param name="jobId">The job's id. Default: a new one, kept through all tries.</param>
-    /// <param name="cancellationToken">Ends the wait; the job may have been accepted.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> where the tensors don't fit the model; no such model; or no answer.</exception>
+    /// <param name="reference">A version number, an alias or <c>latest</c>; it is resolved now.</param>
+    /// <param name="keepFor">How long the response is kept after the job ends.</param>
+    /// <param name="jobId">The job's id. Default: a new ID, reused for all attempts.</param>
+    /// <param name="cancellationToken">Cancels the wait; the job may have been accepted.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> where the tensors don't fit the model; no such model; or no response.</exception>
     public Task<InferenceJobSnapshot> SubmitRequestAsync(
         string model,
         ReadOnlyMemory<byte> request,
@@ -52,22 +52,22 @@ public sealed class JobsClient
             .With("jobId", jobId ?? NewId())
             .PostAsync<InferenceJobSnapshot>(GatewayContent.JsonBytes(request), cancellationToken);
 
-    /// <summary>Jobs, newest first.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Lists jobs, newest first.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public IAsyncEnumerable<InferenceJobSummary> ListAsync(
         int limit = int.MaxValue,
         CancellationToken cancellationToken = default
     ) => _transport.At(Root).ListAsync<InferenceJobSummary>(limit, cancellationToken);
 
-    /// <summary>A job.</summary>
-    /// <exception cref="OrleansMlException">No such job, or no answer.</exception>
+    /// <summary>Gets a job.</summary>
+    /// <exception cref="OrleansMlException">No such job, or no response.</exception>
     public Task<InferenceJobSnapshot> GetAsync(
         string job,
         CancellationToken cancellationToken = default
     ) => Path(job).GetAsync<InferenceJobSnapshot>(cancellationToken);
 
-    /// <summary>A job as it goes on: as it is first, as it ended last.</summary>
-    /// <exception cref="OrleansMlException">No such job, or no answer.</exception>
+    /// <summary>Streams a job's states, from the current to the final one.</summary>
+    /// <exception cref="OrleansMlException">No such job, or no response.</exception>
     public IAsyncEnumerable<InferenceJobSnapshot> WatchAsync(
         string job,
         CancellationToken cancellationToken = default
@@ -79,16 +79,16 @@ public sealed class JobsClient
                 cancellationToken
             );
 
-    /// <summary>Asks a job to stop; one that has ended stays as it is.</summary>
-    /// <exception cref="OrleansMlException">No such job, or no answer.</exception>
+    /// <summary>Requests cancellation of a job. Has no effect on a finished job.</summary>
+    /// <exception cref="OrleansMlException">No such job, or no response.</exception>
     public Task<InferenceJobSnapshot> CancelAsync(
         string job,
         CancellationToken cancellationToken = default
     ) => Path(job).Add("cancel").PostAsync<InferenceJobSnapshot>(cancellationToken);
 
-    /// <summary>The answer to a job's request, as the Open Inference Protocol's JSON, into a file that appears whole or not at all.</summary>
+    /// <summary>Saves a job's response as Open Inference Protocol JSON. The file is written atomically.</summary>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException">No such job, or it has no result; or no answer.</exception>
+    /// <exception cref="OrleansMlException">No such job, or it has no result; or no response.</exception>
     public async Task<long> SaveResultAsync(
         string job,
         string path,
@@ -109,13 +109,13 @@ public sealed class JobsClient
         return new FileInfo(path).Length;
     }
 
-    /// <summary>Downloads a part of a scored data set, Parquet, checked against its SHA-256.</summary>
+    /// <summary>Downloads one Parquet part of a scored dataset and verifies its SHA-256.</summary>
     /// <param name="job">The job.</param>
     /// <param name="part">Its number, from 0, in the rows' order.</param>
-    /// <param name="path">Where it goes.</param>
-    /// <param name="cancellationToken">Ends the download.</param>
+    /// <param name="path">The target path.</param>
+    /// <param name="cancellationToken">Cancels the download.</param>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException">No such job or part, or no answer.</exception>
+    /// <exception cref="OrleansMlException">No such job or part, or no response.</exception>
     public Task<long> DownloadPartAsync(
         string job,
         int part,

@@ -8,7 +8,7 @@ using OrleansMl.Contracts.Serving.Explanations;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Predictions of one model. Safe for threads; keep it to save the look-up of the model's signature.</summary>
+/// <summary>Requests predictions from one model. Thread-safe; reuse the instance to avoid fetching the model's signature again.</summary>
 public sealed class ModelClient
 {
     private readonly GatewayTransport _transport;
@@ -37,15 +37,15 @@ public sealed class ModelClient
     /// <summary>The model's name.</summary>
     public string Name { get; }
 
-    /// <summary>A version's number, an alias or <c>latest</c>; null: the alias <c>champion</c> where it exists, else the newest.</summary>
+    /// <summary>A version number, an alias or <c>latest</c>; null: the alias <c>champion</c> where it exists, else the newest.</summary>
     public string? Reference { get; }
 
     /// <summary>Runs the model on tensors, as its signature names them.</summary>
     /// <param name="inputs">All the model's inputs; the first dimension is the batch.</param>
     /// <param name="outputs">Names of the outputs wanted; none means all.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="InvalidInputException">The model's name or version can't be one.</exception>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> when a name, type or shape is wrong; no such model, a full queue, or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidInputException">The model name or version is invalid.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> when a name, type or shape is wrong; no such model, a full queue, or no response.</exception>
     public Task<InferenceResponse> PredictAsync(
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<string>? outputs = null,
@@ -61,10 +61,10 @@ public sealed class ModelClient
         );
     }
 
-    /// <summary>Classifies images. The model has one input, of type UINT8; pixels go as they are.</summary>
-    /// <exception cref="InvalidInputException">The model's input isn't an image, or the images have another number of pixels than it takes.</exception>
+    /// <summary>Classifies images. The model must have one input, of type UINT8; pixels are sent unchanged.</summary>
+    /// <exception cref="InvalidInputException">The model's input is not an image, or the images have the wrong number of pixels.</exception>
     /// <exception cref="InvalidOperationException">The model is not a classifier.</exception>
-    /// <exception cref="OrleansMlException">No such model, a full queue, or no answer.</exception>
+    /// <exception cref="OrleansMlException">No such model, a full queue, or no response.</exception>
     public async Task<ClassificationResponse> PredictAsync(
         ImageBatch images,
         CancellationToken cancellationToken = default
@@ -97,8 +97,11 @@ public sealed class ModelClient
         );
     }
 
-    /// <summary>Predicts from named features, one dictionary an example: a value a feature of the model (number, text, truth value, array of numbers).</summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> when a feature is missing, unknown or of a wrong type; no such model, a full queue, or no answer.</exception>
+    /// <summary>
+    /// Predicts from named features: one dictionary per example, with one value per model feature (a number, string, boolean or array of
+    /// numbers).
+    /// </summary>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> when a feature is missing, unknown or of a wrong type; no such model, a full queue, or no response.</exception>
     public Task<PredictionResponse> PredictAsync(
         IReadOnlyList<IReadOnlyDictionary<string, object?>> instances,
         CancellationToken cancellationToken = default
@@ -114,10 +117,10 @@ public sealed class ModelClient
     }
 
     /// <summary>
-    /// Predicts and explains: each prediction's outputs have, beside the model's, <c>explanation_FEATURE</c> (what the feature, element
-    /// or patch contributes), <c>explanation_value</c>, <c>explanation_base</c> and <c>explanation_target</c>.
+    /// Predicts and explains. In addition to the model's outputs, each prediction has <c>explanation_FEATURE</c> (the contribution of the
+    /// feature, element or patch), <c>explanation_value</c>, <c>explanation_base</c> and <c>explanation_target</c>.
     /// </summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> also when the explanation is asked wrongly or would cost too much.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> also if the explanation request is invalid or too expensive.</exception>
     public Task<PredictionResponse> ExplainAsync(
         IReadOnlyList<IReadOnlyDictionary<string, object?>> instances,
         ExplanationRequest explain,
@@ -134,13 +137,13 @@ public sealed class ModelClient
             );
     }
 
-    /// <summary>Predicts for the rows of a file, in any format that can be imported; file and answers are streamed, whatever their size.</summary>
-    /// <param name="open">Opens the file, anew for every try.</param>
+    /// <summary>Predicts the rows of a file in any importable format. The file and the predictions are streamed, whatever their size.</summary>
+    /// <param name="open">Opens the file; called for each attempt.</param>
     /// <param name="name">Its name, for messages.</param>
-    /// <param name="options">How the file is to be read, in place of what is found out about it.</param>
-    /// <param name="asLines">A JSON object a row, in place of CSV.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> when the file lacks a column of the model or can't be read; no such model, or no answer.</exception>
+    /// <param name="options">Parsing options that override the detected ones.</param>
+    /// <param name="asLines">Whether to return one JSON object per row instead of CSV.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> when the file lacks a column of the model or can't be read; no such model, or no response.</exception>
     public async Task<FileAnswers> PredictFileAsync(
         Func<Stream> open,
         string name,
@@ -187,7 +190,7 @@ public sealed class ModelClient
     /// <param name="dataset">The dataset's name.</param>
     /// <param name="version">Its version; null: the latest.</param>
     /// <param name="split"><c>train</c>, <c>validation</c> or <c>test</c>; null: all rows.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="OrleansMlException"><c>invalid_input</c> when the dataset lacks a column of the model; no such model or dataset, or no response.</exception>
     public async Task<FileAnswers> PredictDatasetAsync(
         string dataset,
@@ -215,7 +218,7 @@ public sealed class ModelClient
     }
 
     /// <summary>Predicts one example from named features.</summary>
-    /// <exception cref="OrleansMlException">As for several.</exception>
+    /// <exception cref="OrleansMlException">The same errors as the overload for several examples.</exception>
     public async Task<Prediction> PredictAsync(
         IReadOnlyDictionary<string, object?> instance,
         CancellationToken cancellationToken = default
@@ -231,8 +234,8 @@ public sealed class ModelClient
             );
     }
 
-    /// <summary>What the version that answers now takes and gives.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no answer.</exception>
+    /// <summary>Gets the signature of the version currently being served.</summary>
+    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
     public Task<ModelSignature> GetSignatureAsync(CancellationToken cancellationToken = default) =>
         LoadSignatureAsync(cancellationToken);
 

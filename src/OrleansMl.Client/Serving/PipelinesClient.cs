@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Pipelines of several models. They are called as models are: <see cref="OrleansMlClient.Model"/>.</summary>
+/// <summary>Manages pipelines of several models. Call a pipeline like a model, with <see cref="OrleansMlClient.Model"/>.</summary>
 public sealed class PipelinesClient
 {
     private const string Root = "api/v1/pipelines";
@@ -10,20 +10,20 @@ public sealed class PipelinesClient
 
     internal PipelinesClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Pipelines, newest first.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Lists pipelines, newest first.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public IAsyncEnumerable<ModelSummary> ListAsync(
         int limit = int.MaxValue,
         CancellationToken cancellationToken = default
     ) => _transport.At(Root).ListAsync<ModelSummary>(limit, cancellationToken);
 
-    /// <summary>Saves a pipeline as its next version, once it fits the models that it names.</summary>
-    /// <param name="pipeline">Its name; it may be new, and no model's.</param>
+    /// <summary>Validates a pipeline against the models that it names, and saves it as the next version.</summary>
+    /// <param name="pipeline">The pipeline's name; it may be new, and must not be a model's name.</param>
     /// <param name="document">YAML or JSON, at most 64 KiB.</param>
-    /// <param name="expected">When given: saved only if this is the newest version now; 0: there is none.</param>
-    /// <param name="commandId">The same id gets the first answer again. Default: a new one, kept through all tries.</param>
-    /// <param name="cancellationToken">Ends the wait; it may have been saved.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with places in the document, <c>conflict</c> when the name is a model's or another version is the newest; or no answer.</exception>
+    /// <param name="expected">If given, the pipeline is saved only if this is its newest version (0: it does not exist).</param>
+    /// <param name="commandId">A retry with the same ID gets the original response. Default: a new ID, reused for all attempts.</param>
+    /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>conflict</c> when the name is a model's or another version is the newest; or no response.</exception>
     public Task<ModelVersionSnapshot> SaveAsync(
         string pipeline,
         string document,
@@ -42,8 +42,8 @@ public sealed class PipelinesClient
     }
 
     /// <summary>Checks a pipeline against the models that it names; nothing is saved.</summary>
-    /// <returns>What it would take and give.</returns>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with places in the document; or no answer.</exception>
+    /// <returns>The pipeline's inputs and outputs.</returns>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document; or no response.</exception>
     public Task<ModelSignature> ValidateAsync(
         string document,
         CancellationToken cancellationToken = default
@@ -56,11 +56,11 @@ public sealed class PipelinesClient
             .PostAsync<ModelSignature>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>A pipeline's version with its document.</summary>
+    /// <summary>Gets a pipeline version with its document.</summary>
     /// <param name="pipeline">The pipeline.</param>
-    /// <param name="reference">A number, an alias or <c>latest</c>. Default: the alias <c>champion</c> where it exists, else the newest.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such pipeline, or no answer.</exception>
+    /// <param name="reference">A version number, an alias or <c>latest</c>. Default: the alias <c>champion</c> where it exists, else the newest.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such pipeline, or no response.</exception>
     public Task<ModelVersionSnapshot> GetAsync(
         string pipeline,
         string? reference = null,

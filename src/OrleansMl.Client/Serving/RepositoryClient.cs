@@ -5,17 +5,17 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>What is loaded, and what it did: the Open Inference Protocol's repository and statistics.</summary>
+/// <summary>Loads and unloads model versions and reads their statistics, through the Open Inference Protocol.</summary>
 public sealed class RepositoryClient
 {
     private readonly GatewayTransport _transport;
 
     internal RepositoryClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>All versions with their states.</summary>
-    /// <param name="readyOnly">Only those that are ready.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Lists all versions with their states.</summary>
+    /// <param name="readyOnly">Whether to list only ready versions.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public Task<IReadOnlyList<RepositoryEntry>> IndexAsync(
         bool readyOnly = false,
         CancellationToken cancellationToken = default
@@ -29,31 +29,31 @@ public sealed class RepositoryClient
 
     /// <summary>Loads a version on every serving silo.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="reference">A number, an alias or <c>latest</c>; null: the served version.</param>
-    /// <param name="cancellationToken">Ends the wait; it may be loaded.</param>
-    /// <exception cref="OrleansMlException">No such version; <c>unavailable</c> when it can't be loaded; or no answer.</exception>
+    /// <param name="reference">A version number, an alias or <c>latest</c>; null: the served version.</param>
+    /// <param name="cancellationToken">Cancels the wait; the version may have been loaded.</param>
+    /// <exception cref="OrleansMlException">No such version; <c>unavailable</c> when it can't be loaded; or no response.</exception>
     public Task LoadAsync(
         string model,
         string? reference = null,
         CancellationToken cancellationToken = default
     ) => ChangeAsync(model, "load", reference, cancellationToken);
 
-    /// <summary>Lets a version go; it is refused until it is loaded again.</summary>
+    /// <summary>Unloads a version; requests for it are rejected until it is loaded again.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="reference">A number, an alias or <c>latest</c>; null: the served version.</param>
-    /// <param name="cancellationToken">Ends the wait; it may be unloaded.</param>
-    /// <exception cref="OrleansMlException">No such version, or no answer.</exception>
+    /// <param name="reference">A version number, an alias or <c>latest</c>; null: the served version.</param>
+    /// <param name="cancellationToken">Cancels the wait; the version may have been unloaded.</param>
+    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
     public Task UnloadAsync(
         string model,
         string? reference = null,
         CancellationToken cancellationToken = default
     ) => ChangeAsync(model, "unload", reference, cancellationToken);
 
-    /// <summary>What versions did since the silos started, summed over them.</summary>
+    /// <summary>Gets statistics per version since the silos started, summed across silos.</summary>
     /// <param name="model">The model; null: all that were called.</param>
-    /// <param name="reference">A number, an alias or <c>latest</c>; null: all the model's versions that were called.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such model or version, or no answer.</exception>
+    /// <param name="reference">A version number, an alias or <c>latest</c>; null: all the model's versions that were called.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such model or version, or no response.</exception>
     public async Task<IReadOnlyList<VersionStatistics>> StatisticsAsync(
         string? model = null,
         string? reference = null,

@@ -10,12 +10,12 @@ public sealed class SchedulesClient
 
     internal SchedulesClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Makes a schedule or replaces it; the same document again changes nothing.</summary>
+    /// <summary>Creates or replaces a schedule; saving the same document again has no effect.</summary>
     /// <param name="schedule">Its name, at most 70 characters.</param>
     /// <param name="document">YAML or JSON: cron, time_zone, batch, overlap, misfire and more.</param>
-    /// <param name="expected">When given: set only if this is its revision now; 0: there is none.</param>
-    /// <param name="cancellationToken">Ends the wait; it may have been set.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with places in the document, <c>invalid_input</c> where the times are wrong or the batch can't be run, <c>conflict</c> for another revision; or no answer.</exception>
+    /// <param name="expected">If given, the document is saved only if this is its current revision (0: it does not exist).</param>
+    /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> where the times are invalid or the batch can't be run, <c>conflict</c> for another revision; or no response.</exception>
     public Task<BatchScheduleSnapshot> SetAsync(
         string schedule,
         string document,
@@ -29,11 +29,11 @@ public sealed class SchedulesClient
             .PutAsync<BatchScheduleSnapshot>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>Checks a schedule and says when it would fire; nothing is set.</summary>
+    /// <summary>Validates a schedule and previews its firing times, without saving it.</summary>
     /// <param name="document">YAML or JSON.</param>
-    /// <param name="count">Firings to tell, 1 to 100.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">The document, its times or its batch is wrong; or no answer.</exception>
+    /// <param name="count">The number of firings to preview, 1 to 100.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">The document, its times or its batch is invalid; or no response.</exception>
     public Task<SchedulePreview> ValidateAsync(
         string document,
         int count = 10,
@@ -48,25 +48,25 @@ public sealed class SchedulesClient
             .PostAsync<SchedulePreview>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>Schedules, newest first.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Lists schedules, newest first.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public IAsyncEnumerable<BatchScheduleSummary> ListAsync(
         int limit = int.MaxValue,
         CancellationToken cancellationToken = default
     ) => _transport.At(Root).ListAsync<BatchScheduleSummary>(limit, cancellationToken);
 
-    /// <summary>A schedule: its next firings, and what became of the last ones.</summary>
-    /// <exception cref="OrleansMlException">No such schedule, or no answer.</exception>
+    /// <summary>Gets a schedule with its next firings and the outcomes of recent ones.</summary>
+    /// <exception cref="OrleansMlException">No such schedule, or no response.</exception>
     public Task<BatchScheduleSnapshot> GetAsync(
         string schedule,
         CancellationToken cancellationToken = default
     ) => Path(schedule).GetAsync<BatchScheduleSnapshot>(cancellationToken);
 
-    /// <summary>When its next firings are due.</summary>
+    /// <summary>Gets a schedule's next firing times.</summary>
     /// <param name="schedule">The schedule.</param>
-    /// <param name="count">How many, 1 to 100.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such schedule, or no answer.</exception>
+    /// <param name="count">The number of firings, 1 to 100.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such schedule, or no response.</exception>
     public Task<SchedulePreview> NextAsync(
         string schedule,
         int count = 10,
@@ -78,24 +78,24 @@ public sealed class SchedulesClient
             .GetAsync<SchedulePreview>(cancellationToken);
 
     /// <summary>Pauses a schedule.</summary>
-    /// <exception cref="OrleansMlException">No such schedule, or no answer.</exception>
+    /// <exception cref="OrleansMlException">No such schedule, or no response.</exception>
     public Task<BatchScheduleSnapshot> PauseAsync(
         string schedule,
         CancellationToken cancellationToken = default
     ) => Path(schedule).Add("pause").PostAsync<BatchScheduleSnapshot>(cancellationToken);
 
-    /// <summary>Lets a paused schedule go on; what was due meanwhile is not made up for.</summary>
-    /// <exception cref="OrleansMlException">No such schedule, or no answer.</exception>
+    /// <summary>Resumes a paused schedule; firings missed during the pause are skipped.</summary>
+    /// <exception cref="OrleansMlException">No such schedule, or no response.</exception>
     public Task<BatchScheduleSnapshot> ResumeAsync(
         string schedule,
         CancellationToken cancellationToken = default
     ) => Path(schedule).Add("resume").PostAsync<BatchScheduleSnapshot>(cancellationToken);
 
-    /// <summary>Fires now, whatever the expression says; the overlap policy holds.</summary>
+    /// <summary>Fires a schedule now, regardless of its cron expression. The overlap policy still applies.</summary>
     /// <param name="schedule">The schedule.</param>
-    /// <param name="commandId">The same id is the same firing. Default: a new one, kept through all tries.</param>
-    /// <param name="cancellationToken">Ends the wait; it may have fired.</param>
-    /// <exception cref="OrleansMlException">No such schedule, or no answer.</exception>
+    /// <param name="commandId">The same ID returns the same firing. Default: a new ID, reused for all attempts.</param>
+    /// <param name="cancellationToken">Cancels the wait; the schedule may have fired.</param>
+    /// <exception cref="OrleansMlException">No such schedule, or no response.</exception>
     public Task<ScheduleFiring> RunAsync(
         string schedule,
         string? commandId = null,
@@ -106,8 +106,8 @@ public sealed class SchedulesClient
             .With("commandId", commandId ?? CommandId.New(_transport.Options.TimeProvider))
             .PostAsync<ScheduleFiring>(cancellationToken);
 
-    /// <summary>Deletes a schedule; its jobs go on.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Deletes a schedule; its jobs continue.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public async Task DeleteAsync(string schedule, CancellationToken cancellationToken = default)
     {
         await Path(schedule).DeleteAsync(cancellationToken);

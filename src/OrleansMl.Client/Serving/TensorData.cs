@@ -5,37 +5,37 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Makes tensors of arrays and reads arrays from tensors. Elements are row-major; those that are made are checked against the shape.</summary>
+/// <summary>Converts between arrays and tensors. Elements are row-major, and are checked against the shape when a tensor is created.</summary>
 public static class TensorData
 {
     private static readonly TextValue Texts = new();
 
-    /// <summary>A tensor of 32-bit floating-point numbers.</summary>
-    /// <exception cref="ArgumentException">The shape has another number of elements.</exception>
+    /// <summary>Creates a tensor of 32-bit floating-point numbers.</summary>
+    /// <exception cref="ArgumentException">The number of elements does not match the shape.</exception>
     public static InferenceTensor Float32(
         string name,
         ReadOnlySpan<float> values,
         params IReadOnlyList<long> shape
     ) => Of(name, "FP32", values, shape);
 
-    /// <summary>A tensor of 64-bit floating-point numbers.</summary>
-    /// <exception cref="ArgumentException">The shape has another number of elements.</exception>
+    /// <summary>Creates a tensor of 64-bit floating-point numbers.</summary>
+    /// <exception cref="ArgumentException">The number of elements does not match the shape.</exception>
     public static InferenceTensor Float64(
         string name,
         ReadOnlySpan<double> values,
         params IReadOnlyList<long> shape
     ) => Of(name, "FP64", values, shape);
 
-    /// <summary>A tensor of 64-bit whole numbers.</summary>
-    /// <exception cref="ArgumentException">The shape has another number of elements.</exception>
+    /// <summary>Creates a tensor of 64-bit integers.</summary>
+    /// <exception cref="ArgumentException">The number of elements does not match the shape.</exception>
     public static InferenceTensor Int64(
         string name,
         ReadOnlySpan<long> values,
         params IReadOnlyList<long> shape
     ) => Of(name, "INT64", values, shape);
 
-    /// <summary>A tensor of bytes, for example pixels. The memory is not copied: it must not change until the call is done.</summary>
-    /// <exception cref="ArgumentException">The shape has another number of elements.</exception>
+    /// <summary>Creates a tensor of bytes, such as pixels. The memory is not copied and must not change until the call completes.</summary>
+    /// <exception cref="ArgumentException">The number of elements does not match the shape.</exception>
     public static InferenceTensor UInt8(
         string name,
         ReadOnlyMemory<byte> values,
@@ -46,16 +46,16 @@ public static class TensorData
         return Make(name, "UINT8", values, shape);
     }
 
-    /// <summary>A tensor of truth values.</summary>
-    /// <exception cref="ArgumentException">The shape has another number of elements.</exception>
+    /// <summary>Creates a tensor of booleans.</summary>
+    /// <exception cref="ArgumentException">The number of elements does not match the shape.</exception>
     public static InferenceTensor Boolean(
         string name,
         ReadOnlySpan<bool> values,
         params IReadOnlyList<long> shape
     ) => Of(name, "BOOL", values, shape);
 
-    /// <summary>A tensor of texts.</summary>
-    /// <exception cref="ArgumentException">The shape has another number of elements.</exception>
+    /// <summary>Creates a tensor of strings.</summary>
+    /// <exception cref="ArgumentException">The number of elements does not match the shape.</exception>
     public static InferenceTensor Text(
         string name,
         IReadOnlyList<string> values,
@@ -71,23 +71,23 @@ public static class TensorData
     }
 
     /// <summary>The elements of an FP32 tensor.</summary>
-    /// <exception cref="InvalidOperationException">It has another type.</exception>
+    /// <exception cref="InvalidOperationException">The tensor has a different type.</exception>
     public static float[] AsFloat32(this InferenceTensor tensor) => As<float>(tensor, "FP32");
 
     /// <summary>The elements of an FP64 tensor.</summary>
-    /// <exception cref="InvalidOperationException">It has another type.</exception>
+    /// <exception cref="InvalidOperationException">The tensor has a different type.</exception>
     public static double[] AsFloat64(this InferenceTensor tensor) => As<double>(tensor, "FP64");
 
     /// <summary>The elements of an INT64 tensor.</summary>
-    /// <exception cref="InvalidOperationException">It has another type.</exception>
+    /// <exception cref="InvalidOperationException">The tensor has a different type.</exception>
     public static long[] AsInt64(this InferenceTensor tensor) => As<long>(tensor, "INT64");
 
     /// <summary>The elements of a BOOL tensor.</summary>
-    /// <exception cref="InvalidOperationException">It has another type.</exception>
+    /// <exception cref="InvalidOperationException">The tensor has a different type.</exception>
     public static bool[] AsBoolean(this InferenceTensor tensor) => As<bool>(tensor, "BOOL");
 
     /// <summary>The elements of a BYTES tensor, as UTF-8.</summary>
-    /// <exception cref="InvalidOperationException">It has another type.</exception>
+    /// <exception cref="InvalidOperationException">The tensor has a different type.</exception>
     public static IReadOnlyList<string> AsText(this InferenceTensor tensor)
     {
         CheckType(tensor, "BYTES");

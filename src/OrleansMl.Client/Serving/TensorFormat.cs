@@ -1,11 +1,11 @@
 namespace OrleansMl.Client.Serving;
 
-/// <summary>How tensors travel over HTTP.</summary>
+/// <summary>The encoding of tensors over HTTP.</summary>
 public enum TensorFormat
 {
-    /// <summary>As JSON numbers and texts.</summary>
+    /// <summary>JSON numbers and strings.</summary>
     Json,
 
-    /// <summary>As bytes behind the JSON, by the protocol's binary tensor extension.</summary>
+    /// <summary>Raw bytes after the JSON, using the protocol's binary tensor extension.</summary>
     Binary,
 }

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Client.Training;
 
-/// <summary>Training runs.</summary>
+/// <summary>Manages training runs.</summary>
 public sealed partial class RunsClient
 {
     private readonly GatewayTransport _transport;
@@ -13,9 +13,9 @@ public sealed partial class RunsClient
 
     /// <summary>Submits a run; it is durable when this returns.</summary>
     /// <param name="yaml">The configuration.</param>
-    /// <param name="runId">The run's id: the same id with the same configuration is the same run. Default: a new one, kept through all tries.</param>
-    /// <param name="cancellationToken">Ends the wait; the run may have been accepted.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with places in the YAML, <c>conflict</c> for an id taken by another configuration, <c>not_found</c> for an unknown dataset, <c>overloaded</c> for a full queue; or no answer.</exception>
+    /// <param name="runId">The run's id: the same ID with the same configuration returns the same run. Default: a new ID, reused for all attempts.</param>
+    /// <param name="cancellationToken">Cancels the wait; the run may have been accepted.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the YAML, <c>conflict</c> for an id taken by another configuration, <c>not_found</c> for an unknown dataset, <c>overloaded</c> for a full queue; or no response.</exception>
     public Task<TrainingRunSnapshot> SubmitAsync(
         string yaml,
         TrainingRunId? runId = null,
@@ -24,11 +24,11 @@ public sealed partial class RunsClient
 
     /// <summary>Submits a run with a priority; it is durable when this returns.</summary>
     /// <param name="yaml">The configuration.</param>
-    /// <param name="priority">The higher, the sooner: -100 to 100.</param>
-    /// <param name="reuse">Whether a run that trained the same configuration on the same data before is the answer, in place of another one.</param>
-    /// <param name="runId">The run's id: the same id with the same configuration is the same run. Default: a new one, kept through all tries.</param>
-    /// <param name="cancellationToken">Ends the wait; the run may have been accepted.</param>
-    /// <exception cref="OrleansMlException">As without a priority.</exception>
+    /// <param name="priority">The priority, -100 to 100; higher values run sooner.</param>
+    /// <param name="reuse">Whether to return an earlier run with the same configuration and data instead of starting a new one.</param>
+    /// <param name="runId">The run's id: the same ID with the same configuration returns the same run. Default: a new ID, reused for all attempts.</param>
+    /// <param name="cancellationToken">Cancels the wait; the run may have been accepted.</param>
+    /// <exception cref="OrleansMlException">The same errors as the overload without a priority.</exception>
     public Task<TrainingRunSnapshot> SubmitAsync(
         string yaml,
         int priority,
@@ -47,8 +47,10 @@ public sealed partial class RunsClient
         return PostConfigurationAsync<TrainingRunSnapshot>(path, yaml, cancellationToken);
     }
 
-    /// <summary>What a configuration would do if it were submitted: columns, types, rows, the network, and the keys that the data decide.</summary>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with places in the YAML, <c>not_found</c> for an unknown dataset; or no answer.</exception>
+    /// <summary>
+    /// Resolves a configuration without submitting it, and returns the columns, types, rows, network and settings inferred from the data.
+    /// </summary>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the YAML, <c>not_found</c> for an unknown dataset; or no response.</exception>
     public Task<RunCheck> CheckAsync(string yaml, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(yaml);
@@ -59,11 +61,11 @@ public sealed partial class RunsClient
         );
     }
 
-    /// <summary>A configuration that fits a dataset, YAML with comments; it trains as it is.</summary>
+    /// <summary>Generates a ready-to-train configuration for a dataset, as commented YAML.</summary>
     /// <param name="dataset">Its name, optionally with a version: <c>iris</c>, <c>iris@3</c>.</param>
     /// <param name="targets">The columns to predict, one or more.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a column that isn't there or can't be predicted, <c>not_found</c> for an unknown dataset; or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a column that does not exist or can't be predicted, <c>not_found</c> for an unknown dataset; or no response.</exception>
     public async Task<string> GetTemplateAsync(
         string dataset,
         IReadOnlyList<string> targets,
@@ -85,18 +87,18 @@ public sealed partial class RunsClient
         return await answer.Content.ReadAsStringAsync(cancellationToken);
     }
 
-    /// <summary>A run.</summary>
-    /// <exception cref="OrleansMlException">No such run, or no answer.</exception>
+    /// <summary>Gets a run.</summary>
+    /// <exception cref="OrleansMlException">No such run, or no response.</exception>
     public Task<TrainingRunSnapshot> GetAsync(
         TrainingRunId run,
         CancellationToken cancellationToken = default
     ) => Path(run).GetAsync<TrainingRunSnapshot>(cancellationToken);
 
-    /// <summary>Runs, newest first.</summary>
-    /// <param name="phases">Only these; none means all.</param>
-    /// <param name="limit">The most that come.</param>
-    /// <param name="cancellationToken">Ends the list.</param>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Lists runs, newest first.</summary>
+    /// <param name="phases">The phases to include; empty means all.</param>
+    /// <param name="limit">The maximum number of results.</param>
+    /// <param name="cancellationToken">Cancels the list.</param>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public IAsyncEnumerable<TrainingRunSummary> ListAsync(
         IReadOnlyCollection<TrainingRunPhase>? phases = null,
         int limit = int.MaxValue,
@@ -109,12 +111,12 @@ public sealed partial class RunsClient
         return path.ListAsync<TrainingRunSummary>(limit, cancellationToken);
     }
 
-    /// <summary>Metric points of a run by step, evenly thinned.</summary>
+    /// <summary>Gets a run's metric points by step, evenly downsampled.</summary>
     /// <param name="run">The run.</param>
     /// <param name="series"><c>step</c>, <c>train</c>, <c>validation</c> or <c>test</c>; null means all.</param>
     /// <param name="limit">1 to 10,000.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such run, or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such run, or no response.</exception>
     public Task<IReadOnlyList<MetricPoint>> MetricsAsync(
         TrainingRunId run,
         string? series = null,
@@ -128,10 +130,10 @@ public sealed partial class RunsClient
             .GetAsync<IReadOnlyList<MetricPoint>>(cancellationToken);
 
     /// <summary>
-    /// A run's events: its present state first, its final state last. Connections that break are opened anew, at another
-    /// endpoint where there is one; metric points missed meanwhile come with the next event.
+    /// Streams a run's events, from its current to its final state. Broken connections are reopened, at another endpoint if there is one;
+    /// missed metric points arrive with the next event.
     /// </summary>
-    /// <exception cref="OrleansMlException">No such run; or the stream broke <see cref="OrleansMlClientOptions.MaxRetries"/> times on end without news.</exception>
+    /// <exception cref="OrleansMlException">No such run; or the stream broke <see cref="OrleansMlClientOptions.MaxRetries"/> times in a row without an event.</exception>
     public async IAsyncEnumerable<TrainingEvent> WatchAsync(
         TrainingRunId run,
         [EnumeratorCancellation] CancellationToken cancellationToken = default
@@ -179,25 +181,25 @@ public sealed partial class RunsClient
         return last!;
     }
 
-    /// <summary>Asks a run to stop; one that has ended stays as it is.</summary>
-    /// <exception cref="OrleansMlException">No such run, or no answer.</exception>
+    /// <summary>Requests cancellation of a run. Has no effect on a finished run.</summary>
+    /// <exception cref="OrleansMlException">No such run, or no response.</exception>
     public Task<TrainingRunSnapshot> CancelAsync(
         TrainingRunId run,
         CancellationToken cancellationToken = default
     ) => PostAsync(run, "cancel", cancellationToken);
 
     /// <summary>Queues a failed or cancelled run again, from its last checkpoint.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when the run is neither failed nor cancelled; no such run, or no answer.</exception>
+    /// <exception cref="OrleansMlException"><c>conflict</c> when the run is neither failed nor cancelled; no such run, or no response.</exception>
     public Task<TrainingRunSnapshot> ResumeAsync(
         TrainingRunId run,
         CancellationToken cancellationToken = default
     ) => PostAsync(run, "resume", cancellationToken);
 
-    /// <summary>Runs beside each other, scored on the same rows.</summary>
+    /// <summary>Compares runs that were scored on the same rows.</summary>
     /// <param name="runs">2 to 50 runs.</param>
     /// <param name="split"><c>test</c>, <c>validation</c> or <c>train</c>.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException"><c>not_comparable</c> unless all scored the same split of the same dataset version; no such run, or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException"><c>not_comparable</c> unless all scored the same split of the same dataset version; no such run, or no response.</exception>
     public Task<RunComparison> CompareAsync(
         IEnumerable<TrainingRunId> runs,
         string split = "test",

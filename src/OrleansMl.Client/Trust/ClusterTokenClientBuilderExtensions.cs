@@ -5,13 +5,13 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Client.Trust;
 
-/// <summary>Gives an Orleans client its token.</summary>
+/// <summary>Adds token authentication to an Orleans client.</summary>
 public static class ClusterTokenClientBuilderExtensions
 {
-    /// <summary>Grain calls of this client show a token that the gateway issues, renewed ahead of its expiry.</summary>
+    /// <summary>Authenticates this client's grain calls with a token from the gateway, renewed before it expires.</summary>
     /// <param name="builder">The client.</param>
-    /// <param name="gateway">Where tokens are asked for, with an API key or a token of an issuer. It must live as long as the client.</param>
-    /// <param name="request">What the token is to permit. Default: all that the key may.</param>
+    /// <param name="gateway">The client that requests tokens, using an API key or an issuer's token. It must live as long as the Orleans client.</param>
+    /// <param name="request">The token's permissions. Default: all permissions of the key.</param>
     /// <example>
     /// <code>
     /// using var gateway = new OrleansMlClient(new OrleansMlClientOptions { Endpoints = [new Uri("https://oml.example")], ApiKey = key });
@@ -30,7 +30,7 @@ public static class ClusterTokenClientBuilderExtensions
         );
     }
 
-    /// <summary>Grain calls of this client show a token that <paramref name="issue"/> gives, renewed ahead of its expiry.</summary>
+    /// <summary>Authenticates this client's grain calls with a token from <paramref name="issue"/>, renewed before it expires.</summary>
     public static IClientBuilder UseOrleansMlToken(
         this IClientBuilder builder,
         Func<CancellationToken, Task<ClusterTokenAnswer>> issue

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Client.Trust;
 
-/// <summary>Shows the token with every grain call of an Orleans client.</summary>
+/// <summary>Attaches the token to every grain call of an Orleans client.</summary>
 internal sealed class ClusterTokenFilter(ClusterTokenSource tokens) : IOutgoingGrainCallFilter
 {
     public async Task Invoke(IOutgoingGrainCallContext context)

@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Client.Trust;
 
 /// <summary>
-/// Keeps a cluster token at hand: asks for the next one when a third of the time is left, behind the calls, and lets calls wait
-/// only when there is none that is good. Thread-safe.
+/// Caches a cluster token and renews it in the background when a third of its lifetime remains. Calls wait only if there is no valid
+/// token. Thread-safe.
 /// </summary>
 public sealed class ClusterTokenSource : IDisposable
 {
@@ -23,7 +23,7 @@ public sealed class ClusterTokenSource : IDisposable
     private Task<string>? _asking;
     private long _endedAt;
 
-    /// <summary>Takes how to ask for a token, for example <c>client.Tokens.IssueAsync</c>.</summary>
+    /// <summary>Creates a source from a function that requests a token, such as <c>client.Tokens.IssueAsync</c>.</summary>
     public ClusterTokenSource(
         Func<CancellationToken, Task<ClusterTokenAnswer>> issue,
         TimeProvider? time = null
@@ -35,9 +35,9 @@ public sealed class ClusterTokenSource : IDisposable
         _stop = _disposed.Token;
     }
 
-    /// <summary>A token that is good now.</summary>
-    /// <param name="cancellationToken">Ends this call's wait; others may wait for the same answer.</param>
-    /// <exception cref="OrleansMlException">There is none, and the gateway gave none, now or 2 s ago at most.</exception>
+    /// <summary>Gets a currently valid token.</summary>
+    /// <param name="cancellationToken">Cancels this call's wait; other callers may be waiting for the same request.</param>
+    /// <exception cref="OrleansMlException">There is no valid token, and a request for one failed within the last 2 s.</exception>
     public ValueTask<string> GetAsync(CancellationToken cancellationToken = default)
     {
         var held = Volatile.Read(ref _held);
@@ -56,7 +56,7 @@ public sealed class ClusterTokenSource : IDisposable
         _disposed.Dispose();
     }
 
-    /// <summary>The token after <paramref name="before"/>, from one question for all who ask for it.</summary>
+    /// <summary>Gets the token that replaces <paramref name="before"/>; concurrent callers share one request.</summary>
     private Task<string> AskAsync(Held? before)
     {
         TaskCompletionSource<string> asking;

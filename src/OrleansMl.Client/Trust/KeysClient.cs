@@ -10,14 +10,17 @@ public sealed class KeysClient
 
     internal KeysClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>All keys, oldest first, revoked and expired ones too.</summary>
-    /// <exception cref="OrleansMlException"><c>forbidden</c> for whoever is no administrator; or no answer.</exception>
+    /// <summary>Lists all keys, oldest first, including revoked and expired ones.</summary>
+    /// <exception cref="OrleansMlException"><c>forbidden</c> if the caller is not an administrator; or no response.</exception>
     public Task<IReadOnlyList<ApiKeySnapshot>> ListAsync(
         CancellationToken cancellationToken = default
     ) => Path().GetAsync<IReadOnlyList<ApiKeySnapshot>>(cancellationToken);
 
-    /// <summary>Makes a key. The answer has its secret, this once; it has none when an earlier try was carried out and its answer lost: rotate the key then.</summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c>; <c>conflict</c> when the name is taken; or no answer.</exception>
+    /// <summary>
+    /// Creates a key. Its secret is returned only in this response. If an earlier attempt succeeded but its response was lost, no secret
+    /// is returned; rotate the key in that case.
+    /// </summary>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c>; <c>conflict</c> when the name is taken; or no response.</exception>
     public Task<ApiKeyAnswer> CreateAsync(
         ApiKeyRequest request,
         CancellationToken cancellationToken = default
@@ -33,9 +36,9 @@ public sealed class KeysClient
 
     /// <summary>Replaces a key's secret.</summary>
     /// <param name="id">The key's id.</param>
-    /// <param name="grace">How long the old secret is still taken; null: a day.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such key; <c>conflict</c> when it is revoked or expired; or no answer.</exception>
+    /// <param name="grace">How long the old secret remains valid; null: one day.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such key; <c>conflict</c> when it is revoked or expired; or no response.</exception>
     public Task<ApiKeyAnswer> RotateAsync(
         string id,
         TimeSpan? grace = null,
@@ -54,19 +57,19 @@ public sealed class KeysClient
                 cancellationToken
             );
 
-    /// <summary>Revokes a key; the answer says on which silos it holds already.</summary>
-    /// <exception cref="OrleansMlException">No such key, or no answer.</exception>
+    /// <summary>Revokes a key; the response reports the silos on which the revocation is already in effect.</summary>
+    /// <exception cref="OrleansMlException">No such key, or no response.</exception>
     public Task<ApiKeyAnswer> RevokeAsync(
         string id,
         CancellationToken cancellationToken = default
     ) =>
         Path().Add(id).With("commandId", NewCommand()).DeleteAsync<ApiKeyAnswer>(cancellationToken);
 
-    /// <summary>Replaces what a key may use, in the whole cluster.</summary>
+    /// <summary>Replaces a key's cluster-wide limits.</summary>
     /// <param name="id">The key's id.</param>
     /// <param name="limits">The limits; null: the cluster's default.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such key; <c>invalid_input</c> for a limit out of range; or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such key; <c>invalid_input</c> for a limit out of range; or no response.</exception>
     public Task<ApiKeyAnswer> SetLimitsAsync(
         string id,
         LimitPolicy? limits,
@@ -81,10 +84,10 @@ public sealed class KeysClient
                 cancellationToken
             );
 
-    /// <summary>What a key has used today and this month, its limits and what is left.</summary>
-    /// <param name="id">The key's id; null: the key that asks.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such key, or no answer; <c>not_found</c> too when the key that asks has no limits.</exception>
+    /// <summary>Gets a key's usage today and this month, its limits and its remaining quota.</summary>
+    /// <param name="id">The key's ID; null: the calling key.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such key, or no response; also <c>not_found</c> if the calling key has no limits.</exception>
     public Task<UsageAnswer> UsageAsync(
         string? id = null,
         CancellationToken cancellationToken = default
@@ -93,17 +96,17 @@ public sealed class KeysClient
             id is null ? _transport.At("api/v1/usage") : Path().Add(id, "usage")
         ).GetAsync<UsageAnswer>(cancellationToken);
 
-    /// <summary>A page of the audit log, newest first.</summary>
+    /// <summary>Gets a page of the audit log, newest first.</summary>
     /// <param name="actor">Exactly this actor; null: any.</param>
-    /// <param name="action">Actions that begin so; null: any.</param>
-    /// <param name="subject">Subjects that begin so; null: any.</param>
+    /// <param name="action">An action prefix; null: any.</param>
+    /// <param name="subject">A subject prefix; null: any.</param>
     /// <param name="before">Records older than this id; null: the newest.</param>
     /// <param name="limit">1 to 500.</param>
     /// <param name="request">Exactly this request's id; null: any.</param>
     /// <param name="from">Not before this time; null: any.</param>
     /// <param name="to">Not after this time; null: any.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException"><c>forbidden</c> for whoever is no administrator; or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException"><c>forbidden</c> if the caller is not an administrator; or no response.</exception>
     public Task<AuditPage> AuditAsync(
         string? actor = null,
         string? action = null,

@@ -9,10 +9,10 @@ public sealed class TokensClient
 
     internal TokensClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>A token that permits what this client's key or token may, or less.</summary>
-    /// <param name="request">What it is to permit. Default: all that this client may.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException"><c>forbidden</c> when more is asked for than this client may; or no answer.</exception>
+    /// <summary>Issues a token with at most the permissions of this client's key or token.</summary>
+    /// <param name="request">The token's permissions. Default: all permissions of this client.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException"><c>forbidden</c> if the request exceeds this client's permissions; or no response.</exception>
     public Task<ClusterTokenAnswer> IssueAsync(
         ClusterTokenRequest? request = null,
         CancellationToken cancellationToken = default
@@ -24,8 +24,8 @@ public sealed class TokensClient
                 cancellationToken
             );
 
-    /// <summary>Replaces the key that signs tokens; those of the old one are good until they expire. For administrators.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when it was just replaced, by an earlier try too; or no answer.</exception>
+    /// <summary>Rotates the token signing key; existing tokens remain valid until they expire. For administrators.</summary>
+    /// <exception cref="OrleansMlException"><c>conflict</c> if the key was just rotated, possibly by an earlier attempt; or no response.</exception>
     public Task<ClusterKeyAnswer> RotateKeyAsync(CancellationToken cancellationToken = default) =>
         _transport
             .At("api/v1/cluster-tokens")

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Work;
 
-/// <summary>Work of any kind that the silos know: imports of data sets, and what your own silos add.</summary>
+/// <summary>Manages background tasks of any kind registered on the silos, such as dataset imports and custom kinds.</summary>
 public sealed class WorkClient
 {
     private const string Root = "api/v1/work";
@@ -10,17 +10,17 @@ public sealed class WorkClient
 
     internal WorkClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Submits work; it is durable when this returns.</summary>
-    /// <param name="kind">What is to be done: a kind that the silos know and that is open to apps.</param>
-    /// <param name="document">What it is to be done with, in the kind's own keys: YAML or JSON.</param>
-    /// <param name="workId">Its id: the same id with the same ask is the same work. Default: a new one, kept through all tries.</param>
-    /// <param name="priority">The higher, the sooner: -100 to 100.</param>
-    /// <param name="keepFor">How long it is kept after its end, a minute to 3,650 days. Default: as its kind has it.</param>
+    /// <summary>Submits a task; it is durable when this returns.</summary>
+    /// <param name="kind">The task kind, which must be registered on the silos and open to apps.</param>
+    /// <param name="document">The task's parameters as YAML or JSON, with the keys that its kind defines.</param>
+    /// <param name="workId">The task's ID: the same ID with the same request returns the same task. Default: a new ID, reused for all attempts.</param>
+    /// <param name="priority">The priority, -100 to 100; higher values run sooner.</param>
+    /// <param name="keepFor">How long the task is kept after it ends, a minute to 3,650 days. Default: set by its kind.</param>
     /// <param name="accelerator"><c>cpu</c> or <c>cuda</c>: compute slots of silos that train. Default: slots for its kind.</param>
     /// <param name="slots">Slots that it needs at once, 1 to 256.</param>
-    /// <param name="again">Whether it is done though the same was done before.</param>
-    /// <param name="cancellationToken">Ends the wait; the work may have been accepted.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with places in the document, <c>invalid_input</c> where the kind isn't open, <c>conflict</c> for an id taken by another ask; or no answer.</exception>
+    /// <param name="again">Whether to run the task even if an identical one has already run.</param>
+    /// <param name="cancellationToken">Cancels the wait; the task may have been accepted.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> where the kind isn't open, <c>conflict</c> for an id taken by a different request; or no response.</exception>
     public Task<WorkSnapshot> SubmitAsync(
         string kind,
         string document,
@@ -44,11 +44,11 @@ public sealed class WorkClient
             .PostAsync<WorkSnapshot>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>Work, newest first.</summary>
-    /// <param name="phases">Only work in one of these; empty or null: all.</param>
-    /// <param name="limit">The most that is given.</param>
-    /// <param name="cancellationToken">Ends the listing.</param>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Lists tasks, newest first.</summary>
+    /// <param name="phases">The phases to include; empty or null: all.</param>
+    /// <param name="limit">The maximum number of results.</param>
+    /// <param name="cancellationToken">Cancels the listing.</param>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public IAsyncEnumerable<WorkSummary> ListAsync(
         IReadOnlyCollection<WorkPhase>? phases = null,
         int limit = int.MaxValue,
@@ -59,15 +59,15 @@ public sealed class WorkClient
             .With("status", phases is { Count: > 0 } ? string.Join(',', phases) : null)
             .ListAsync<WorkSummary>(limit, cancellationToken);
 
-    /// <summary>A piece of work.</summary>
-    /// <exception cref="OrleansMlException">No such work, or no answer.</exception>
+    /// <summary>Gets a task.</summary>
+    /// <exception cref="OrleansMlException">No such task, or no response.</exception>
     public Task<WorkSnapshot> GetAsync(
         string work,
         CancellationToken cancellationToken = default
     ) => Path(work).GetAsync<WorkSnapshot>(cancellationToken);
 
-    /// <summary>A piece of work as it goes on: as it is first, as it ended last.</summary>
-    /// <exception cref="OrleansMlException">No such work, or no answer.</exception>
+    /// <summary>Streams a task's states, from the current to the final one.</summary>
+    /// <exception cref="OrleansMlException">No such task, or no response.</exception>
     public IAsyncEnumerable<WorkSnapshot> WatchAsync(
         string work,
         CancellationToken cancellationToken = default
@@ -79,27 +79,27 @@ public sealed class WorkClient
                 cancellationToken
             );
 
-    /// <summary>Asks a piece of work to stop; what has ended stays as it is.</summary>
-    /// <exception cref="OrleansMlException">No such work, or no answer.</exception>
+    /// <summary>Requests cancellation of a task. Has no effect on a finished task.</summary>
+    /// <exception cref="OrleansMlException">No such task, or no response.</exception>
     public Task<WorkSnapshot> CancelAsync(
         string work,
         CancellationToken cancellationToken = default
     ) => Path(work).Add("cancel").PostAsync<WorkSnapshot>(cancellationToken);
 
-    /// <summary>Queues failed or cancelled work again; it goes on from what it had reached.</summary>
-    /// <exception cref="OrleansMlException">No such work, <c>conflict</c> where it is neither, or no answer.</exception>
+    /// <summary>Requeues a failed or cancelled task, which resumes from its checkpoint.</summary>
+    /// <exception cref="OrleansMlException">No such task, <c>conflict</c> if it is neither failed nor cancelled, or no response.</exception>
     public Task<WorkSnapshot> ResumeAsync(
         string work,
         CancellationToken cancellationToken = default
     ) => Path(work).Add("resume").PostAsync<WorkSnapshot>(cancellationToken);
 
-    /// <summary>Downloads a file that a piece of work made, checked against its SHA-256.</summary>
-    /// <param name="work">The work.</param>
-    /// <param name="file">The file's name there.</param>
-    /// <param name="path">Where it goes.</param>
-    /// <param name="cancellationToken">Ends the download.</param>
+    /// <summary>Downloads a file that a task produced and verifies its SHA-256.</summary>
+    /// <param name="work">The task.</param>
+    /// <param name="file">The name of the task's file.</param>
+    /// <param name="path">The target path.</param>
+    /// <param name="cancellationToken">Cancels the download.</param>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException">No such work or file, or no answer.</exception>
+    /// <exception cref="OrleansMlException">No such task or file, or no response.</exception>
     public Task<long> DownloadAsync(
         string work,
         string file,

@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Documents;
 
-/// <summary>Options with limits that no range tells, such as those between keys.</summary>
+/// <summary>Options with constraints that a range cannot express, such as those between keys.</summary>
 public interface ICheckedOptions
 {
-    /// <summary>What is wrong beside ranges, each with the option's name, what was expected and what came.</summary>
+    /// <summary>Returns errors other than range violations, each with the option's name, the expected value and the actual value.</summary>
     IEnumerable<string> Problems();
 }

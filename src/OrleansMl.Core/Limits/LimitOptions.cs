@@ -3,86 +3,89 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Limits;
 
-/// <summary>How limits are shared between silos and counted, and what those get who have none of their own. Section <c>Limits</c>.</summary>
+/// <summary>Distribution of rate limits across silos, usage accounting and default limits. Section <c>Limits</c>.</summary>
 public sealed class LimitOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Limits";
 
-    /// <summary>Seconds between a silo's asks for its share of a limit in use: how fast shares follow the load. 0.1 to 60.</summary>
+    /// <summary>Seconds between a silo's renewals of its share of an active limit; determines how fast shares follow the load. 0.1 to 60.</summary>
     /// <value>The default is 1.</value>
     [Range(0.1, 60)]
     public double RenewSeconds { get; set; } = 1;
 
     /// <summary>
-    /// Seconds for which a silo may use its share without a renewal, and without a request before it gives it back. A silo that
-    /// can't renew refuses the key with 503 after it; the share of a lost silo is free after it. 1 to 300, at least three times
-    /// <see cref="RenewSeconds"/>.
+    /// Seconds for which a silo may use its share without renewal, and may keep an idle share. After this time, a silo that cannot renew
+    /// rejects the key with 503, and a lost silo's share is released. 1 to 300, at least three times <see cref="RenewSeconds"/>.
     /// </summary>
     /// <value>The default is 10: longer than a failover.</value>
     [Range(1, 300)]
     public double LeaseSeconds { get; set; } = 10;
 
-    /// <summary>Seconds between writes of what was used; a lost silo loses the counts of so long at most. 1 to 600.</summary>
+    /// <summary>Seconds between writes of the usage counters; a lost silo loses at most this interval's counts. 1 to 600.</summary>
     /// <value>The default is 10.</value>
     [Range(1, 600)]
     public double FlushSeconds { get; set; } = 10;
 
-    /// <summary>Seconds that a request waits for its silo's first share, or for the next part of a quota, before it gets 503. 0.1 to 25.</summary>
+    /// <summary>
+    /// Seconds that a request waits for its silo's first share, or for the next quota allocation, before it fails with 503. 0.1 to 25.
+    /// </summary>
     /// <value>The default is 3.</value>
     [Range(0.1, 25)]
     public double WaitSeconds { get; set; } = 3;
 
-    /// <summary>Requests a second of each API key without limits of its own, and of each caller by an identity provider's token; 0: no limit.</summary>
+    /// <summary>Requests per second for each API key without its own limits and each JWT caller; 0: no limit.</summary>
     /// <value>The default is 0.</value>
     public double DefaultRequestsPerSecond { get; set; }
 
-    /// <summary>Rows a second of each API key without limits of its own, and of each caller by an identity provider's token; 0: no limit.</summary>
+    /// <summary>Rows per second for each API key without its own limits and each JWT caller; 0: no limit.</summary>
     /// <value>The default is 0.</value>
     public double DefaultRowsPerSecond { get; set; }
 
-    /// <summary>Bytes of request bodies a second of each API key without limits of its own, and of each caller by an identity provider's token; 0: no limit.</summary>
+    /// <summary>Request body bytes per second for each API key without its own limits and each JWT caller; 0: no limit.</summary>
     /// <value>The default is 0.</value>
     public double DefaultBytesPerSecond { get; set; }
 
-    /// <summary>Requests at a time of each API key without limits of its own, and of each caller by an identity provider's token; 0: no limit.</summary>
+    /// <summary>Concurrent requests for each API key without its own limits and each JWT caller; 0: no limit.</summary>
     /// <value>The default is 0.</value>
     public int DefaultConcurrentRequests { get; set; }
 
-    /// <summary>Requests a day of each API key without limits of its own, and of each caller by an identity provider's token; 0: no limit.</summary>
+    /// <summary>Requests per day for each API key without its own limits and each JWT caller; 0: no limit.</summary>
     /// <value>The default is 0.</value>
     public long DefaultRequestsPerDay { get; set; }
 
-    /// <summary>Requests a month of each API key without limits of its own, and of each caller by an identity provider's token; 0: no limit.</summary>
+    /// <summary>Requests per month for each API key without its own limits and each JWT caller; 0: no limit.</summary>
     /// <value>The default is 0.</value>
     public long DefaultRequestsPerMonth { get; set; }
 
     /// <summary>
-    /// Requests a second that an address may make without a good key, on each silo; as many may come at once as in ten seconds. It
-    /// keeps strangers from guessing keys and from filling the log. 0: no limit.
+    /// Requests per second per address without a valid key, on each silo, with a burst of ten seconds' worth. Protects against key
+    /// guessing and log flooding. 0: no limit.
     /// </summary>
     /// <value>The default is 20.</value>
     [Range(0, 1e6)]
     public double AnonymousRequestsPerSecond { get; set; } = 20;
 
-    /// <summary>Whether callers over loopback are held to <see cref="AnonymousRequestsPerSecond"/> too: right where a proxy on the same machine passes strangers on.</summary>
+    /// <summary>
+    /// Whether <see cref="AnonymousRequestsPerSecond"/> also applies to loopback callers. Enable it behind a proxy on the same machine.
+    /// </summary>
     /// <value>The default is false.</value>
     public bool LimitLoopback { get; set; }
 
-    /// <summary>Addresses that are remembered at a time, 100 to 1,000,000; beyond that all others share one limit.</summary>
+    /// <summary>Maximum addresses tracked, 100 to 1,000,000; further addresses share one limit.</summary>
     /// <value>The default is 10,000.</value>
     [Range(100, 1_000_000)]
     public int MaxAddresses { get; set; } = 10_000;
 
     /// <summary>
-    /// Callers by identity providers' tokens that a silo holds to <c>Default…</c> each for itself, some 500 bytes each while it runs;
-    /// beyond that, new ones of an issuer share one limit. 100 to 1,000,000.
+    /// Maximum JWT callers to which a silo applies the <c>Default…</c> limits individually, about 500 bytes each until the silo stops.
+    /// Further callers share one limit per issuer. 100 to 1,000,000.
     /// </summary>
     /// <value>The default is 10,000.</value>
     [Range(100, 1_000_000)]
     public int MaxTokenCallers { get; set; } = 10_000;
 
-    /// <summary>Whether answers to limited callers say what is left, in the headers RateLimit and RateLimit-Policy.</summary>
+    /// <summary>Whether responses to rate-limited callers report the remaining allowance in the RateLimit and RateLimit-Policy headers.</summary>
     /// <value>The default is true.</value>
     public bool Headers { get; set; } = true;
 
@@ -95,7 +98,7 @@ public sealed class LimitOptions : ICheckedOptions
             yield return $"Default…: {problem}";
     }
 
-    /// <summary>The limits of a key without its own, and of a caller by a token; null: none.</summary>
+    /// <summary>Returns the limits for JWT callers and keys without their own; null: none.</summary>
     public Contracts.Serving.Limits.LimitPolicy? DefaultPolicy()
     {
         var policy = new Contracts.Serving.Limits.LimitPolicy

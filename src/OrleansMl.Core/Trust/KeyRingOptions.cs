@@ -9,12 +9,17 @@ public sealed class KeyRingOptions : ICheckedOptions
     /// <summary>The section's name.</summary>
     public const string Section = "KeyRing";
 
-    /// <summary>Seconds between readings of the keys, beside the push at each change: how long a change takes to reach a silo that the push missed. 0.1 to 600.</summary>
+    /// <summary>
+    /// Seconds between reloads of the keys. Changes are also pushed; this bounds the delay for a silo that missed a push. 0.1 to 600.
+    /// </summary>
     /// <value>The default is 10.</value>
     [Range(0.1, 600)]
     public double RefreshSeconds { get; set; } = 10;
 
-    /// <summary>Seconds for which a silo that can't read the keys goes on by its copy. After that it refuses them with 503, so that a revoked key ends everywhere. 1 to 3,600, more than <see cref="RefreshSeconds"/>.</summary>
+    /// <summary>
+    /// Seconds for which a silo that cannot read the keys uses its cached copy. It then rejects them with 503, so that revocation takes
+    /// effect everywhere. 1 to 3,600, more than <see cref="RefreshSeconds"/>.
+    /// </summary>
     /// <value>The default is 60: longer than a failover.</value>
     [Range(1, 3_600)]
     public double StaleSeconds { get; set; } = 60;
@@ -24,7 +29,7 @@ public sealed class KeyRingOptions : ICheckedOptions
     [Range(0.1, 10)]
     public double ConfirmSeconds { get; set; } = 3;
 
-    /// <summary>The most keys that are not revoked; revoked ones are kept until they are as many, for the record. 1 to 10,000.</summary>
+    /// <summary>Maximum keys that are not revoked. Up to the same number of revoked keys is retained as a record. 1 to 10,000.</summary>
     /// <value>The default is 1,000.</value>
     [Range(1, 10_000)]
     public int KeyLimit { get; set; } = 1000;

@@ -9,11 +9,14 @@ public sealed class OnnxEngineOptions : ICheckedOptions
     /// <summary><c>cpu</c> or <c>cuda</c>; cuda needs the GPU build (<c>-p:Accelerator=cuda</c>). Default cpu.</summary>
     public string ExecutionProvider { get; set; } = "cpu";
 
-    /// <summary>Which GPU, with cuda. Default 0.</summary>
+    /// <summary>The GPU index, with cuda. Default 0.</summary>
     [Range(0, 255)]
     public int DeviceId { get; set; }
 
-    /// <summary>Threads inside one operation, the calling one included. More than 1 starts threads for every loaded version, which then compete with each other and with the silo. Default 1: the caller's thread does it all.</summary>
+    /// <summary>
+    /// Threads per operation, including the calling thread. A value above 1 starts threads for every loaded version, which compete with
+    /// each other and with the silo. Default 1: only the calling thread.
+    /// </summary>
     [Range(1, 256)]
     public int IntraOpThreads { get; set; } = 1;
 
@@ -21,32 +24,44 @@ public sealed class OnnxEngineOptions : ICheckedOptions
     [Range(1, 256)]
     public int InterOpThreads { get; set; } = 1;
 
-    /// <summary>Whether idle threads of the two pools spin. It saves microseconds of latency and costs three times the processor. Default false.</summary>
+    /// <summary>Whether idle threads of the two pools spin. Spinning saves microseconds of latency and triples CPU usage. Default false.</summary>
     public bool AllowSpinning { get; set; }
 
-    /// <summary>Whether each session keeps an arena of freed memory. Faster for large activations; the memory of the largest call ever made stays with every version. Default false.</summary>
+    /// <summary>
+    /// Whether each session keeps an arena of freed memory. Faster for large activations, but each version retains the memory of its
+    /// largest call. Default false.
+    /// </summary>
     public bool UseMemoryArena { get; set; }
 
-    /// <summary>Whether each session plans one block for all activations of a shape. It pays where shapes repeat and only with the arena. Default false.</summary>
+    /// <summary>
+    /// Whether each session preallocates one block for all activations of a shape. Helps only with the arena and repeated shapes. Default
+    /// false.
+    /// </summary>
     public bool UseMemoryPattern { get; set; }
 
     /// <summary>Largest model file, in bytes. Default 2 GiB − 1, the format's own limit without external data.</summary>
     [Range(1, int.MaxValue)]
     public long MaxModelBytes { get; set; } = int.MaxValue;
 
-    /// <summary>Longest loading and longest warm-up of a model, each. A model that never ends is refused in place of blocking its loader for good. Default 60 s.</summary>
+    /// <summary>
+    /// Timeout for loading a model, and separately for its warm-up. A model that exceeds it is rejected, so it cannot block its loader
+    /// indefinitely. Default 60 s.
+    /// </summary>
     [Range(0, 3_600, Above = true)]
     public TimeSpan LoadTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>A call may run inline on its caller's thread as long as its rows, at the measured cost of a call of one row, take less than this. A larger value lets slow models and large batches hold up the thread pool. Default 0.5 ms.</summary>
+    /// <summary>
+    /// A call may run inline on the caller's thread if its row count times the measured duration of a one-row call is below this. A
+    /// larger value lets slow models and large batches block the thread pool. Default 0.5 ms.
+    /// </summary>
     [Range(0, 0.01)]
     public TimeSpan InlineThreshold { get; set; } = TimeSpan.FromMilliseconds(0.5);
 
-    /// <summary>Calls that are timed after the warm-up; their median counts. Default 5.</summary>
+    /// <summary>Calls timed after the warm-up; their median is used. Default 5.</summary>
     [Range(1, 1_000)]
     public int TimedCalls { get; set; } = 5;
 
-    /// <summary>Largest tensor that a call may give, in bytes, as the largest that is copied out. Default 256 MiB.</summary>
+    /// <summary>Maximum size in bytes of an output tensor that is copied out of a call. Default 256 MiB.</summary>
     [Range(1, int.MaxValue)]
     public long MaxOutputBytes { get; set; } = 256L * 1024 * 1024;
 

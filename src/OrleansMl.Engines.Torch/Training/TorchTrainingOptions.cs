@@ -3,7 +3,10 @@ namespace OrleansMl.Engines.Torch.Training;
 /// <summary>Limits of training in one process.</summary>
 public sealed record TorchTrainingOptions
 {
-    /// <summary>Largest share of the memory that the process may use (a container's limit counts) for the dataset's rows, which are kept in memory; the rest is for the network, its gradients and its activations. Default 0.6; above 0, at most 1.</summary>
+    /// <summary>
+    /// Maximum fraction of the process's memory (respecting container limits) for the dataset's rows, which are kept in memory. The rest
+    /// is for the network, its gradients and its activations. Default 0.6; above 0, at most 1.
+    /// </summary>
     public double DatasetMemoryShare { get; init; } = 0.6;
 
     /// <summary>Checks the values.</summary>

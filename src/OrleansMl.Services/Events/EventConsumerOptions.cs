@@ -9,31 +9,33 @@ public sealed class EventConsumerOptions : ICheckedOptions
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Events";
 
-    /// <summary>How often leases are renewed and partitions shared anew. Default 2 s.</summary>
+    /// <summary>Interval at which leases are renewed and partitions are rebalanced. Default 2 s.</summary>
     [Range(0.1, 3_600)]
     public TimeSpan RenewPeriod { get; set; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long after its last renewal a silo loses its partitions: what a killed silo's events wait. Default 10 s.</summary>
+    /// <summary>
+    /// Time after its last renewal at which a silo loses its partitions. A killed silo's events are delayed this long. Default 10 s.
+    /// </summary>
     [Range(0, 3_600)]
     public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Batches at work at a time on this silo. Default 16.</summary>
+    /// <summary>Maximum batches processed concurrently on this silo. Default 16.</summary>
     [Range(1, 1_024)]
     public int MaxConcurrentBatches { get; set; } = 16;
 
-    /// <summary>How long a batch may take; then it is a failed try. Default 1 min.</summary>
+    /// <summary>Timeout for a batch; exceeding it counts as a failed attempt. Default 1 min.</summary>
     [Range(0.1, 3_600)]
     public TimeSpan BatchTimeout { get; set; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>The pause after a failed try; doubles up to <see cref="MaxRetryDelay"/>. Default 500 ms.</summary>
+    /// <summary>Delay after a failed attempt; doubles up to <see cref="MaxRetryDelay"/>. Default 500 ms.</summary>
     [Range(0.001, 3_600)]
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The longest pause after a failed try. Default 30 s.</summary>
+    /// <summary>Maximum delay after a failed attempt. Default 30 s.</summary>
     [Range(0, 3_600)]
     public TimeSpan MaxRetryDelay { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How often a consumer looks for events that no signal told of. Default 5 s.</summary>
+    /// <summary>Polling interval for events whose notification was missed. Default 5 s.</summary>
     [Range(0.1, 3_600)]
     public TimeSpan PollPeriod { get; set; } = TimeSpan.FromSeconds(5);
 

@@ -2,13 +2,15 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>What flows may do outside of the cluster.</summary>
+/// <summary>Access of flows to systems outside the cluster.</summary>
 public sealed class FlowOptions : ICheckedOptions
 {
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Flows";
 
-    /// <summary>Web addresses that notices may go to, by their beginning: <c>https://hooks.example.org/</c>. None: the step <c>notify</c> is off.</summary>
+    /// <summary>
+    /// URL prefixes to which webhooks may be sent, such as <c>https://hooks.example.org/</c>. None: the <c>notify</c> step is disabled.
+    /// </summary>
     /// <value>The default is none.</value>
     public IList<string> NotifyUrls { get; set; } = [];
 

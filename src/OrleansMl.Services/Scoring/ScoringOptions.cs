@@ -3,45 +3,50 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Services.Scoring;
 
-/// <summary>Limits and times of long-running inference.</summary>
+/// <summary>Limits and timeouts of long-running inference.</summary>
 public sealed class ScoringOptions : ICheckedOptions
 {
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Jobs";
 
-    /// <summary>Jobs that this silo works on at a time. Each keeps one inference thread busy at the most, so that this is their share of them against online calls. 0: none. Default 1.</summary>
+    /// <summary>
+    /// Maximum concurrent jobs on this silo. Each occupies at most one inference thread, so this bounds the threads taken from online
+    /// requests. 0: none. Default 1.
+    /// </summary>
     [Range(0, 256)]
     public int Slots { get; set; } = 1;
 
-    /// <summary>Rows of one call of the model. More make fewer, longer calls, which online calls wait for. Default 256.</summary>
+    /// <summary>Rows per model call. A larger value makes fewer, longer calls, which delay online requests. Default 256.</summary>
     [Range(1, 65_536)]
     public int BatchRows { get; set; } = 256;
 
-    /// <summary>Jobs that wait at a time in the cluster; a further one is refused. Default 10,000.</summary>
+    /// <summary>Maximum queued jobs in the cluster; further ones are rejected. Default 10,000.</summary>
     [Range(1, 1_000_000)]
     public int QueueLimit { get; set; } = 10_000;
 
-    /// <summary>Without effect, and taken for configurations of 0.1.0: silos tell of all work together.</summary>
+    /// <summary>Ignored; accepted for compatibility with 0.1.0. Silos report all tasks together.</summary>
     [Range(0.1, 3_600)]
     public TimeSpan HeartbeatPeriod { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Without effect, and taken for configurations of 0.1.0: <c>OrleansMl:TrainingPool:LeaseExpiry</c> holds for all work.</summary>
+    /// <summary>Ignored; accepted for compatibility with 0.1.0. <c>OrleansMl:TrainingPool:LeaseExpiry</c> applies to all tasks.</summary>
     [Range(0, 3_600)]
     public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Without effect, and taken for configurations of 0.1.0: <c>OrleansMl:TrainingPool:ReconcilePeriod</c> holds for all work.</summary>
+    /// <summary>Ignored; accepted for compatibility with 0.1.0. <c>OrleansMl:TrainingPool:ReconcilePeriod</c> applies to all tasks.</summary>
     [Range(0.1, 3_600)]
     public TimeSpan ReconcilePeriod { get; set; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Attempts that may fail because a model or store was away; those lost with their silos don't count. Default 5.</summary>
+    /// <summary>
+    /// Maximum attempts that may fail because a model or store is unavailable; attempts lost with their silo do not count. Default 5.
+    /// </summary>
     [Range(1, 1_000)]
     public int MaxAttempts { get; set; } = 5;
 
-    /// <summary>How long results are kept where the job doesn't say. Default 7 days.</summary>
+    /// <summary>Retention of results, unless the job specifies one. Default 7 days.</summary>
     [Range(60, 315_360_000)]
     public TimeSpan KeepResults { get; set; } = TimeSpan.FromDays(7);
 
-    /// <summary>Chunks of one job: they ride in its state. Default 5,000.</summary>
+    /// <summary>Maximum chunks per job; they are part of its state. Default 5,000.</summary>
     [Range(1, 100_000)]
     public int MaxChunks { get; set; } = 5_000;
 

@@ -9,46 +9,53 @@ public sealed class PredictorOptions : ICheckedOptions
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Predictor";
 
-    /// <summary>Model versions loaded at a time; the one used longest ago is let go first. A loaded version costs memory alone, no thread. Default 4,096.</summary>
+    /// <summary>
+    /// Maximum loaded model versions; the least recently used is evicted first. A loaded version uses memory, but no thread. Default
+    /// 4,096.
+    /// </summary>
     [Range(1, 100_000)]
     public int SessionLimit { get; set; } = 4_096;
 
     /// <summary>
-    /// Memory of all loaded versions, each counted as <see cref="SessionOverheadBytes"/> and <see cref="MemoryFactor"/> times its file. The
-    /// version used longest ago is let go before another one is loaded; one that is larger than all this is refused. Default 4 GiB, in bytes.
+    /// Memory budget in bytes for all loaded versions, each counted as <see cref="SessionOverheadBytes"/> plus <see cref="MemoryFactor"/>
+    /// times its file size. The least recently used version is evicted before another is loaded; a version larger than the budget is
+    /// rejected. Default 4 GiB.
     /// </summary>
     [Range(1 << 20, 1L << 50)]
     public long MaxSessionBytes { get; set; } = 4L << 30;
 
-    /// <summary>Memory that a version takes for each byte of its ONNX file: its weights, laid out for the processor a second time. Default 2.</summary>
+    /// <summary>Bytes of memory per byte of a version's ONNX file, allowing for a second, CPU-optimized copy of the weights. Default 2.</summary>
     [Range(1, 100)]
     public double MemoryFactor { get; set; } = 2;
 
-    /// <summary>Memory that a version takes whatever its size. Default 256 KiB, in bytes.</summary>
+    /// <summary>Fixed memory overhead per version, in bytes. Default 256 KiB.</summary>
     [Range(0, 1L << 30)]
     public long SessionOverheadBytes { get; set; } = 256 << 10;
 
-    /// <summary>Threads that run models too slow to run on the caller's; all versions share them. Default: the processors.</summary>
+    /// <summary>Threads, shared by all versions, for models too slow to run on the caller's thread. Default: the number of cores.</summary>
     [Range(1, 1_024)]
     public int Threads { get; set; } = Environment.ProcessorCount;
 
-    /// <summary>Calls under way from one silo to another from which on a version is loaded on one more silo. Default 32.</summary>
+    /// <summary>In-flight calls from one silo to another at which a version is loaded on an additional silo. Default 32.</summary>
     [Range(1, 1_000_000)]
     public int CallsPerReplica { get; set; } = 32;
 
-    /// <summary>Versions that load at a time: each takes a thread and memory twice over. Default 2.</summary>
+    /// <summary>Maximum versions loading concurrently; each takes a thread and twice its memory. Default 2.</summary>
     [Range(1, 64)]
     public int ConcurrentLoads { get; set; } = 2;
 
-    /// <summary>How long a version's file may take to come from the artifact store before its callers are told so; it goes on coming, and holds up no other version. Default 10 min.</summary>
+    /// <summary>
+    /// Time to fetch a version's file from the artifact store before callers get an error. The download continues and blocks no other
+    /// version. Default 10 min.
+    /// </summary>
     [Range(1, 86_400)]
     public TimeSpan FetchTimeout { get; set; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>How long after a failed load the version is tried again; doubles up to <see cref="MaxRetryDelay"/>. Default 1 s.</summary>
+    /// <summary>Delay before a failed load is retried; doubles up to <see cref="MaxRetryDelay"/>. Default 1 s.</summary>
     [Range(0.1, 3_600)]
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest that a version that failed to load rests. Default 1 min.</summary>
+    /// <summary>Maximum delay before a failed load is retried. Default 1 min.</summary>
     [Range(0, 3_600)]
     public TimeSpan MaxRetryDelay { get; set; } = TimeSpan.FromMinutes(1);
 

@@ -3,21 +3,21 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Services.Watching;
 
-/// <summary>Limits of watching models on a silo.</summary>
+/// <summary>Limits of model monitoring on a silo.</summary>
 public sealed class WatchOptions
 {
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Watch";
 
-    /// <summary>Copied calls that wait to be looked at; a further one is dropped and counted. Default 20,000.</summary>
+    /// <summary>Maximum copied calls queued for analysis; further ones are dropped and counted. Default 20,000.</summary>
     [Range(1, 10_000_000)]
     public int QueuedCalls { get; set; } = 20_000;
 
-    /// <summary>Bytes of tensors of the calls that wait. Default 64 MiB, in bytes.</summary>
+    /// <summary>Maximum tensor bytes of the queued calls. Default 64 MiB.</summary>
     [Range(1 << 16, 1L << 40)]
     public long QueuedBytes { get; set; } = 64L << 20;
 
-    /// <summary>How often the calls that wait are looked at. Default 100 ms: callers pay for no wake-up, and the numbers are needed no sooner.</summary>
+    /// <summary>Interval at which queued calls are analyzed. Default 100 ms, which spares callers the cost of a wake-up.</summary>
     [Range(0.01, 3_600)]
     public TimeSpan DrainPeriod { get; set; } = TimeSpan.FromMilliseconds(100);
 
@@ -25,7 +25,10 @@ public sealed class WatchOptions
     [Range(0.01, 3_600)]
     public TimeSpan ReportPeriod { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How often predictions whose quality is watched are written to where they wait for their outcomes. Default 1 s: outcomes of younger ones are kept until then.</summary>
+    /// <summary>
+    /// Interval at which predictions under quality monitoring are stored to await their outcomes. Outcomes of newer predictions are held
+    /// until then. Default 1 s.
+    /// </summary>
     [Range(0.01, 3_600)]
     public TimeSpan PredictionPeriod { get; set; } = TimeSpan.FromSeconds(1);
 
@@ -33,15 +36,18 @@ public sealed class WatchOptions
     [Range(0, 3_600)]
     public TimeSpan ClosingGrace { get; set; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Versions that a silo counts at a time; past it, calls of further ones are dropped and counted. Each takes some 10 KB, more with many inputs. Default 1,000.</summary>
+    /// <summary>
+    /// Maximum versions monitored per silo; calls to further versions are dropped and counted. Each takes about 10 KB, more with many
+    /// inputs. Default 1,000.
+    /// </summary>
     [Range(1, 1_000_000)]
     public int VersionLimit { get; set; } = 1_000;
 
-    /// <summary>Windows that a silo holds of a version while the model's grain can't be asked; past it the oldest is lost. Default 8.</summary>
+    /// <summary>Windows that a silo buffers per version while the model's grain is unreachable; beyond that, the oldest is lost. Default 8.</summary>
     [Range(2, 1_000)]
     public int UnreportedWindows { get; set; } = 8;
 
-    /// <summary>Versions of one model whose statistics its grain keeps; those called longest ago go. Default 8.</summary>
+    /// <summary>Versions per model whose statistics are kept; the least recently called are dropped. Default 8.</summary>
     [Range(1, 100)]
     public int VersionsPerModel { get; set; } = 8;
 

@@ -5,55 +5,75 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>What this silo is, where it listens and where it keeps its files. Section <c>Silo</c>.</summary>
+/// <summary>This silo's identity, endpoints and data folder. Section <c>Silo</c>.</summary>
 internal sealed class SiloOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Silo";
 
-    /// <summary>The silo's name, unique in its cluster; its slots' ids begin with it. Default <c>silo-1</c>: enough for a cluster of one.</summary>
+    /// <summary>The silo's name, unique in its cluster and the prefix of its slot IDs. Default <c>silo-1</c>, sufficient for a single silo.</summary>
     public string Name { get; set; } = "silo-1";
 
-    /// <summary>Which cluster it joins: silos of one id and one database find each other. Default <c>oml</c>.</summary>
+    /// <summary>The cluster to join. Silos with the same ID and database discover each other. Default <c>oml</c>.</summary>
     public string ClusterId { get; set; } = "oml";
 
-    /// <summary>Which service's state it reads: it stays when a cluster is replaced by one of another id. Default <c>oml</c>.</summary>
+    /// <summary>
+    /// The service whose state the silo reads. It stays the same when a cluster is replaced by one with another ID. Default <c>oml</c>.
+    /// </summary>
     public string ServiceId { get; set; } = "oml";
 
-    /// <summary>What it does: <c>gateway</c>, <c>serve</c>, <c>train</c>. Default: all of them.</summary>
+    /// <summary>The silo's roles: <c>gateway</c>, <c>serve</c>, <c>train</c>. Default: all of them.</summary>
     public IReadOnlyList<string> Roles { get; set; } = SiloRoles.All;
 
-    /// <summary>Where HTTP listens: the API with the role gateway, health, metrics and artifacts for other silos always. Port 0 takes a free one. Default <c>http://127.0.0.1:8080</c>.</summary>
+    /// <summary>
+    /// The HTTP listen address. It always serves health, metrics and artifacts for other silos, and the API with the role gateway. Port 0
+    /// picks a free port. Default <c>http://127.0.0.1:8080</c>.
+    /// </summary>
     public string Url { get; set; } = "http://127.0.0.1:8080";
 
     /// <summary>
-    /// Where gRPC listens in clear text, with the role gateway: HTTP/2 alone, because without TLS a port can't tell HTTP/2 from
-    /// HTTP/1.1. Port 0 takes a free one. Default: none, so that a second port opens only when asked for.
+    /// The cleartext gRPC listen address, with the role gateway. It is HTTP/2 only, because a port cannot negotiate the HTTP version
+    /// without TLS. Port 0 picks a free port. Default: none, no second port is opened.
     /// </summary>
     public string? GrpcUrl { get; set; }
 
-    /// <summary>The address at which other silos reach this one. Default 127.0.0.1: silos of one machine. Another needs mutual TLS (<c>Security:ClusterTls</c>) or <see cref="TrustedNetwork"/>.</summary>
+    /// <summary>
+    /// The address at which other silos reach this one. Default 127.0.0.1, for silos on one machine. Any other address requires mutual
+    /// TLS (<c>Security:ClusterTls</c>) or <see cref="TrustedNetwork"/>.
+    /// </summary>
     public string AdvertisedAddress { get; set; } = "127.0.0.1";
 
-    /// <summary>Port for other silos; 0 takes a free one. Default 0.</summary>
+    /// <summary>Port for other silos; 0 picks a free port. Default 0.</summary>
     [Range(0, 65_535)]
     public int SiloPort { get; set; }
 
-    /// <summary>Port for trusted .NET clients of the grain interfaces; 0 takes a free one. Default: none, the port stays closed. Calls that come by it need a token (<c>ClusterTokens:GrainCalls</c>), except on loopback without any security configured.</summary>
+    /// <summary>
+    /// Port for trusted .NET clients of the grain interfaces; 0 picks a free port. Default: none, the port stays closed. Calls on it need
+    /// a token (<c>ClusterTokens:GrainCalls</c>), except on loopback with no security configured.
+    /// </summary>
     [Range(0, 65_535)]
     public int? GatewayPort { get; set; }
 
-    /// <summary>States that only this cluster's machines can reach <see cref="AdvertisedAddress"/> (a private network, a network policy), because traffic between silos has no authentication without <c>Security:ClusterTls</c>, with which it isn't needed. Default false.</summary>
+    /// <summary>
+    /// Declares that only this cluster's machines can reach <see cref="AdvertisedAddress"/> (a private network or network policy). Not
+    /// needed with <c>Security:ClusterTls</c>; without it, traffic between silos is unauthenticated. Default false.
+    /// </summary>
     public bool TrustedNetwork { get; set; }
 
-    /// <summary>Labels for placement, for example <c>zone: a</c>: a run may ask for a silo that has them. At most 32.</summary>
+    /// <summary>Placement labels, such as <c>zone: a</c>. A run can require a silo with given labels. At most 32.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; set; } =
         new Dictionary<string, string>();
 
-    /// <summary>Where the embedded database, artifacts, scratch files and sockets go. One silo process owns it alone. Default <c>oml-data</c> in the working directory.</summary>
+    /// <summary>
+    /// Directory for the embedded database, artifacts, scratch files and sockets, owned exclusively by one silo process. Default
+    /// <c>oml-data</c> in the working directory.
+    /// </summary>
     public string DataDirectory { get; set; } = "oml-data";
 
-    /// <summary>Bytes that must be free on each disk that the silo writes to (its data folder, artifacts, uploads, temporary files); of a disk smaller than ten times that, a tenth. With less it takes no runs and hands over those that it has; models that are loaded go on answering. Default 256 MiB.</summary>
+    /// <summary>
+    /// Minimum free bytes on each disk that the silo writes to (data folder, artifacts, uploads, temporary files), capped at a tenth of
+    /// the disk. Below it, the silo accepts no runs and hands over its current ones; loaded models keep serving. Default 256 MiB.
+    /// </summary>
     [Range(0, double.PositiveInfinity)]
     public long MinFreeBytes { get; set; } = 256L << 20;
 
@@ -63,10 +83,10 @@ internal sealed class SiloOptions
     /// <summary>Shows Orleans' dashboard under <c>/dashboard</c>. Default false.</summary>
     public bool Dashboard { get; set; }
 
-    /// <summary>Takes name, address and cluster from the pod that it runs in, and declares silos of deleted pods dead at once. Default false.</summary>
+    /// <summary>Reads the name, address and cluster from the silo's pod, and immediately declares silos of deleted pods dead. Default false.</summary>
     public bool Kubernetes { get; set; }
 
-    /// <summary>What is wrong with these values: each entry names the key, what is expected and what came.</summary>
+    /// <summary>Returns the validation errors, each with the key, the expected value and the actual value.</summary>
     /// <param name="clusterTls">Whether silos authenticate each other.</param>
     public IEnumerable<string> Validate(bool clusterTls = false)
     {

@@ -4,7 +4,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>Where traces, metrics and logs go. Section <c>Telemetry</c>.</summary>
+/// <summary>Export of traces, metrics and logs. Section <c>Telemetry</c>.</summary>
 internal sealed class TelemetryOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>
@@ -13,28 +13,31 @@ internal sealed class TelemetryOptions : ICheckedOptions
     /// <summary>An OpenTelemetry collector's gRPC address, for example <c>http://127.0.0.1:4317</c>. Default: none, nothing is sent.</summary>
     public string? OtlpEndpoint { get; set; }
 
-    /// <summary>Answers Prometheus under <c>/metrics</c>. Default true.</summary>
+    /// <summary>Serves Prometheus metrics at <c>/metrics</c>. Default true.</summary>
     public bool Prometheus { get; set; } = true;
 
-    /// <summary>Share of requests that are traced when no caller decided, 0 to 1. Default 0.05: a trace of every prediction would cost more than the prediction.</summary>
+    /// <summary>
+    /// Fraction of requests traced when the caller made no sampling decision, 0 to 1. Default 0.05, since a trace costs more than a
+    /// prediction.
+    /// </summary>
     [Range(0, 1)]
     public double TraceRatio { get; set; } = 0.05;
 
     /// <summary>
-    /// Buckets of our histograms for each factor of ten, 3 to 50. Default 50: percentiles of even times are at most 5 % off. Each is a line of
-    /// <c>/metrics</c> for every model version that was called; 10 need a fifth of them, and percentiles may be a quarter off.
+    /// Histogram buckets per factor of ten, 3 to 50. Default 50: percentiles of uniform durations are off by at most 5%. Each bucket is a
+    /// line of <c>/metrics</c> per called model version; 10 needs a fifth of the lines, but percentiles may be off by 25%.
     /// </summary>
     [Range(3, 50)]
     public int BucketsPerDecade { get; set; } = DurationBuckets.PerDecade;
 
     /// <summary>
-    /// Most series of a metric that tells models apart: one for each version and outcome since the start, 100 to 1,000,000. Default 10,000. What comes after
-    /// them is counted in one series without a model, with the label <c>otel_metric_overflow</c>.
+    /// Maximum series of a per-model metric, one for each version and outcome since startup; 100 to 1,000,000. Default 10,000. Further
+    /// measurements go to one series without a model, labelled <c>otel_metric_overflow</c>.
     /// </summary>
     [Range(100, 1_000_000)]
     public int MaxModelSeries { get; set; } = 10_000;
 
-    /// <summary><c>json</c> (a line an event), <c>text</c> for people, or <c>auto</c>: text on a terminal. Default <c>auto</c>.</summary>
+    /// <summary><c>json</c> (one line per event), <c>text</c> (human-readable), or <c>auto</c> (text on a terminal). Default <c>auto</c>.</summary>
     public string LogFormat { get; set; } = "auto";
 
     /// <inheritdoc/>

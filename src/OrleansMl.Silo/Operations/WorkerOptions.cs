@@ -12,51 +12,75 @@ internal sealed class WorkerOptions : ICheckedOptions
     /// <summary>The worker program, a <c>.dll</c> or an executable. Default: <c>worker/OrleansMl.Worker.dll</c> beside the silo, or the worker's own build output in a source tree.</summary>
     public string? Path { get; set; }
 
-    /// <summary>Threads for tensor operations in a worker. Default 1: with more, a crowded machine can slow a step down a hundredfold, and the count is part of what makes a run repeatable.</summary>
+    /// <summary>
+    /// Threads for tensor operations in a worker. Default 1: on a busy machine, more threads can slow a step a hundredfold, and
+    /// reproducibility depends on the thread count.
+    /// </summary>
     [Range(1, 1024)]
     public int Threads { get; set; } = 1;
 
-    /// <summary>Resident bytes past which a worker is killed, so that a leak costs an attempt and not the machine. Default: three quarters of the machine's memory, in a container half of its limit, divided by the number of slots.</summary>
+    /// <summary>
+    /// Resident bytes above which a worker is killed, so that a leak fails one attempt instead of the machine. Default: three quarters of
+    /// the machine's memory (in a container, half of its limit), divided by the number of slots.
+    /// </summary>
     public long? MemoryLimitBytes { get; set; }
 
-    /// <summary>Seconds from a worker's start to its hello. Default 60: a cold disk reads the runtime slowly.</summary>
+    /// <summary>Timeout in seconds from a worker's start to its handshake. Default 60, since the runtime loads slowly from a cold disk.</summary>
     public double StartTimeoutSeconds { get; set; } = 60;
 
     /// <summary>Seconds between a worker's heartbeats. Default 1.</summary>
     public double HeartbeatSeconds { get; set; } = 1;
 
-    /// <summary>Seconds without a heartbeat after which a worker counts as hung and is killed. Default 15: the worker beats on a thread of its own, so a busy trainer still beats.</summary>
+    /// <summary>
+    /// Seconds without a heartbeat after which a worker is considered hung and killed. Default 15; heartbeats use a dedicated thread, so
+    /// a busy trainer still sends them.
+    /// </summary>
     public double HeartbeatTimeoutSeconds { get; set; } = 15;
 
-    /// <summary>Seconds without any sign from the engine (a step, a point, a checkpoint) after which a worker that still beats counts as hung. Default 900: loading a large dataset, a long evaluation and the export say nothing meanwhile.</summary>
+    /// <summary>
+    /// Seconds without engine activity (a step, metric point or checkpoint) after which a worker is considered hung despite its
+    /// heartbeats. Default 900, since loading a large dataset, a long evaluation and the export report no activity.
+    /// </summary>
     public double StallTimeoutSeconds { get; set; } = 900;
 
     /// <summary>Seconds between the silo's pings to a worker. Default 1.</summary>
     public double PingSeconds { get; set; } = 1;
 
-    /// <summary>Seconds without a ping after which a worker ends itself: its silo is stopped or gone. Default 15. Longer wastes a device on work that will be refused.</summary>
+    /// <summary>
+    /// Seconds without a ping after which a worker exits, assuming that its silo is stopped or gone. Default 15. A longer time wastes a
+    /// device on work that will be rejected.
+    /// </summary>
     public double PingTimeoutSeconds { get; set; } = 15;
 
     /// <summary>Seconds for which a worker gathers progress before it sends it. Default 0.5.</summary>
     public double ProgressSeconds { get; set; } = 0.5;
 
-    /// <summary>Seconds that a worker has to stop when asked before it is killed. Default 10.</summary>
+    /// <summary>Seconds that a worker has to stop gracefully before it is killed. Default 10.</summary>
     public double StopTimeoutSeconds { get; set; } = 10;
 
-    /// <summary>Seconds that a leaving silo gives its workers to write a checkpoint and its reports to be accepted. Default 60. Past it, workers are killed and their runs go on from the checkpoint before.</summary>
+    /// <summary>
+    /// Seconds that a draining silo waits for its workers to write checkpoints and for its reports to be accepted. Default 60. Workers
+    /// are then killed, and their runs resume from the previous checkpoint.
+    /// </summary>
     public double HandOverTimeoutSeconds { get; set; } = 60;
 
-    /// <summary>Seconds for which a report is tried again while the run's grain, the database or the artifact store is away; the worker trains on meanwhile. Default 900. Past it, the attempt ends with an error.</summary>
+    /// <summary>
+    /// Seconds for which a report is retried while the run's grain, the database or the artifact store is unavailable; training continues
+    /// meanwhile. Default 900. The attempt then fails.
+    /// </summary>
     public double ReportPatienceSeconds { get; set; } = 900;
 
     /// <summary>Seconds between a silo's reports of its slots to the pool. Default 2; the pool's lease must be several times that.</summary>
     public double SlotReportSeconds { get; set; } = 2;
 
-    /// <summary>Metric points kept for a run whose reports can't be delivered. Default 100,000 (some 20 MB). Past it, the silo stops reading from the worker, which then waits.</summary>
+    /// <summary>
+    /// Maximum metric points buffered for a run whose reports cannot be delivered. Default 100,000 (about 20 MB). Beyond it, the silo
+    /// stops reading from the worker, which then waits.
+    /// </summary>
     [Range(1_000, 10_000_000)]
     public int MaxPendingPoints { get; set; } = 100_000;
 
-    /// <summary>Lines of a worker's output that go with a failed attempt. Default 50, the most that a run keeps.</summary>
+    /// <summary>Lines of worker output attached to a failed attempt. Default 50, the maximum that a run keeps.</summary>
     [Range(0, 50)]
     public int LogTailLines { get; set; } = 50;
 

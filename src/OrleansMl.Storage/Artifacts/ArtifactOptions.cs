@@ -1,18 +1,24 @@
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>Where the bytes of data sets, checkpoints and models are kept.</summary>
+/// <summary>Storage for datasets, checkpoints and models.</summary>
 public sealed class ArtifactOptions
 {
-    /// <summary>Which store. Default: local files, because they need nothing.</summary>
+    /// <summary>The kind of store. Default: local files, which need no setup.</summary>
     public ArtifactKind Kind { get; set; } = ArtifactKind.Local;
 
     /// <summary>The folder of the local store. A silo's default is in its data folder; without a silo it is <c>artifacts/store</c>.</summary>
     public string Path { get; set; } = "artifacts/store";
 
-    /// <summary>The folder of the read-through cache that stands before PostgreSQL or S3, one for each silo process. A silo's default is in its data folder; without a silo it is <c>artifacts/cache</c>.</summary>
+    /// <summary>
+    /// The folder of the read-through cache for PostgreSQL or S3, one per silo process. A silo's default is in its data folder; without a
+    /// silo it is <c>artifacts/cache</c>.
+    /// </summary>
     public string CachePath { get; set; } = "artifacts/cache";
 
-    /// <summary>Bytes that the cache may hold. Default 20 GiB: some data sets with their models. Smaller means more fetching; what is in use is kept even above it.</summary>
+    /// <summary>
+    /// Cache capacity in bytes. Default 20 GiB, enough for several datasets and their models. A smaller cache fetches more often;
+    /// artifacts in use are kept even above the limit.
+    /// </summary>
     public long CacheBytes { get; set; } = 20L << 30;
 
     /// <summary>The bucket, for <see cref="ArtifactKind.S3"/>.</summary>

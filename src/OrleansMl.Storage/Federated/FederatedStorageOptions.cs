@@ -5,15 +5,23 @@ namespace OrleansMl.Storage.Federated;
 /// <summary>Limits of the tables of federated jobs.</summary>
 public sealed class FederatedStorageOptions
 {
-    /// <summary>The most updates of one transaction. Default 500: what comes during one commit. Fewer make each wait less when the database is slow, and more commits.</summary>
+    /// <summary>
+    /// Maximum updates per transaction. Default 500, about as many as arrive during one commit. A smaller value reduces the wait per
+    /// update on a slow database, but needs more commits.
+    /// </summary>
     [Range(1, 10_000)]
     public int CommitBatch { get; set; } = 500;
 
-    /// <summary>Mebibytes of updates that may wait in this process to be written; one more is refused, and its device comes again. Default 64.</summary>
+    /// <summary>
+    /// Maximum MiB of updates waiting to be written in this process; further updates are rejected, and their devices retry. Default 64.
+    /// </summary>
     [Range(1, 65_536)]
     public int CommitQueueMebibytes { get; set; } = 64;
 
-    /// <summary>The most different sets of labels that devices may have. Default 10,000, at most 30,000: a label whose value is each device's own would otherwise make a set a device.</summary>
+    /// <summary>
+    /// Maximum distinct label sets across devices. Default 10,000, at most 30,000. Without a limit, a label with a unique value per
+    /// device would create one set per device.
+    /// </summary>
     [Range(1, 30_000)]
     public int MaxLabelSets { get; set; } = 10_000;
 }

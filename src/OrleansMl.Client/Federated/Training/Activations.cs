@@ -4,14 +4,14 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Client.Federated.Training;
 
-/// <summary>What follows a dense layer, and its slope.</summary>
+/// <summary>Activation functions of dense layers and their derivatives.</summary>
 internal static class Activations
 {
-    /// <summary>Whether the slope can't be told from the outcome.</summary>
+    /// <summary>Whether the derivative needs the pre-activation value, not just the output.</summary>
     public static bool NeedsSum(DenseActivation activation) =>
         activation is DenseActivation.Gelu or DenseActivation.Silu;
 
-    /// <summary>Computes them in place.</summary>
+    /// <summary>Applies the activation in place.</summary>
     public static void Apply(DenseActivation activation, Span<float> values)
     {
         switch (activation)
@@ -42,11 +42,11 @@ internal static class Activations
         }
     }
 
-    /// <summary>Multiplies gradients by the slope.</summary>
-    /// <param name="activation">Of the layer.</param>
-    /// <param name="sums">What went in, where <see cref="NeedsSum"/>; else empty.</param>
-    /// <param name="outcomes">What came out.</param>
-    /// <param name="gradients">By the outcome before, by the sum afterwards.</param>
+    /// <summary>Multiplies gradients by the activation's derivative.</summary>
+    /// <param name="activation">The layer's activation.</param>
+    /// <param name="sums">The pre-activation values if <see cref="NeedsSum"/>; otherwise empty.</param>
+    /// <param name="outcomes">The activation's outputs.</param>
+    /// <param name="gradients">On entry, with respect to the outputs; on return, with respect to the pre-activation values.</param>
     public static void MultiplySlope(
         DenseActivation activation,
         ReadOnlySpan<float> sums,

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Client.Federated.Training;
 
-/// <summary>The values of some examples on their way through the layers, and the gradients on their way back. Kept from step to step.</summary>
+/// <summary>The activations and gradients of a mini-batch. Reused between steps.</summary>
 internal sealed class DenseBatch
 {
     private readonly DenseNetwork _network;
@@ -39,16 +39,16 @@ internal sealed class DenseBatch
         ];
     }
 
-    /// <summary>Examples in it.</summary>
+    /// <summary>The number of examples.</summary>
     public int Count { get; private set; }
 
     /// <summary>An example's outputs, before softmax or sigmoid.</summary>
     public Span<float> OutputsOf(int example) => Row(_values[^1], example);
 
-    /// <summary>An example's gradient of the loss by its outputs.</summary>
+    /// <summary>The gradient of an example's loss with respect to its outputs.</summary>
     public Span<float> LossGradientOf(int example) => Row(_gradients[^1], example);
 
-    /// <summary>Takes examples.</summary>
+    /// <summary>Loads examples.</summary>
     public void Load(ExampleSet examples, ReadOnlySpan<int> which)
     {
         Count = which.Length;
@@ -82,7 +82,7 @@ internal sealed class DenseBatch
         Activations.Apply(_network.Layers[layer].Activation, into);
     }
 
-    /// <summary>From the gradient by a layer's sums, that by the sums of the layer before it.</summary>
+    /// <summary>Backpropagates the pre-activation gradient of a layer to the previous layer.</summary>
     public void Backward(int layer, ReadOnlySpan<float> weights)
     {
         var (inputs, outputs) = (_network.Layers[layer].Inputs, _network.Layers[layer].Outputs);
@@ -104,7 +104,7 @@ internal sealed class DenseBatch
         );
     }
 
-    /// <summary>Adds the gradient by a layer's weights and bias, times a factor, to them. Spoils <see cref="LossGradientOf"/> of the layer.</summary>
+    /// <summary>Adds the scaled gradient to a layer's weights and bias. Overwrites the layer's <see cref="LossGradientOf"/>.</summary>
     public void Descend(int layer, float factor, Span<float> weights, Span<float> bias)
     {
         var (inputs, outputs) = (_network.Layers[layer].Inputs, _network.Layers[layer].Outputs);

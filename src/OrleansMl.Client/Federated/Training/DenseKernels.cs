@@ -6,8 +6,8 @@ using System.Runtime.InteropServices;
 namespace OrleansMl.Client.Federated.Training;
 
 /// <summary>
-/// Products of row-major matrices on one thread, in tiles that the processor's registers hold: eight running sums take eight products
-/// for six loads. Sums are rounded as the processor's vectors have it, so that two kinds of machine may differ in the last bits.
+/// Single-threaded products of row-major matrices, in register-sized tiles: eight accumulators take eight products for six loads.
+/// Rounding depends on the CPU's vector instructions, so results may differ between machines in the last bits.
 /// </summary>
 internal static class DenseKernels
 {

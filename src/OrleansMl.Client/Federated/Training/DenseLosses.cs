@@ -3,10 +3,10 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Client.Federated.Training;
 
-/// <summary>What a training makes small, an example at a time.</summary>
+/// <summary>Per-example loss functions.</summary>
 internal static class DenseLosses
 {
-    /// <summary>The example's loss; <paramref name="gradient"/> gets its gradient by the outputs.</summary>
+    /// <summary>Computes the example's loss, and writes its gradient with respect to the outputs to <paramref name="gradient"/>.</summary>
     public static double Of(
         DenseLoss loss,
         ExampleSet examples,
@@ -25,7 +25,7 @@ internal static class DenseLosses
             _ => Squared(examples, example, outputs, gradient),
         };
 
-    /// <summary>Whether the outputs name the class.</summary>
+    /// <summary>Whether the outputs predict the correct class.</summary>
     public static bool IsRight(DenseLoss loss, ReadOnlySpan<float> outputs, int expected) =>
         loss == DenseLoss.Sigmoid
             ? outputs[0] > 0 == (expected == 1)

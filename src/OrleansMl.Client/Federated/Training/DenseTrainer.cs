@@ -4,7 +4,7 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Client.Federated.Training;
 
-/// <summary>Stochastic gradient descent over dense layers: what a device can do with no native library. Changes the task's weights in place.</summary>
+/// <summary>Stochastic gradient descent over dense layers, without a native library. Changes the task's weights in place.</summary>
 internal sealed class DenseTrainer
 {
     private readonly LocalTask _task;
@@ -58,7 +58,7 @@ internal sealed class DenseTrainer
         return steps;
     }
 
-    /// <summary>The mean loss over all examples, and the share whose largest output is the right class; the share is NaN where there are no classes.</summary>
+    /// <summary>Computes the mean loss and the accuracy over all examples; the accuracy is NaN if there are no classes.</summary>
     public (double Loss, double Accuracy) Evaluate(int size, CancellationToken cancellationToken)
     {
         var (loss, right) = (0.0, 0);

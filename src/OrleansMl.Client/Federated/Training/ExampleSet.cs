@@ -7,20 +7,20 @@ public sealed class ExampleSet
     private readonly ReadOnlyMemory<int> _classes;
     private readonly ReadOnlyMemory<float> _targets;
 
-    /// <summary>Examples of classes.</summary>
-    /// <param name="inputs">Raw values [examples, <paramref name="width"/>], as the model's own input has them: pixels from 0 to 255, for example.</param>
-    /// <param name="width">Values of an example.</param>
+    /// <summary>Creates a set of classification examples.</summary>
+    /// <param name="inputs">Raw values [examples, <paramref name="width"/>], in the form of the model's input, such as pixels from 0 to 255.</param>
+    /// <param name="width">The number of input values per example.</param>
     /// <param name="classes">The class of each, from 0.</param>
-    /// <exception cref="ArgumentException">The lengths don't fit each other.</exception>
+    /// <exception cref="ArgumentException">The lengths are inconsistent.</exception>
     public ExampleSet(ReadOnlyMemory<float> inputs, int width, ReadOnlyMemory<int> classes)
         : this(inputs, width, classes.Length) => _classes = classes;
 
-    /// <summary>Examples of numbers.</summary>
+    /// <summary>Creates a set of regression examples.</summary>
     /// <param name="inputs">Raw values [examples, <paramref name="width"/>].</param>
-    /// <param name="width">Values of an example.</param>
-    /// <param name="targets">Wanted outputs [examples, <paramref name="outputs"/>].</param>
-    /// <param name="outputs">Outputs of the model.</param>
-    /// <exception cref="ArgumentException">The lengths don't fit each other.</exception>
+    /// <param name="width">The number of input values per example.</param>
+    /// <param name="targets">Target values [examples, <paramref name="outputs"/>].</param>
+    /// <param name="outputs">The number of model outputs.</param>
+    /// <exception cref="ArgumentException">The lengths are inconsistent.</exception>
     public ExampleSet(
         ReadOnlyMemory<float> inputs,
         int width,
@@ -47,13 +47,13 @@ public sealed class ExampleSet
         (_inputs, Width, Count) = (inputs, width, count);
     }
 
-    /// <summary>Examples, at least 1.</summary>
+    /// <summary>The number of examples, at least 1.</summary>
     public int Count { get; }
 
-    /// <summary>Values of an example.</summary>
+    /// <summary>The number of input values per example.</summary>
     public int Width { get; }
 
-    /// <summary>Wanted numbers of an example; 0: it has a class.</summary>
+    /// <summary>The number of target values per example; 0 for classification.</summary>
     public int Outputs { get; }
 
     /// <summary>An example's raw values.</summary>
@@ -62,7 +62,7 @@ public sealed class ExampleSet
     /// <summary>An example's class.</summary>
     public int ClassOf(int example) => _classes.Span[example];
 
-    /// <summary>An example's wanted numbers.</summary>
+    /// <summary>An example's target values.</summary>
     public ReadOnlySpan<float> TargetsOf(int example) =>
         _targets.Span.Slice(example * Outputs, Outputs);
 }

@@ -1,18 +1,18 @@
 namespace OrleansMl.Client.Federated.Training;
 
-/// <summary>Trains a plan's model by itself, where it is made of dense layers: no framework and no native library.</summary>
-/// <param name="examples">The device's own.</param>
+/// <summary>Trains a plan's model in managed code, without a framework or native library. Supports dense layers only.</summary>
+/// <param name="examples">The device's examples.</param>
 public sealed class ManagedTraining(ExampleSet examples)
 {
     // Examples that are scored together.
     private const int Scored = 64;
 
-    /// <summary>A <see cref="LocalTraining"/>: trains on a thread of the pool.</summary>
+    /// <summary>Trains on a thread pool thread. Usable as a <see cref="LocalTraining"/> delegate.</summary>
     public Task<LocalUpdate> TrainAsync(LocalTask task, CancellationToken cancellationToken) =>
         Task.Run(() => Train(task, cancellationToken), cancellationToken);
 
-    /// <summary>Trains here.</summary>
-    /// <exception cref="NotSupportedException">The model has other than dense layers.</exception>
+    /// <summary>Trains on the calling thread.</summary>
+    /// <exception cref="NotSupportedException">The model has layers that are not dense.</exception>
     /// <exception cref="ArgumentException">The examples don't fit the model.</exception>
     public LocalUpdate Train(LocalTask task, CancellationToken cancellationToken = default)
     {
@@ -40,7 +40,7 @@ public sealed class ManagedTraining(ExampleSet examples)
         };
     }
 
-    /// <summary>Takes the model that fits the examples best; gives its loss and accuracy.</summary>
+    /// <summary>Selects the model that best fits the examples, and returns its loss and accuracy.</summary>
     private (double Loss, double Accuracy) Choose(
         LocalTask task,
         DenseTrainer trainer,

@@ -23,8 +23,8 @@ public sealed class ConsumerGroupClient
         _kind = isSubscription ? "subscriptions" : "groups";
     }
 
-    /// <summary>Makes the group, or changes how it is served.</summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c>, <c>not_found</c> for an unknown topic, <c>conflict</c> for a name that is taken; or no answer.</exception>
+    /// <summary>Creates or updates the consumer group.</summary>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c>, <c>not_found</c> for an unknown topic, <c>conflict</c> for a name that is taken; or no response.</exception>
     public Task<ConsumerGroupSnapshot> PutAsync(
         ConsumerGroupSpec spec,
         CancellationToken cancellationToken = default
@@ -32,40 +32,40 @@ public sealed class ConsumerGroupClient
         Path("groups", _name)
             .PutAsync<ConsumerGroupSnapshot>(GatewayContent.Json(spec), cancellationToken);
 
-    /// <summary>Makes the subscription, or changes what it does.</summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c>, <c>not_found</c> for an unknown topic, <c>conflict</c> for a name that is taken or events led in a circle; or no answer.</exception>
+    /// <summary>Creates or updates the subscription.</summary>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c>, <c>not_found</c> for an unknown topic, <c>conflict</c> for a name that is taken or a cycle of events; or no response.</exception>
     public Task<ConsumerGroupSnapshot> PutAsync(
         SubscriptionSpec spec,
         CancellationToken cancellationToken = default
     ) => PutSubscriptionAsync(GatewayContent.Json(spec), cancellationToken);
 
     /// <summary>As <see cref="PutAsync(SubscriptionSpec, CancellationToken)"/>, from YAML.</summary>
-    /// <exception cref="OrleansMlException">As there.</exception>
+    /// <exception cref="OrleansMlException">The same errors as that overload.</exception>
     public Task<ConsumerGroupSnapshot> PutAsync(
         string yaml,
         CancellationToken cancellationToken = default
     ) => PutSubscriptionAsync(GatewayContent.Yaml(yaml), cancellationToken);
 
-    /// <summary>Where it stands.</summary>
-    /// <exception cref="OrleansMlException">No such group, or no answer.</exception>
+    /// <summary>Gets the group's current state.</summary>
+    /// <exception cref="OrleansMlException">No such group, or no response.</exception>
     public Task<ConsumerGroupSnapshot> GetAsync(CancellationToken cancellationToken = default) =>
         Path().GetAsync<ConsumerGroupSnapshot>(cancellationToken);
 
-    /// <summary>The groups of the topic, by name.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Lists the topic's groups, by name.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public async Task<IReadOnlyList<ConsumerGroupSnapshot>> SiblingsAsync(
         CancellationToken cancellationToken = default
     ) => (await Path("groups").GetAsync<ConsumerGroupList>(cancellationToken)).Groups;
 
-    /// <summary>Deletes it with its dead letters.</summary>
-    /// <exception cref="OrleansMlException">No answer.</exception>
+    /// <summary>Deletes the group and its dead letters.</summary>
+    /// <exception cref="OrleansMlException">No response.</exception>
     public async Task DeleteAsync(CancellationToken cancellationToken = default)
     {
         await Path().DeleteAsync(cancellationToken);
     }
 
-    /// <summary>Delivers nothing until it is resumed.</summary>
-    /// <exception cref="OrleansMlException">No such group, or no answer.</exception>
+    /// <summary>Pauses delivery until the group is resumed.</summary>
+    /// <exception cref="OrleansMlException">No such group, or no response.</exception>
     public Task<ConsumerGroupSnapshot> PauseAsync(
         string reason = "",
         CancellationToken cancellationToken = default
@@ -76,16 +76,16 @@ public sealed class ConsumerGroupClient
             cancellationToken
         );
 
-    /// <summary>Goes on where it was.</summary>
-    /// <exception cref="OrleansMlException">No such group, or no answer.</exception>
+    /// <summary>Resumes delivery from the current position.</summary>
+    /// <exception cref="OrleansMlException">No such group, or no response.</exception>
     public Task<ConsumerGroupSnapshot> ResumeAsync(CancellationToken cancellationToken = default) =>
         Path().Add("resume").PostAsync<ConsumerGroupSnapshot>(cancellationToken);
 
-    /// <summary>Consumes anew from a position or a time.</summary>
+    /// <summary>Moves the group's read position to a position or time.</summary>
     /// <param name="position"><c>earliest</c>, <c>latest</c>, a time (ISO 8601) or positions.</param>
-    /// <param name="recompute">Subscriptions: answer events again that were answered, as new events.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such group, no position, or no answer: then it may have been done, and is not repeated by itself.</exception>
+    /// <param name="recompute">For subscriptions: whether to repeat the predictions for events already processed, as new events.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such group, an invalid position, or no response (the operation may have been applied, and is not retried automatically).</exception>
     public Task<ConsumerGroupSnapshot> SeekAsync(
         string position,
         bool recompute = false,
@@ -97,8 +97,8 @@ public sealed class ConsumerGroupClient
             cancellationToken
         );
 
-    /// <summary>Dead letters, oldest first.</summary>
-    /// <exception cref="OrleansMlException">No answer.</exception>
+    /// <summary>Lists dead letters, oldest first.</summary>
+    /// <exception cref="OrleansMlException">No response.</exception>
     public async Task<IReadOnlyList<DeadLetter>> DeadAsync(
         int offset = 0,
         int limit = 100,
@@ -112,38 +112,38 @@ public sealed class ConsumerGroupClient
                 .GetAsync<DeadLetterPage>(cancellationToken)
         ).Letters;
 
-    /// <summary>Lets dead letters be tried again; none named means all.</summary>
-    /// <returns>How many.</returns>
-    /// <exception cref="OrleansMlException">An id is none, or no answer: then it may have been done, and is not repeated by itself.</exception>
+    /// <summary>Retries the given dead letters, or all of them if none is given.</summary>
+    /// <returns>The number of dead letters affected.</returns>
+    /// <exception cref="OrleansMlException">An ID is invalid, or no response (the operation may have been applied, and is not retried automatically).</exception>
     public Task<long> RetryDeadAsync(
         IReadOnlyList<string>? ids = null,
         CancellationToken cancellationToken = default
     ) => OnDeadAsync("retry", ids, cancellationToken);
 
-    /// <summary>Removes dead letters; none named means all.</summary>
-    /// <returns>How many.</returns>
-    /// <exception cref="OrleansMlException">An id is none, or no answer: then it may have been done, and is not repeated by itself.</exception>
+    /// <summary>Removes the given dead letters, or all of them if none is given.</summary>
+    /// <returns>The number of dead letters removed.</returns>
+    /// <exception cref="OrleansMlException">An ID is invalid, or no response (the operation may have been applied, and is not retried automatically).</exception>
     public Task<long> DiscardDeadAsync(
         IReadOnlyList<string>? ids = null,
         CancellationToken cancellationToken = default
     ) => OnDeadAsync("discard", ids, cancellationToken);
 
-    /// <summary>Fetches events of the partitions that are the consumer's; they come again until they are acknowledged.</summary>
-    /// <exception cref="OrleansMlException">No such group, or no answer.</exception>
+    /// <summary>Fetches events from the consumer's partitions. Events are redelivered until they are acknowledged.</summary>
+    /// <exception cref="OrleansMlException">No such group, or no response.</exception>
     public Task<FetchAnswer> FetchAsync(
         FetchRequest request,
         CancellationToken cancellationToken = default
     ) => PostAsync<FetchAnswer>("fetch", request, cancellationToken);
 
-    /// <summary>Acknowledges what was done.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when another consumer has the partition; or no answer.</exception>
+    /// <summary>Acknowledges processed events.</summary>
+    /// <exception cref="OrleansMlException"><c>conflict</c> when another consumer has the partition; or no response.</exception>
     public Task<ConsumerGroupSnapshot> AckAsync(
         AckRequest request,
         CancellationToken cancellationToken = default
     ) => PostAsync<ConsumerGroupSnapshot>("ack", request, cancellationToken);
 
-    /// <summary>Says that an event failed.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when another consumer has the partition; or no answer: then it may have been done, and is not repeated by itself.</exception>
+    /// <summary>Reports that processing an event failed.</summary>
+    /// <exception cref="OrleansMlException"><c>conflict</c> when another consumer has the partition; or no response (the operation may have been applied, and is not retried automatically).</exception>
     public Task<NackAnswer> NackAsync(
         NackRequest request,
         CancellationToken cancellationToken = default

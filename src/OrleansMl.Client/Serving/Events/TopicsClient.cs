@@ -3,36 +3,36 @@ using OrleansMl.Contracts.Serving.Events;
 
 namespace OrleansMl.Client.Serving.Events;
 
-/// <summary>Topics: make, publish, read, follow.</summary>
+/// <summary>Creates topics, and publishes, reads and follows their events.</summary>
 public sealed class TopicsClient
 {
     private readonly GatewayTransport _transport;
 
     internal TopicsClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>A topic's group, to define and to consume.</summary>
+    /// <summary>Returns a client to define and consume a topic's consumer group.</summary>
     public ConsumerGroupClient Group(string topic, string group) =>
         new(_transport, topic, group, isSubscription: false);
 
-    /// <summary>A topic's subscription.</summary>
+    /// <summary>Returns a client for a topic's subscription.</summary>
     public ConsumerGroupClient Subscription(string topic, string name) =>
         new(_transport, topic, name, isSubscription: true);
 
-    /// <summary>All topics, by name.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Lists all topics, by name.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public async Task<IReadOnlyList<TopicSnapshot>> ListAsync(
         CancellationToken cancellationToken = default
     ) => (await _transport.At("api/v1/topics").GetAsync<TopicList>(cancellationToken)).Topics;
 
-    /// <summary>A topic.</summary>
-    /// <exception cref="OrleansMlException">No such topic, or no answer.</exception>
+    /// <summary>Gets a topic.</summary>
+    /// <exception cref="OrleansMlException">No such topic, or no response.</exception>
     public Task<TopicSnapshot> GetAsync(
         string topic,
         CancellationToken cancellationToken = default
     ) => Path(topic).GetAsync<TopicSnapshot>(cancellationToken);
 
-    /// <summary>Makes a topic, or changes how it keeps events.</summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a value out of range, <c>conflict</c> for another number of partitions; or no answer.</exception>
+    /// <summary>Creates a topic, or changes its retention.</summary>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a value out of range, <c>conflict</c> for another number of partitions; or no response.</exception>
     public Task<TopicSnapshot> PutAsync(
         string topic,
         TopicSpec? spec = null,
@@ -45,18 +45,21 @@ public sealed class TopicsClient
             );
 
     /// <summary>Deletes a topic and its events.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> while it has groups; or no answer.</exception>
+    /// <exception cref="OrleansMlException"><c>conflict</c> while it has groups; or no response.</exception>
     public async Task DeleteAsync(string topic, CancellationToken cancellationToken = default)
     {
         await Path(topic).DeleteAsync(cancellationToken);
     }
 
-    /// <summary>Publishes events, all or none; they are durable when this returns. An event without an id gets one, kept through all tries, so that it is there once.</summary>
+    /// <summary>
+    /// Publishes events atomically; they are durable when this returns. An event without an ID gets one that is reused for all attempts,
+    /// so it is stored once.
+    /// </summary>
     /// <param name="topic">The topic.</param>
     /// <param name="events">1 to 1,000.</param>
-    /// <param name="cancellationToken">Ends the wait; the events may have been appended.</param>
-    /// <returns>One receipt an event, in their order.</returns>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> naming an event, <c>not_found</c> for an unknown topic, <c>overloaded</c> while its consumers are too far behind; or no answer.</exception>
+    /// <param name="cancellationToken">Cancels the wait; the events may have been appended.</param>
+    /// <returns>One receipt per event, in input order.</returns>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> naming an event, <c>not_found</c> for an unknown topic, <c>overloaded</c> while its consumers are too far behind; or no response.</exception>
     public async Task<IReadOnlyList<EventReceipt>> PublishAsync(
         string topic,
         IReadOnlyList<EventRequest> events,
@@ -84,13 +87,13 @@ public sealed class TopicsClient
         return answer.Receipts;
     }
 
-    /// <summary>Events from a position on.</summary>
+    /// <summary>Reads events starting at a position.</summary>
     /// <param name="topic">The topic.</param>
     /// <param name="from"><c>earliest</c>, <c>latest</c>, a time (ISO 8601), or a page's <see cref="EventPage.Next"/>.</param>
     /// <param name="limit">1 to 1,000.</param>
-    /// <param name="waitSeconds">Seconds to wait where there is none, 0 to 60.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OrleansMlException">No such topic, no position, or no answer.</exception>
+    /// <param name="waitSeconds">Seconds to wait if no event is available, 0 to 60.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such topic, an invalid position, or no response.</exception>
     public Task<EventPage> ReadAsync(
         string topic,
         string from = "earliest",
@@ -105,8 +108,8 @@ public sealed class TopicsClient
             .With("waitSeconds", waitSeconds)
             .GetAsync<EventPage>(cancellationToken);
 
-    /// <summary>Follows a topic. Connections that break are opened anew where they broke: each event comes once.</summary>
-    /// <exception cref="OrleansMlException">No such topic; or the stream broke <see cref="OrleansMlClientOptions.MaxRetries"/> times on end without an event.</exception>
+    /// <summary>Streams a topic's events. Broken connections resume where they stopped, so each event is delivered once.</summary>
+    /// <exception cref="OrleansMlException">No such topic; or the stream broke <see cref="OrleansMlClientOptions.MaxRetries"/> times in a row without an event.</exception>
     public async IAsyncEnumerable<EventRecord> FollowAsync(
         string topic,
         string from = "latest",

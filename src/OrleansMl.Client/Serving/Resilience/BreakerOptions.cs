@@ -2,19 +2,27 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Client.Serving.Resilience;
 
-/// <summary>When an endpoint that doesn't answer is left alone for a while. Only requests without any answer count; an error is an answer.</summary>
+/// <summary>
+/// Circuit breaker options for unresponsive endpoints. Only requests without any response count as failures; error responses do not.
+/// </summary>
 public sealed class BreakerOptions
 {
-    /// <summary>The share of unanswered requests that opens the circuit, above 0 to 1. Default: 0.5.</summary>
+    /// <summary>The fraction of requests without a response that opens the circuit; above 0, at most 1. Default: 0.5.</summary>
     public double FailureRatio { get; set; } = 0.5;
 
-    /// <summary>Requests within <see cref="Window"/> before the share is looked at, 2 or more. Default: 4: a dead silo is found in a few tries.</summary>
+    /// <summary>
+    /// The minimum requests within <see cref="Window"/> before the circuit can open, 2 or more. Default: 4, which detects a dead silo in
+    /// a few attempts.
+    /// </summary>
     public int MinRequests { get; set; } = 4;
 
-    /// <summary>How far back requests count, 0.5 s to an hour. Default: 10 s.</summary>
+    /// <summary>The sampling window for requests, 0.5 s to an hour. Default: 10 s.</summary>
     public TimeSpan Window { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long the endpoint is left alone before one request tries it, 0.5 s to an hour. Default: 2 s, less than a silo takes to start.</summary>
+    /// <summary>
+    /// How long the circuit stays open before one request probes the endpoint, 0.5 s to an hour. Default: 2 s, less than a silo takes to
+    /// start.
+    /// </summary>
     public TimeSpan Pause { get; set; } = TimeSpan.FromSeconds(2);
 
     internal void Validate()

@@ -9,10 +9,10 @@ internal sealed class EndpointHealth(Uri endpoint)
 
     public Uri Endpoint { get; } = endpoint;
 
-    /// <summary>Runs one request: counts it, refuses it while the circuit is open, limits its time.</summary>
+    /// <summary>Runs one request: counts it, rejects it while the circuit is open, and applies its timeout.</summary>
     public required ResiliencePipeline<object> Pipeline { get; init; }
 
-    /// <summary>Whether requests are refused at this moment, in ticks of UTC.</summary>
+    /// <summary>Whether the circuit is open at the given time, in UTC ticks.</summary>
     public bool IsOpen(long now) => now < Volatile.Read(ref _openUntil);
 
     public void Open(long until) => Volatile.Write(ref _openUntil, until);

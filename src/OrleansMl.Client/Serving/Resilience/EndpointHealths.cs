@@ -6,7 +6,10 @@ using Polly.Timeout;
 
 namespace OrleansMl.Client.Serving.Resilience;
 
-/// <summary>The circuits of all endpoints, and which endpoint a request goes to: each in turn, those with an open circuit and those that the call tried already last. Safe for threads.</summary>
+/// <summary>
+/// Holds the circuits of all endpoints and selects endpoints round-robin, with open circuits and already tried endpoints last.
+/// Thread-safe.
+/// </summary>
 internal sealed partial class EndpointHealths(
     OrleansMlClientOptions options,
     ClientMetrics metrics,
@@ -18,8 +21,8 @@ internal sealed partial class EndpointHealths(
     private int _turn;
 
     /// <summary>Chooses an endpoint.</summary>
-    /// <param name="endpoints">Those that there are now.</param>
-    /// <param name="tried">Those that the call tried already.</param>
+    /// <param name="endpoints">The current endpoints.</param>
+    /// <param name="tried">The endpoints that the call already tried.</param>
     public EndpointHealth Pick(IReadOnlyList<Uri> endpoints, IReadOnlyCollection<Uri> tried)
     {
         var now = Now();

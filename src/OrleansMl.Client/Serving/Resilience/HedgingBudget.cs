@@ -1,6 +1,6 @@
 namespace OrleansMl.Client.Serving.Resilience;
 
-/// <summary>A bucket of hedges: each call puts a part of one in, each hedge takes one out. Safe for threads.</summary>
+/// <summary>A token bucket for hedges: each call adds a fraction of a token, and each hedge takes one. Thread-safe.</summary>
 internal sealed class HedgingBudget(double share, int burst)
 {
     // In thousandths of a hedge, so that it can be counted without a lock.

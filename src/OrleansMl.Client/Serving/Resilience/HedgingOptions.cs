@@ -2,31 +2,35 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Client.Serving.Resilience;
 
-/// <summary>When a second request goes out beside a slow one. The first good answer wins; the other request is cancelled. Requests of a sequence are never hedged.</summary>
+/// <summary>
+/// Options for hedging, which sends a second request while the first is slow. The first successful response wins, and the other
+/// request is cancelled. Requests of a sequence are never hedged.
+/// </summary>
 public sealed class HedgingOptions
 {
     /// <summary>
-    /// How long a request may take before another endpoint is asked too. Default: none, it is measured: the time within which
-    /// <see cref="Percentile"/> of the last calls were answered. Until 20 calls were measured nothing is hedged.
+    /// The delay before a request is also sent to another endpoint. Default: none; the <see cref="Percentile"/> latency of recent calls
+    /// is used, and nothing is hedged until 20 calls have been measured.
     /// </summary>
     public TimeSpan? Delay { get; set; }
 
-    /// <summary>Which share of calls is answered before a second request goes out, 0.5 to 0.999. Default: 0.95: one call in twenty is asked twice at most.</summary>
+    /// <summary>
+    /// The latency percentile after which a second request is sent, 0.5 to 0.999. Default: 0.95, so at most one call in twenty is hedged.
+    /// </summary>
     public double Percentile { get; set; } = 0.95;
 
-    /// <summary>The least measured delay. Default: 1 ms, so that a very fast model's jitter isn't answered with more load.</summary>
+    /// <summary>The lower bound of the measured delay. Default: 1 ms, so that a very fast model's jitter does not cause extra load.</summary>
     public TimeSpan MinDelay { get; set; } = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>Requests beside the first, 1 to 5. Default: 1: more bring little and load much.</summary>
+    /// <summary>The maximum additional requests per call, 1 to 5. Default: 1; more add much load for little gain.</summary>
     public int MaxHedges { get; set; } = 1;
 
     /// <summary>
-    /// Hedges for each call, on the long run, above 0 to 1. Default: 0.1: a cluster that is slow because it is busy gets at most a tenth
-    /// more load.
+    /// The long-run ratio of hedges to calls; above 0, at most 1. Default: 0.1, so an overloaded cluster gets at most 10% more load.
     /// </summary>
     public double Budget { get; set; } = 0.1;
 
-    /// <summary>Hedges that may go out at once after a quiet time, 1 to 1000. Default: 10.</summary>
+    /// <summary>The maximum burst of hedges after an idle period, 1 to 1000. Default: 10.</summary>
     public int Burst { get; set; } = 10;
 
     internal void Validate()

@@ -3,7 +3,7 @@ using Polly;
 
 namespace OrleansMl.Client.Serving.Resilience;
 
-/// <summary>One call and what its tries, which may run side by side, share.</summary>
+/// <summary>One call and the state shared by its possibly concurrent attempts.</summary>
 internal sealed class InferenceCall(
     string model,
     InferenceRequest? request,
@@ -14,7 +14,7 @@ internal sealed class InferenceCall(
     CancellationToken caller
 )
 {
-    /// <summary>Where Polly's context has it.</summary>
+    /// <summary>The call's key in Polly's context.</summary>
     public static readonly ResiliencePropertyKey<InferenceCall> Key = new("oml.inference");
 
     private readonly long _started = time.GetTimestamp();
@@ -36,16 +36,19 @@ internal sealed class InferenceCall(
 
     public InferenceCallOptions Options { get; } = options;
 
-    /// <summary>The caller's own wish to stop, apart from time limits.</summary>
+    /// <summary>The caller's cancellation token, without timeouts.</summary>
     public CancellationToken Caller { get; } = caller;
 
-    /// <summary>The most time for all tries.</summary>
+    /// <summary>The timeout for all attempts.</summary>
     public TimeSpan Timeout { get; } = timeout;
 
     /// <summary>Requests of a sequence change the model's state: they are never hedged.</summary>
     public bool IsSequence { get; } = request?.Parameters.SequenceId is not null;
 
-    /// <summary>Whether it may be repeated though it may have been done: inference changes nothing, and a sequence applies a request with an id once.</summary>
+    /// <summary>
+    /// Whether the call can be retried after it may have been executed: inference is stateless, and a sequence applies a request with an
+    /// ID once.
+    /// </summary>
     public bool IsRepeatable { get; } =
         request?.Parameters.SequenceId is null || !string.IsNullOrEmpty(request.Id);
 
@@ -53,7 +56,7 @@ internal sealed class InferenceCall(
 
     public TimeSpan Remaining => Timeout - Elapsed;
 
-    /// <summary>The most time for a try that begins now.</summary>
+    /// <summary>The timeout for an attempt that starts now.</summary>
     public TimeSpan AttemptTimeout
     {
         get
@@ -63,7 +66,7 @@ internal sealed class InferenceCall(
         }
     }
 
-    /// <summary>What the server is told that it has, in microseconds: what is left, or what the request itself says when that is less.</summary>
+    /// <summary>The timeout sent to the server, in microseconds: the lesser of the remaining time and the request's own timeout.</summary>
     public long AttemptMicroseconds
     {
         get
@@ -77,13 +80,13 @@ internal sealed class InferenceCall(
 
     public int Tries => Volatile.Read(ref _tries);
 
-    /// <summary>Whether a try waits for its answer.</summary>
+    /// <summary>Whether an attempt is awaiting its response.</summary>
     public bool IsRunning => Volatile.Read(ref _running) > 0;
 
-    /// <summary>What the last try that failed met.</summary>
+    /// <summary>The failure of the last failed attempt.</summary>
     public string LastFailure => Volatile.Read(ref _lastFailure);
 
-    /// <summary>All endpoints that were asked, in earlier rounds too.</summary>
+    /// <summary>All endpoints tried, including in earlier rounds.</summary>
     public IReadOnlyCollection<Uri> Asked
     {
         get

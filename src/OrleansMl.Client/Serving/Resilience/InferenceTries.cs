@@ -10,9 +10,8 @@ using Polly.Timeout;
 namespace OrleansMl.Client.Serving.Resilience;
 
 /// <summary>
-/// From a call to its tries. Pipelines of Polly, outermost first: a limit on the whole call; new tries with a growing, jittered delay, at
-/// an endpoint that wasn't asked yet at once; a second request beside a slow one; and for each endpoint its circuit and the limit of a try.
-/// Safe for threads.
+/// Runs a call's attempts through Polly pipelines, outermost first: a total timeout; retries with jittered exponential back-off, or
+/// immediately at an untried endpoint; hedging; and a circuit breaker and attempt timeout per endpoint. Thread-safe.
 /// </summary>
 internal sealed partial class InferenceTries
 {
@@ -50,8 +49,8 @@ internal sealed partial class InferenceTries
         _hedged = options.Hedging is null ? _plain : Build(options.Hedging);
     }
 
-    /// <summary>Makes tries until one is answered, or none may follow.</summary>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer.</exception>
+    /// <summary>Makes attempts until one gets a response or no retry is allowed.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public async Task<T> RunAsync<T>(InferenceCall call)
         where T : class
     {

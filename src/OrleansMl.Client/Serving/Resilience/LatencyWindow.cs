@@ -1,9 +1,9 @@
 namespace OrleansMl.Client.Serving.Resilience;
 
-/// <summary>How long the last calls took, for a percentile of it. Safe for threads.</summary>
+/// <summary>Tracks a percentile of recent call durations. Thread-safe.</summary>
 internal sealed class LatencyWindow(double percentile)
 {
-    /// <summary>Calls before there is a percentile.</summary>
+    /// <summary>The minimum number of calls for a percentile.</summary>
     public const int Least = 20;
 
     private const int Size = 256;
@@ -17,11 +17,11 @@ internal sealed class LatencyWindow(double percentile)
     private long _count;
     private long _percentile = -1;
 
-    /// <summary>The time within which the share of calls was answered; null: too few were measured.</summary>
+    /// <summary>The latency percentile; null: too few calls were measured.</summary>
     public TimeSpan? Percentile =>
         Volatile.Read(ref _percentile) is >= 0 and var ticks ? new TimeSpan(ticks) : null;
 
-    /// <summary>A call was answered.</summary>
+    /// <summary>Records a completed call's duration.</summary>
     public void Add(TimeSpan duration)
     {
         lock (_gate)

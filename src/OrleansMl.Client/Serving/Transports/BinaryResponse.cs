@@ -4,14 +4,16 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Transports;
 
-/// <summary>Reads an answer of which the outputs' bytes follow the JSON in its order; such as have their elements in the JSON too.</summary>
+/// <summary>
+/// Reads a response whose outputs follow the JSON as bytes, in order. Outputs with their elements in the JSON are also supported.
+/// </summary>
 internal static class BinaryResponse
 {
-    /// <summary>Reads it.</summary>
+    /// <summary>Reads the response.</summary>
     /// <param name="json">The JSON.</param>
-    /// <param name="tensors">The bytes behind it; the answer keeps them.</param>
-    /// <param name="memory">Whose they are.</param>
-    /// <exception cref="FormatException">It isn't such an answer.</exception>
+    /// <param name="tensors">The bytes after the JSON; the response retains them.</param>
+    /// <param name="memory">The owner of the bytes.</param>
+    /// <exception cref="FormatException">The response is malformed.</exception>
     public static InferenceResponse Read(
         ReadOnlySpan<byte> json,
         ReadOnlyMemory<byte> tensors,

@@ -11,7 +11,7 @@ namespace OrleansMl.Client.Serving.Transports;
 /// <summary>The grain, for callers in a silo and for Orleans clients: Orleans finds the silo.</summary>
 internal sealed class GrainInferenceTransport(IGrainFactory grains) : IInferenceTransport
 {
-    /// <summary>Stands for the cluster, where transports have endpoints.</summary>
+    /// <summary>A placeholder endpoint that represents the cluster.</summary>
     public static readonly Uri Cluster = new("orleans://cluster/");
 
     public string Name => "grain";

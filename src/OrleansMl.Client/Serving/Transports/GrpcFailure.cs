@@ -4,7 +4,7 @@ using Grpc.Core;
 
 namespace OrleansMl.Client.Serving.Transports;
 
-/// <summary>Makes of a gRPC call's failure the exception that the same call's over HTTP is.</summary>
+/// <summary>Converts a gRPC failure to the exception that the same call would throw over HTTP.</summary>
 internal static class GrpcFailure
 {
     // The code of docs/reference/http-api.md, the seconds of Retry-After, and gRPC's own wish for a wait.

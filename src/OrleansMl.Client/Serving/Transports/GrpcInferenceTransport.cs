@@ -9,7 +9,10 @@ using OrleansMl.Gateway.Serving.Grpc.Protocol;
 
 namespace OrleansMl.Client.Serving.Transports;
 
-/// <summary>The Open Inference Protocol over gRPC, tensors raw both ways. What is left of a call's time goes along as gRPC's deadline and as the protocol's timeout.</summary>
+/// <summary>
+/// The Open Inference Protocol over gRPC, with raw tensors both ways. A call's remaining time is sent as the gRPC deadline and as the
+/// protocol's timeout.
+/// </summary>
 internal sealed class GrpcInferenceTransport : IInferenceTransport
 {
     // Channels share one handler: one of an endpoint that is gone costs its own memory alone, and only so many are kept.
@@ -29,7 +32,7 @@ internal sealed class GrpcInferenceTransport : IInferenceTransport
 
     public string Name => "grpc";
 
-    /// <summary>What sends.</summary>
+    /// <summary>The HTTP invoker.</summary>
     public HttpMessageInvoker Http { get; }
 
     public async Task<InferenceResponse> InferAsync(
@@ -107,7 +110,7 @@ internal sealed class GrpcInferenceTransport : IInferenceTransport
         }
     }
 
-    /// <summary>Opens a stream of requests and answers.</summary>
+    /// <summary>Opens a stream of requests and responses.</summary>
     public AsyncDuplexStreamingCall<ModelInferRequest, ModelStreamInferResponse> Open(
         Uri endpoint,
         InferenceCallOptions options,

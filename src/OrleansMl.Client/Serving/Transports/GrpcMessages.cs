@@ -7,7 +7,7 @@ using OrleansMl.Gateway.Serving.Grpc.Protocol;
 
 namespace OrleansMl.Client.Serving.Transports;
 
-/// <summary>The protocol's messages of requests and answers. Tensors go raw, their memory copied into no message.</summary>
+/// <summary>Converts the protocol's request and response messages. Tensors are sent raw, without copying their memory.</summary>
 internal static class GrpcMessages
 {
     public static ModelInferRequest Of(
@@ -42,7 +42,7 @@ internal static class GrpcMessages
         return message;
     }
 
-    /// <exception cref="FormatException">It is no answer with raw outputs.</exception>
+    /// <exception cref="FormatException">The message is not a response with raw outputs.</exception>
     public static InferenceResponse Read(ModelInferResponse message)
     {
         if (message.RawOutputContents.Count != message.Outputs.Count)

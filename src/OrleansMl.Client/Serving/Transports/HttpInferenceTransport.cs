@@ -34,7 +34,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
 
     public string Name => "http";
 
-    /// <summary>What sends.</summary>
+    /// <summary>The HTTP invoker.</summary>
     public HttpMessageInvoker Http => _http;
 
     public async Task<InferenceResponse> InferAsync(

@@ -3,14 +3,14 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Transports;
 
-/// <summary>One way to a cluster: one request, one answer, no second try.</summary>
+/// <summary>A transport to a cluster: one request and one response, without retries.</summary>
 internal interface IInferenceTransport : IDisposable
 {
     /// <summary>Its name in telemetry.</summary>
     string Name { get; }
 
     /// <summary>Runs a model.</summary>
-    /// <exception cref="OrleansMlException">It failed; its <see cref="OrleansMlException.Failure"/> says how far it came.</exception>
+    /// <exception cref="OrleansMlException">It failed; its <see cref="OrleansMlException.Failure"/> reports how far the call progressed.</exception>
     Task<InferenceResponse> InferAsync(
         Uri endpoint,
         InferenceCall call,
@@ -18,7 +18,7 @@ internal interface IInferenceTransport : IDisposable
     );
 
     /// <summary>Describes a model.</summary>
-    /// <exception cref="OrleansMlException">It failed; its <see cref="OrleansMlException.Failure"/> says how far it came.</exception>
+    /// <exception cref="OrleansMlException">It failed; its <see cref="OrleansMlException.Failure"/> reports how far the call progressed.</exception>
     Task<ModelDescription> DescribeAsync(
         Uri endpoint,
         InferenceCall call,

@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Transports;
 
-/// <summary>A request: JSON in rented memory, and, unless the tensors are in it, behind it the tensors' own memory, copied nowhere.</summary>
+/// <summary>A request body: JSON in rented memory, followed in binary mode by the tensors' own memory, without copying.</summary>
 internal sealed class InferenceRequestContent : HttpContent
 {
     /// <summary>The header that says where the JSON ends and the tensors begin.</summary>

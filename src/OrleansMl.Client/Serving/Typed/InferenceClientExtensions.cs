@@ -4,15 +4,15 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>Calls of models by .NET types or by the model's signature, over any transport.</summary>
+/// <summary>Calls models with .NET types or by their signature, over any transport.</summary>
 public static class InferenceClientExtensions
 {
-    /// <summary>A model as a function of .NET types; nothing is sent yet.</summary>
-    /// <param name="client">What calls the model.</param>
+    /// <summary>Returns a typed client for a model. Sends no request.</summary>
+    /// <param name="client">The client that calls the model.</param>
     /// <param name="name">The model's name.</param>
-    /// <param name="reference">A version's number, an alias or <c>latest</c>; null: the model's traffic decides.</param>
-    /// <typeparam name="TIn">What one row is made of: each property is an input.</typeparam>
-    /// <typeparam name="TOut">What is read of one row's outputs: each property is an output.</typeparam>
+    /// <param name="reference">A version number, an alias or <c>latest</c>; null: the model's traffic policy decides.</param>
+    /// <typeparam name="TIn">The type of an input row: each property is an input.</typeparam>
+    /// <typeparam name="TOut">The type of an output row: each property is an output.</typeparam>
     [RequiresDynamicCode("Compiles access to the properties of TIn and TOut.")]
     [RequiresUnreferencedCode("Reads the properties of TIn and TOut by reflection.")]
     public static TypedModel<TIn, TOut> Model<TIn, TOut>(
@@ -21,9 +21,12 @@ public static class InferenceClientExtensions
         string? reference = null
     ) => new(client, name, new InferenceCallOptions { Reference = reference });
 
-    /// <summary>Runs a model on values by its signature: <c>client.InferAsync("iris", r => r.Set("x", 5.1, 3.5, 1.4, 0.2))</c>. Asks for the signature each time: hand it over by the other overload where that counts.</summary>
+    /// <summary>
+    /// Runs a model on values converted according to its signature: <c>client.InferAsync("iris", r => r.Set("x", 5.1, 3.5, 1.4,
+    /// 0.2))</c>. Fetches the signature on every call; use the other overload to avoid that.
+    /// </summary>
     /// <exception cref="InvalidInputException">A value or an input's name doesn't fit the signature.</exception>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer in time.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond in time.</exception>
     public static async Task<InferenceResponse> InferAsync(
         this IInferenceClient client,
         string model,
@@ -41,9 +44,9 @@ public static class InferenceClientExtensions
         );
     }
 
-    /// <summary>Runs a model on values by a signature that is known.</summary>
+    /// <summary>Runs a model on values converted according to a known signature.</summary>
     /// <exception cref="InvalidInputException">A value or an input's name doesn't fit the signature.</exception>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer in time.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond in time.</exception>
     public static Task<InferenceResponse> InferAsync(
         this IInferenceClient client,
         ModelDescription model,
@@ -60,8 +63,8 @@ public static class InferenceClientExtensions
         return client.InferAsync(model.Model, request.Build(), options, cancellationToken);
     }
 
-    /// <summary>An output by its name.</summary>
-    /// <exception cref="InvalidInputException">The answer has none of it.</exception>
+    /// <summary>Gets an output by name.</summary>
+    /// <exception cref="InvalidInputException">The response has no such output.</exception>
     public static InferenceTensor Output(this InferenceResponse response, string name)
     {
         ArgumentNullException.ThrowIfNull(response);

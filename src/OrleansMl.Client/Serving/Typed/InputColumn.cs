@@ -5,13 +5,13 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>Makes one input of rows.</summary>
+/// <summary>Builds one input tensor from rows.</summary>
 internal abstract class InputColumn<TRow>
 {
     public abstract InferenceTensor Make(IReadOnlyList<TRow> rows);
 }
 
-/// <summary>Makes one input of rows.</summary>
+/// <summary>Builds one input tensor from rows.</summary>
 /// <param name="property">The property that it is read from.</param>
 /// <param name="get">Reads it.</param>
 /// <param name="tensor">The input.</param>

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>From rows to a model's inputs. Checked once against a version's signature, compiled once a type.</summary>
+/// <summary>Maps rows to a model's inputs. Checked once against a version's signature, and compiled once per type.</summary>
 internal sealed class InputMapping<TRow>
 {
     private readonly ModelDescription _model;

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>Tensors for messages.</summary>
+/// <summary>Formats tensors for error messages.</summary>
 internal static class ModelText
 {
     public static string Of(TensorSignature tensor) =>

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>Makes a tensor's bytes of numbers of another type.</summary>
+/// <summary>Converts numbers of another type to a tensor's bytes.</summary>
 internal static class NumberTensor
 {
     /// <exception cref="InvalidInputException">A value isn't one of the tensor's datatype, or the values are no numbers.</exception>

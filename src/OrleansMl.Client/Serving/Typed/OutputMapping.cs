@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>From a model's outputs to rows. Checked once against a version's signature, compiled once a type.</summary>
+/// <summary>Maps a model's outputs to rows. Checked once against a version's signature, and compiled once per type.</summary>
 internal sealed class OutputMapping<TRow>
 {
     private readonly (TypedProperty Property, string Output)[] _outputs;

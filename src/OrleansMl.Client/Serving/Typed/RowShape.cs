@@ -6,12 +6,12 @@ namespace OrleansMl.Client.Serving.Typed;
 /// <summary>The dimensions of one row of a tensor; the tensor's first dimension counts rows.</summary>
 internal static class RowShape
 {
-    /// <summary>Works them out.</summary>
+    /// <summary>Infers the dimensions.</summary>
     /// <param name="tensor">The model's input.</param>
-    /// <param name="given">What an attribute says; null: nothing.</param>
+    /// <param name="given">The dimensions from an attribute; null: none.</param>
     /// <param name="own">The value's own dimensions; null: it is flat.</param>
     /// <param name="count">The value's elements.</param>
-    /// <param name="place">Where the value stands, for a message.</param>
+    /// <param name="place">The value's location, for error messages.</param>
     /// <exception cref="InvalidInputException">The value can't be a row.</exception>
     public static long[] Of(
         TensorSignature tensor,

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>A number or truth value.</summary>
+/// <summary>A number or boolean.</summary>
 internal sealed class ScalarValue<T> : TensorValue<T>
     where T : unmanaged
 {

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>A request by a model's signature: values are given by the inputs' names, types and shapes follow from the signature.</summary>
+/// <summary>Builds a request from a model's signature. Values are set by input name; types and shapes follow from the signature.</summary>
 public sealed class SignedRequest
 {
     private readonly ModelDescription _model;
@@ -13,10 +13,12 @@ public sealed class SignedRequest
 
     internal SignedRequest(ModelDescription model) => _model = model;
 
-    /// <summary>Gives an input its numbers or truth values, row after row.</summary>
+    /// <summary>Sets an input's numbers or booleans, in row-major order.</summary>
     /// <param name="input">The input's name.</param>
-    /// <param name="values">All rows' elements. They become the input's datatype where no value is changed by that (floating-point numbers may be rounded).</param>
-    /// <exception cref="InvalidInputException">The model has no such input, a value isn't one of its datatype, or the values are no whole number of rows.</exception>
+    /// <param name="values">
+    /// The elements of all rows. They are converted to the input's datatype if that is lossless (floating-point numbers may be rounded).
+    /// </param>
+    /// <exception cref="InvalidInputException">The model has no such input, a value does not fit its datatype, or the values do not form complete rows.</exception>
     public SignedRequest Set<T>(string input, params ReadOnlySpan<T> values)
         where T : unmanaged
     {
@@ -30,8 +32,8 @@ public sealed class SignedRequest
         return Add(tensor, data, values.Length);
     }
 
-    /// <summary>Gives an input its texts, row after row.</summary>
-    /// <exception cref="InvalidInputException">The model has no such input, it takes no texts, or they are no whole number of rows.</exception>
+    /// <summary>Sets an input's strings, in row-major order.</summary>
+    /// <exception cref="InvalidInputException">The model has no such input, it does not accept strings, or the values do not form complete rows.</exception>
     public SignedRequest Set(string input, params IReadOnlyList<string> values)
     {
         ArgumentNullException.ThrowIfNull(values);

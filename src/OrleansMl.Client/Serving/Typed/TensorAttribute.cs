@@ -1,10 +1,10 @@
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>How a property stands for a tensor, where its own name doesn't say it. On a record's parameter too.</summary>
+/// <summary>Configures how a property or record parameter maps to a tensor, when its name is not enough.</summary>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Parameter)]
 public sealed class TensorAttribute : Attribute
 {
-    /// <summary>Keeps the property's name, for <see cref="Shape"/> alone.</summary>
+    /// <summary>Uses the property's name; for setting only <see cref="Shape"/>.</summary>
     public TensorAttribute() { }
 
     /// <summary>Names the tensor.</summary>
@@ -15,11 +15,11 @@ public sealed class TensorAttribute : Attribute
     public string? Name { get; }
 
     /// <summary>
-    /// Dimensions of one row, for flat arrays of which the model leaves more than one dimension open. Default: the model's own, in which
-    /// one open dimension is worked out.
+    /// The dimensions of one row, for flat arrays where the model has more than one dynamic dimension. Default: the model's shape, with
+    /// one dynamic dimension inferred.
     /// </summary>
     public long[]? Shape { get; init; }
 
-    /// <summary>The property stands for no tensor.</summary>
+    /// <summary>Whether the property is excluded from the mapping.</summary>
     public bool Ignore { get; init; }
 }

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>Which .NET types stand for which of the protocol's datatypes.</summary>
+/// <summary>Maps .NET types to the protocol's datatypes.</summary>
 internal static class TensorTypes
 {
     private static readonly Dictionary<Type, string> Datatypes = new()
@@ -26,7 +26,7 @@ internal static class TensorTypes
     public static Type? ElementOf(string datatype) =>
         Datatypes.FirstOrDefault(entry => entry.Value == datatype).Key;
 
-    /// <summary>A property's datatype and how its values are elements; null: its type stands for no tensor.</summary>
+    /// <summary>Returns a property's datatype and converter; null: its type cannot be mapped to a tensor.</summary>
     [RequiresDynamicCode("Makes generic types of properties' types.")]
     [RequiresUnreferencedCode("Makes generic types of properties' types.")]
     public static (string Datatype, object Value)? Of(Type type)

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>How one row's value of a .NET type is a tensor's elements.</summary>
+/// <summary>Converts one row's .NET value to and from tensor elements.</summary>
 internal abstract class TensorValue<TValue>
 {
     /// <summary>Whether it is one element.</summary>

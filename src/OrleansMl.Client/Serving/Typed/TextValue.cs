@@ -4,7 +4,7 @@ using System.Text;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>A text.</summary>
+/// <summary>A string.</summary>
 internal sealed class TextValue : TensorValue<string>
 {
     public override bool IsScalar => true;

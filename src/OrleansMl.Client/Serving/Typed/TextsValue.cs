@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>Texts one after the other.</summary>
+/// <summary>A sequence of strings.</summary>
 internal sealed class TextsValue : TensorValue<string[]>
 {
     private static readonly TextValue Text = new();

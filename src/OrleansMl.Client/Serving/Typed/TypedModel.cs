@@ -5,22 +5,22 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Client.Serving.Typed;
 
 /// <summary>
-/// A model as a function of .NET types: each property of <typeparamref name="TIn"/> is an input, each of <typeparamref name="TOut"/> an output,
-/// by name. A row is an object; a list of objects is one request, whose first dimension counts them. Safe for threads; keep it to save the
-/// look-up of the model's signature.
+/// A typed client for a model. Properties of <typeparamref name="TIn"/> map to inputs, and those of <typeparamref name="TOut"/> to
+/// outputs, by name. Each object is a row; a list of objects is one request, with rows along the first dimension. Thread-safe; reuse
+/// the instance to avoid fetching the model's signature again.
 /// </summary>
-/// <typeparam name="TIn">What one row is made of.</typeparam>
-/// <typeparam name="TOut">What is read of one row's outputs; outputs without a property are not asked for.</typeparam>
+/// <typeparam name="TIn">The type of an input row.</typeparam>
+/// <typeparam name="TOut">The type of an output row; outputs without a property are not requested.</typeparam>
 public sealed class TypedModel<TIn, TOut>
 {
     private readonly IInferenceClient _client;
     private readonly InferenceCallOptions _options;
     private volatile Mapping? _mapping;
 
-    /// <summary>Makes it; nothing is sent yet.</summary>
-    /// <param name="client">What calls the model.</param>
+    /// <summary>Creates the client. Sends no request.</summary>
+    /// <param name="client">The client that calls the model.</param>
     /// <param name="name">The model's name.</param>
-    /// <param name="options">What is asked of each call; null: nothing.</param>
+    /// <param name="options">The options for each call; null: the defaults.</param>
     [RequiresDynamicCode("Compiles access to the properties of TIn and TOut.")]
     [RequiresUnreferencedCode("Reads the properties of TIn and TOut by reflection.")]
     public TypedModel(IInferenceClient client, string name, InferenceCallOptions? options = null)
@@ -35,22 +35,22 @@ public sealed class TypedModel<TIn, TOut>
 
     /// <summary>Checks the types against the model's signature; the first call does it too.</summary>
     /// <exception cref="InvalidInputException">A type doesn't fit; the message names the property, what was expected and what was found.</exception>
-    /// <exception cref="OrleansMlException">No such model or version, or no answer in time.</exception>
+    /// <exception cref="OrleansMlException">No such model or version, or no response in time.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken = default) =>
         await LoadAsync(cancellationToken);
 
     /// <summary>Runs the model on one row.</summary>
     /// <exception cref="InvalidInputException">A type or a value doesn't fit the model's signature.</exception>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer in time.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond in time.</exception>
     public async Task<TOut> InferAsync(TIn row, CancellationToken cancellationToken = default) =>
         (await InferAsync([row], cancellationToken))[0];
 
     /// <summary>Runs the model on rows, in one request.</summary>
     /// <param name="rows">1 or more.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
-    /// <returns>One a row, in their order.</returns>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>One output per row, in input order.</returns>
     /// <exception cref="InvalidInputException">There are no rows, or a type or a value doesn't fit the model's signature.</exception>
-    /// <exception cref="OrleansMlException">The cluster refused the call or gave no answer in time.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond in time.</exception>
     public async Task<IReadOnlyList<TOut>> InferAsync(
         IReadOnlyList<TIn> rows,
         CancellationToken cancellationToken = default

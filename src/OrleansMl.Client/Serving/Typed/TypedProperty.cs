@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>A property that stands for a tensor.</summary>
+/// <summary>A property mapped to a tensor.</summary>
 /// <param name="Property">The property.</param>
 /// <param name="Tensor">The tensor's name where it was given; null: the property's own.</param>
 /// <param name="Shape">A row's dimensions where they were given.</param>
@@ -23,8 +23,8 @@ internal sealed record TypedProperty(
     /// <summary>The property for a message.</summary>
     public string Place => $"{Property.DeclaringType!.Name}.{Property.Name}";
 
-    /// <summary>All of a type's.</summary>
-    /// <exception cref="InvalidInputException">One's type stands for no tensor, or there are none.</exception>
+    /// <summary>Returns all mapped properties of a type.</summary>
+    /// <exception cref="InvalidInputException">A property's type cannot be mapped to a tensor, or there are no properties.</exception>
     [RequiresDynamicCode("Makes generic types of properties' types.")]
     [RequiresUnreferencedCode("Reads a type's properties.")]
     public static IReadOnlyList<TypedProperty> Of(Type type)
@@ -54,12 +54,12 @@ internal sealed record TypedProperty(
             );
     }
 
-    /// <summary>The tensor that this property stands for.</summary>
+    /// <summary>Finds the tensor to which this property maps.</summary>
     /// <param name="model">The model.</param>
     /// <param name="tensors">Its inputs or outputs.</param>
     /// <param name="kind">What one of them is called.</param>
     /// <param name="verb">What the model does with them.</param>
-    /// <exception cref="InvalidInputException">There is none of its name, or one of another type.</exception>
+    /// <exception cref="InvalidInputException">No tensor has its name, or the tensor has a different type.</exception>
     public TensorSignature Fit(
         ModelDescription model,
         IReadOnlyList<TensorSignature> tensors,

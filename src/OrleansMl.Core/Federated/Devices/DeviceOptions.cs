@@ -4,75 +4,80 @@ using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Federated.Devices;
 
-/// <summary>What federated devices may ask of a gateway. Section <c>OrleansMl:Federated:Devices</c>.</summary>
+/// <summary>Gateway settings and limits for federated devices. Section <c>OrleansMl:Federated:Devices</c>.</summary>
 public sealed class DeviceOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "OrleansMl:Federated:Devices";
 
-    /// <summary>Who may register a device: <c>Token</c>, who shows an enrolment token, or <c>Open</c>, anybody.</summary>
+    /// <summary>The registration mode: <c>Token</c> requires an enrolment token; <c>Open</c> lets anyone register a device.</summary>
     /// <value>The default is Token.</value>
     public DeviceEnrolment Registration { get; set; }
 
     /// <summary>
-    /// Web pages whose browsers may be devices, by their origins: <c>https://app.example.org</c>, without a path; <c>*</c>: any.
-    /// Browsers keep all others from the devices' routes. Apps that are no web pages need no entry.
+    /// Origins of web pages that may act as devices (CORS): <c>https://app.example.org</c>, without a path; <c>*</c>: any. Browsers block
+    /// other origins from the device routes. Native apps need no entry.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> Origins { get; set; } = [];
 
-    /// <summary>Days for which a device's token holds; it renews by its secret, which costs a write to the database. 0.01 to 365.</summary>
+    /// <summary>Lifetime of a device token in days. The device renews it with its secret, which costs a database write. 0.01 to 365.</summary>
     /// <value>The default is 7.</value>
     [Range(0.01, 365)]
     public double TokenDays { get; set; } = 7;
 
     /// <summary>
-    /// Devices that wait for work at a time in this process, some 500 bytes each beside their connections; one more is told when to
-    /// come back at once. 0 to 1,000,000.
+    /// Maximum devices waiting for work in this process, about 500 bytes each plus the connection. Further devices immediately get a time
+    /// to retry. 0 to 1,000,000.
     /// </summary>
     /// <value>The default is 20,000.</value>
     [Range(0, 1_000_000)]
     public int MaxWaiting { get; set; } = 20_000;
 
-    /// <summary>Seconds after which a device asks again while no job has an open round, on average. 1 to 86,400.</summary>
+    /// <summary>Average seconds between a device's check-ins while no job has an open round. 1 to 86,400.</summary>
     /// <value>The default is 60.</value>
     [Range(1, 86_400)]
     public double IdleSeconds { get; set; } = 60;
 
     /// <summary>
-    /// Check-ins without work a second of one device, on each silo; as many may come at once as in ten seconds. What got work isn't
-    /// counted: rounds may be quick. Callers over loopback are not held to it unless <c>Limits:LimitLoopback</c> says so. 0: no limit.
+    /// Check-ins per second per device, on each silo, with a burst of ten seconds' worth. Check-ins that receive work are not counted,
+    /// since rounds may be short. Loopback callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0: no limit.
     /// </summary>
     /// <value>The default is 1.</value>
     public double CheckInsPerSecond { get; set; } = 1;
 
     /// <summary>
-    /// Requests of devices a second from one network (IPv4: 24 bits, IPv6: 48), on each silo: many devices of a carrier may share
-    /// one. Callers over loopback are not held to it unless <c>Limits:LimitLoopback</c> says so. 0: no limit.
+    /// Device requests per second per network (IPv4 /24, IPv6 /48), on each silo; many devices of a carrier may share a network. Loopback
+    /// callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0: no limit.
     /// </summary>
     /// <value>The default is 1,000.</value>
     public double NetworkRequestsPerSecond { get; set; } = 1000;
 
-    /// <summary>Check-ins a second of all devices, on each silo. 0: no limit.</summary>
+    /// <summary>Check-ins per second across all devices, on each silo. 0: no limit.</summary>
     /// <value>The default is 0.</value>
     public double MaxCheckInsPerSecond { get; set; }
 
-    /// <summary>The most bytes of an update. One of a known round may not be larger than some more than twice its weights either.</summary>
+    /// <summary>
+    /// Maximum size of an update in bytes. An update for a known round is also limited to slightly over twice the size of its weights.
+    /// </summary>
     /// <value>The default is 1 GiB.</value>
     [Range(1, double.PositiveInfinity)]
     public long MaxUpdateBytes { get; set; } = 1L << 30;
 
-    /// <summary>Updates that are there in part at a time in this process, on disk, waiting for the rest. 1 to 100,000.</summary>
+    /// <summary>Maximum partially uploaded updates that this process keeps on disk. 1 to 100,000.</summary>
     /// <value>The default is 1,000.</value>
     [Range(1, 100_000)]
     public int MaxPartialUpdates { get; set; } = 1000;
 
-    /// <summary>Quarantined and blocked devices that a gateway knows, newest first, 8 bytes each; older ones are refused when their token ends. 100 to 10,000,000.</summary>
+    /// <summary>
+    /// Maximum quarantined and blocked devices that a gateway tracks, newest first, 8 bytes each. Older ones are denied when their token
+    /// expires. 100 to 10,000,000.
+    /// </summary>
     /// <value>The default is 100,000.</value>
     [Range(100, 10_000_000)]
     public int MaxBarred { get; set; } = 100_000;
 
-    /// <summary>Seconds after which a gateway reads again who is quarantined or blocked. 1 to 3,600.</summary>
+    /// <summary>Seconds between a gateway's reloads of the list of quarantined and blocked devices. 1 to 3,600.</summary>
     /// <value>The default is 30.</value>
     [Range(1, 3_600)]
     public double BarredRefreshSeconds { get; set; } = 30;

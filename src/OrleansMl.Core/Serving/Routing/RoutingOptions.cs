@@ -2,33 +2,42 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Serving.Routing;
 
-/// <summary>How long a silo uses what it knows of models' aliases and serving policies; section <c>Routing</c>.</summary>
+/// <summary>Caching of models' aliases and serving policies on a silo; section <c>Routing</c>.</summary>
 public sealed class RoutingOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Routing";
 
-    /// <summary>Seconds for which a model's route is used without asking again. A smaller value sees a moved alias sooner and asks the model's grain more often.</summary>
+    /// <summary>
+    /// Seconds for which a model's route is cached. A smaller value detects a moved alias sooner and queries the model's grain more
+    /// often.
+    /// </summary>
     /// <value>The default is 1.</value>
     [Range(0.01, 60)]
     public double RefreshSeconds { get; set; } = 1;
 
-    /// <summary>Seconds for which a model's last known route serves while its grain can't be asked.</summary>
+    /// <summary>Seconds for which a model's last known route is used while its grain is unreachable.</summary>
     /// <value>The default is 300.</value>
     [Range(1, 86_400)]
     public double StaleSeconds { get; set; } = 300;
 
-    /// <summary>Milliseconds that a request waits for an answer about a route older than twice <see cref="RefreshSeconds"/>, before it takes the old one.</summary>
+    /// <summary>
+    /// Milliseconds that a request waits for the refresh of a route older than twice <see cref="RefreshSeconds"/> before it uses the old
+    /// route.
+    /// </summary>
     /// <value>The default is 250.</value>
     [Range(1, 30_000)]
     public double WaitMilliseconds { get; set; } = 250;
 
-    /// <summary>The most models whose routes are remembered; past it, those fetched longest ago are forgotten.</summary>
+    /// <summary>Maximum models with a cached route; the least recently fetched routes are evicted first.</summary>
     /// <value>The default is 10,000.</value>
     [Range(1, 10_000_000)]
     public int MaxRoutes { get; set; } = 10_000;
 
-    /// <summary>Seconds that a changed route waits for the versions that it newly leads to: until they are loaded, the old route serves. After it, the new one serves all the same.</summary>
+    /// <summary>
+    /// Seconds that a changed route waits for its new versions to load, while the old route is used. After this time the new route is
+    /// used regardless.
+    /// </summary>
     /// <value>The default is 60.</value>
     [Range(0.1, 3_600)]
     public double WarmSeconds { get; set; } = 60;

@@ -2,28 +2,31 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>How this silo counts governed calls and runs shadows; section <c>Traffic</c>.</summary>
+/// <summary>Statistics and shadow calls for models with a traffic policy; section <c>Traffic</c>.</summary>
 public sealed class TrafficOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Traffic";
 
-    /// <summary>Seconds between two reports of a silo's counts. A killed silo loses the counts since its last one; a smaller value writes the models' state more often.</summary>
+    /// <summary>
+    /// Seconds between reports of a silo's counters. A killed silo loses the counts since its last report; a smaller value writes model
+    /// state more often.
+    /// </summary>
     /// <value>The default is 2.</value>
     [Range(0.1, 3_600)]
     public double ReportSeconds { get; set; } = 2;
 
-    /// <summary>Calls that wait for a shadow; a further one is dropped and counted.</summary>
+    /// <summary>Maximum queued shadow calls; further calls are dropped and counted.</summary>
     /// <value>The default is 256.</value>
     [Range(1, 1_000_000)]
     public int ShadowQueueLimit { get; set; } = 256;
 
-    /// <summary>Bytes of tensors that wait for a shadow; a further call is dropped and counted.</summary>
+    /// <summary>Maximum tensor bytes of queued shadow calls; further calls are dropped and counted.</summary>
     /// <value>The default is 64 MiB.</value>
     [Range(1, 1L << 40)]
     public long ShadowQueueBytes { get; set; } = 64L << 20;
 
-    /// <summary>Calls that shadows answer at a time. More keep up with more traffic and take more of the cores that callers need.</summary>
+    /// <summary>Maximum concurrent shadow calls. A larger value keeps up with more traffic, but takes CPU from live requests.</summary>
     /// <value>The default is 1.</value>
     [Range(1, 256)]
     public int ShadowConcurrency { get; set; } = 1;

@@ -5,10 +5,12 @@ using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Gateway.Trust.Jwt;
 
-/// <summary>An issuer of tokens: where its keys are, what its tokens must say, and what they permit.</summary>
+/// <summary>A token issuer: the location of its keys, the required claims and the permissions granted.</summary>
 public sealed class JwtIssuerOptions
 {
-    /// <summary>The algorithms that can be allowed: signatures by a private key. Never <c>none</c>, and never HMAC, where who can check can sign.</summary>
+    /// <summary>
+    /// The algorithms that can be allowed: asymmetric signatures only. Never <c>none</c>, and never HMAC, whose verifiers can also sign.
+    /// </summary>
     internal static readonly string[] Known =
     [
         "RS256",
@@ -22,44 +24,52 @@ public sealed class JwtIssuerOptions
         "ES512",
     ];
 
-    /// <summary>Address of the identity provider; its keys are found by <c>/.well-known/openid-configuration</c> below it. https, or http on loopback. Either this or <see cref="KeysFile"/>.</summary>
+    /// <summary>
+    /// URL of the identity provider; its keys are discovered through <c>/.well-known/openid-configuration</c>. Must be https, or http on
+    /// loopback. Set either this or <see cref="KeysFile"/>.
+    /// </summary>
     public string? Authority { get; set; }
 
-    /// <summary>File with the issuer's public keys as a JSON Web Key Set; read again like an address. Default: none.</summary>
+    /// <summary>File with the issuer's public keys as a JSON Web Key Set; reloaded like keys from a URL. Default: none.</summary>
     public string? KeysFile { get; set; }
 
-    /// <summary>What the claim <c>iss</c> must be. Default: <see cref="Authority"/>.</summary>
+    /// <summary>Required value of the <c>iss</c> claim. Default: <see cref="Authority"/>.</summary>
     public string? Issuer { get; set; }
 
-    /// <summary>What the claim <c>aud</c> must name, one of them. Needed: without it a token for another service would open this one.</summary>
+    /// <summary>
+    /// Accepted values of the <c>aud</c> claim; one must match. Required, since tokens for other services would otherwise be accepted.
+    /// </summary>
     public IList<string> Audiences { get; set; } = [];
 
-    /// <summary>Algorithms that are taken, of RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384, ES512.</summary>
+    /// <summary>Accepted algorithms, out of RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384, ES512.</summary>
     /// <value>The default is RS256, PS256 and ES256.</value>
     public IList<string> Algorithms { get; set; } = ["RS256", "PS256", "ES256"];
 
-    /// <summary>The claim that names who asks.</summary>
+    /// <summary>The claim that identifies the caller.</summary>
     /// <value>The default is sub.</value>
     public string NameClaim { get; set; } = "sub";
 
-    /// <summary>The claim with the roles: a list, or a text with blanks between. Dots go into objects (<c>realm_access.roles</c>).</summary>
+    /// <summary>The claim with the roles: a list or a space-separated string. Dots select nested properties (<c>realm_access.roles</c>).</summary>
     /// <value>The default is roles.</value>
     public string RoleClaim { get; set; } = "roles";
 
-    /// <summary>Which values of the claim give which role (<c>ml-team: trainer</c>). Default: the values are the roles' names.</summary>
+    /// <summary>Maps claim values to roles (<c>ml-team: trainer</c>). Default: the values are role names.</summary>
     public IDictionary<string, string> Roles { get; set; } = new Dictionary<string, string>();
 
-    /// <summary>The claim with the models that the token may touch, <c>*</c> for any characters; a token without it may touch none. Default: no claim, <see cref="Models"/> holds for all.</summary>
+    /// <summary>
+    /// The claim that lists the models a token may access, with <c>*</c> as a wildcard; a token without it may access none. Default: no
+    /// claim, <see cref="Models"/> applies to all tokens.
+    /// </summary>
     public string? ModelsClaim { get; set; }
 
-    /// <summary>The models that this issuer's tokens may touch at most.</summary>
+    /// <summary>The models to which all tokens of this issuer are restricted.</summary>
     /// <value>The default is all.</value>
     public IList<string> Models { get; set; } = ["*"];
 
     /// <summary>What <c>iss</c> must be.</summary>
     internal string IssuerName => Issuer ?? Authority ?? "";
 
-    /// <summary>What is wrong with these values.</summary>
+    /// <summary>Returns the validation errors.</summary>
     internal IEnumerable<string> Problems(string name)
     {
         if (!ResourceName.IsValid(name))
@@ -94,7 +104,7 @@ public sealed class JwtIssuerOptions
             ? role
             : null;
 
-    /// <summary>Whether keys may be read from this address: nobody on the way can change them.</summary>
+    /// <summary>Whether keys can be read from this address without the risk of tampering in transit.</summary>
     internal static bool IsTrusted(string address) =>
         Uri.TryCreate(address, UriKind.Absolute, out var uri)
         && uri.UserInfo.Length == 0
