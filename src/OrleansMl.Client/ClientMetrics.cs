@@ -11,7 +11,7 @@ internal sealed class ClientMetrics(string transport)
     private static readonly Histogram<double> Duration = Meter.CreateHistogram<double>(
         "oml.client.call.duration",
         "s",
-        "Calls of models, all their tries included.",
+        "Duration of model calls, including retries.",
         tags: null,
         // As fine as the silos' own: who compares the two sees the network.
         new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationBuckets.Between(-5, 2) }
@@ -20,25 +20,25 @@ internal sealed class ClientMetrics(string transport)
     private static readonly Counter<long> Tries = Meter.CreateCounter<long>(
         "oml.client.retries",
         "{retry}",
-        "Tries after the first of a call."
+        "Retried requests."
     );
 
     private static readonly Counter<long> HedgesSent = Meter.CreateCounter<long>(
         "oml.client.hedges",
         "{request}",
-        "Requests sent beside a slow one."
+        "Hedged requests, sent while a slow request is pending."
     );
 
     private static readonly Counter<long> HedgesWon = Meter.CreateCounter<long>(
         "oml.client.hedges.won",
         "{request}",
-        "Hedges that answered first."
+        "Hedged requests that responded first."
     );
 
     private static readonly Counter<long> Circuits = Meter.CreateCounter<long>(
         "oml.client.circuits.opened",
         "{circuit}",
-        "Endpoints left alone because they did not answer."
+        "Circuits opened for unresponsive endpoints."
     );
 
     private readonly KeyValuePair<string, object?> _transport = new("transport", transport);

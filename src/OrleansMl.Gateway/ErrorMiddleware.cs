@@ -191,13 +191,13 @@ internal sealed partial class ErrorMiddleware(
         await RefusedBody.PassOverAsync(context, time);
     }
 
-    [LoggerMessage(LogLevel.Debug, "{Method} {Path}: the caller went away.")]
+    [LoggerMessage(LogLevel.Debug, "{Method} {Path}: the caller disconnected.")]
     private partial void LogAborted(string method, PathString path);
 
     [LoggerMessage(LogLevel.Error, "{Method} {Path} failed.")]
     private partial void LogInternal(Exception exception, string method, PathString path);
 
-    [LoggerMessage(LogLevel.Debug, "{Method} {Path} was answered with {Status} {Code}.")]
+    [LoggerMessage(LogLevel.Debug, "{Method} {Path} returned {Status} {Code}.")]
     private partial void LogRefused(
         Exception exception,
         string method,

@@ -146,12 +146,12 @@ internal static partial class SiloProgram
         IPEndPoint endpoint
     );
 
-    [LoggerMessage(LogLevel.Information, "Silo {Name} takes gRPC at {Url}")]
+    [LoggerMessage(LogLevel.Information, "Silo {Name} listens for gRPC at {Url}")]
     private static partial void LogGrpc(ILogger logger, string name, string url);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Silo {Name} is up, but the service manager could not be told: {Error}"
+        "Silo {Name} is up, but the service manager could not be notified: {Error}"
     )]
     private static partial void LogNotTold(ILogger logger, string name, string error);
 

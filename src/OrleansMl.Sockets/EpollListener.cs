@@ -173,6 +173,6 @@ internal sealed partial class EpollListener : IConnectionListener
     )]
     private static partial void LogLacking(ILogger logger, EndPoint endPoint, string reason);
 
-    [LoggerMessage(LogLevel.Error, "A connection at {EndPoint} could not be begun")]
+    [LoggerMessage(LogLevel.Error, "A connection at {EndPoint} could not be started")]
     private static partial void LogRefused(ILogger logger, Exception error, EndPoint endPoint);
 }

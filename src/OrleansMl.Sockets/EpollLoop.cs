@@ -264,9 +264,9 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
                 $"The system gave no socket loop: {Marshal.GetLastPInvokeErrorMessage()}."
             );
 
-    [LoggerMessage(LogLevel.Critical, "A thread that watches sockets ended: {Reason}")]
+    [LoggerMessage(LogLevel.Critical, "A socket polling thread stopped: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 
-    [LoggerMessage(LogLevel.Error, "An event of a socket was not handled")]
+    [LoggerMessage(LogLevel.Error, "A socket event was not handled")]
     private static partial void LogEvent(ILogger logger, Exception error);
 }

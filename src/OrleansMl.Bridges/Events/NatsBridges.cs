@@ -64,7 +64,7 @@ internal sealed partial class NatsBridges(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Bridge {Bridge} can't be made now; again in {Pause}."
+        Message = "Bridge {Bridge} can't be set up; retrying in {Pause}."
     )]
     private static partial void LogFailed(
         ILogger logger,

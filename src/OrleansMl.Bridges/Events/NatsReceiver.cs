@@ -280,7 +280,7 @@ internal sealed partial class NatsReceiver(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Bridge {Bridge} could not take the message at {Sequence}: it is a dead letter of topic {Source}."
+        Message = "Bridge {Bridge} could not import the message at {Sequence}: it is now a dead letter of topic {Source}."
     )]
     private static partial void LogDead(
         ILogger logger,
@@ -292,7 +292,7 @@ internal sealed partial class NatsReceiver(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Bridge {Bridge} can't take messages now; again in {Pause}."
+        Message = "Bridge {Bridge} can't receive messages; retrying in {Pause}."
     )]
     private static partial void LogFailed(
         ILogger logger,

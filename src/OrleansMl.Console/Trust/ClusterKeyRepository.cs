@@ -126,10 +126,10 @@ internal sealed partial class ClusterKeyRepository(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The cluster's keys could not be read; the console goes on with those that it knows."
+        Message = "The cluster's keys could not be read; the console uses its cached keys."
     )]
     private partial void LogFailed(Exception error);
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "The cluster's keys are no longer read.")]
+    [LoggerMessage(Level = LogLevel.Debug, Message = "Cluster key refresh has stopped.")]
     private partial void LogStopped();
 }

@@ -298,7 +298,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "The model could not be tried with made-up values, so its first calls are not run inline: {Refusal}"
+        Message = "The model could not be tested with synthetic inputs, so its first calls are not run inline: {Refusal}"
     )]
     private partial void LogNotTried(string refusal);
 

@@ -125,10 +125,10 @@ internal sealed partial class Spool : IDisposable
 
     [LoggerMessage(
         LogLevel.Information,
-        "Deleting {Folder}, uploads of a process that ended without doing so."
+        "Deleting {Folder}, which holds uploads left by a terminated process."
     )]
     private partial void LogSwept(string folder);
 
-    [LoggerMessage(LogLevel.Warning, "{Folder} could not be deleted; the next start tries again.")]
+    [LoggerMessage(LogLevel.Warning, "{Folder} could not be deleted; will retry at the next start.")]
     private partial void LogNotDeleted(Exception exception, string folder);
 }

@@ -72,7 +72,7 @@ internal sealed partial class BarredDevices(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Which devices are barred could not be read; this silo goes on by what it knows."
+        "The list of blocked devices could not be read; this silo uses its cached copy."
     )]
     private partial void LogFailed(Exception error);
 }

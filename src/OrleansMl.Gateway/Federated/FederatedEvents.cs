@@ -90,10 +90,10 @@ internal sealed partial class FederatedEvents(
 
     [LoggerMessage(
         LogLevel.Information,
-        "The watch of federated job {Job} broke; try {Attempt} takes it up again."
+        "The watch of federated job {Job} was interrupted; reconnecting, attempt {Attempt}."
     )]
     private partial void LogAgain(Exception exception, string job, int attempt);
 
-    [LoggerMessage(LogLevel.Warning, "The event stream of federated job {Job} broke.")]
+    [LoggerMessage(LogLevel.Warning, "The event stream of federated job {Job} was interrupted.")]
     private partial void LogBroken(Exception exception, string job);
 }

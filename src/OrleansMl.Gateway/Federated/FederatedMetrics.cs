@@ -33,25 +33,25 @@ internal sealed class FederatedMetrics
         var meter = meters.Create(GatewayMeter.Name);
         _checkIns = meter.CreateCounter<long>(
             "oml.federated.check_ins",
-            description: "Check-ins of devices, by whether they got work"
+            description: "Device check-ins, by whether a task was assigned"
         );
         _steps = meter.CreateCounter<long>(
             "oml.federated.steps",
-            description: "Devices that came to a step of a round, each once"
+            description: "Distinct devices that reached a step of a round"
         );
         _updates = meter.CreateCounter<long>(
             "oml.federated.uploads",
-            description: "Updates of devices, by what became of them"
+            description: "Device updates, by outcome"
         );
         _bytes = meter.CreateCounter<long>(
             "oml.federated.received",
             "By",
-            "Bytes of updates that came whole"
+            "Bytes of fully received updates"
         );
         meter.CreateObservableGauge(
             "oml.federated.waiting",
             () => selector.Waiting,
-            description: "Devices that wait for work"
+            description: "Devices waiting for a task"
         );
     }
 

@@ -142,7 +142,7 @@ internal sealed partial class WeightsDeltas(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The difference from the weights {From} to {To} could not be made; devices get the whole."
+        "The delta from weights {From} to {To} could not be computed; devices get the full weights."
     )]
     private partial void LogNotMade(Exception error, ArtifactId from, ArtifactId to);
 }

@@ -38,13 +38,13 @@ internal sealed partial class LimitRenewals(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The share of the limit of {Subject} could not be renewed; it is tried again, and held until its lease ends."
+        "This silo's share of the limit for {Subject} could not be renewed; will retry, keeping it until its lease expires."
     )]
     private partial void LogNotRenewed(string subject, Exception error);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The share of the limit of {Subject} could not be given back: its lease ends by itself, and what was set aside of quotas counts as used."
+        "This silo's share of the limit for {Subject} could not be returned: its lease will expire, and reserved quota counts as used."
     )]
     private partial void LogNotReleased(string subject, Exception error);
 }

@@ -9,7 +9,7 @@ internal sealed class LimitMetrics(IMeterFactory meters)
         .Create(GatewayMeter.Name)
         .CreateCounter<long>(
             "oml.gateway.refused",
-            description: "Requests refused by a limit, a quota or overload, by cause"
+            description: "Requests rejected by a limit, a quota or overload, by cause"
         );
 
     public void Refused(string cause) =>

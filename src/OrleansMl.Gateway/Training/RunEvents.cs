@@ -160,10 +160,10 @@ internal sealed partial class RunEvents(
 
     [LoggerMessage(
         LogLevel.Information,
-        "The watch of run {Run} broke; try {Attempt} takes it up again."
+        "The watch of run {Run} was interrupted; reconnecting, attempt {Attempt}."
     )]
     private partial void LogAgain(Exception exception, string run, int attempt);
 
-    [LoggerMessage(LogLevel.Warning, "The event stream of run {Run} broke.")]
+    [LoggerMessage(LogLevel.Warning, "The event stream of run {Run} was interrupted.")]
     private partial void LogBroken(Exception exception, string run);
 }

@@ -94,7 +94,7 @@ internal sealed partial class AuditRecorder(IAuditLog log, ILogger<AuditRecorder
 
     [LoggerMessage(
         LogLevel.Error,
-        "The audit log could not take how request {Request} ended: {Action} on {Subject} was {Outcome}."
+        "The audit log could not record the outcome of request {Request}: {Action} on {Subject} was {Outcome}."
     )]
     private partial void LogUnfinished(
         string request,

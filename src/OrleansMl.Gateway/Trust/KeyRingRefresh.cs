@@ -57,10 +57,10 @@ internal sealed partial class KeyRingRefresh(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The API keys could not be read; this silo goes on by its copy while that is young enough."
+        "The API keys could not be read; this silo uses its cached copy until that expires."
     )]
     private partial void LogFailed(Exception error);
 
-    [LoggerMessage(LogLevel.Debug, "The API keys are no longer read.")]
+    [LoggerMessage(LogLevel.Debug, "API key refresh has stopped.")]
     private partial void LogStopped();
 }

@@ -468,15 +468,15 @@ internal sealed partial class ModelGrain(
     private static int? Find(IReadOnlyDictionary<string, int> aliases, string alias) =>
         aliases.TryGetValue(alias, out var version) ? version : null;
 
-    [LoggerMessage(LogLevel.Error, "The audit log could not take that {Change} was done.")]
+    [LoggerMessage(LogLevel.Error, "The audit log could not record that {Change} was done.")]
     private partial void LogUnrecorded(string change, Exception error);
 
-    [LoggerMessage(LogLevel.Information, "Registered {Version}, made by {Run}.")]
+    [LoggerMessage(LogLevel.Information, "Registered {Version}, produced by {Run}.")]
     private partial void LogRegistered(ModelVersionId version, string run);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Dataset {Dataset} in the lineage of {Version} is gone; nothing holds it."
+        "Dataset {Dataset} in the lineage of {Version} no longer exists, so it is not pinned."
     )]
     private partial void LogDatasetGone(ModelVersionId version, DatasetVersionId dataset);
 }

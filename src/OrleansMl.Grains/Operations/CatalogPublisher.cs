@@ -79,7 +79,7 @@ internal sealed partial class CatalogPublisher(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The catalogue's row of {Grain} could not be written; trying again in {RetryAfter}."
+        "The catalogue row of {Grain} could not be written; trying again in {RetryAfter}."
     )]
     private partial void LogPublishFailed(Exception error, GrainId grain, TimeSpan retryAfter);
 }

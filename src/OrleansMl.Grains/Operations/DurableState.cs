@@ -80,7 +80,7 @@ internal sealed partial class DurableState<T>(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Writing the state of {Grain} failed; the activation ends, so that the next one reads what is true."
+        "Writing the state of {Grain} failed; deactivating so that the next activation reloads the stored state."
     )]
     private partial void LogWriteFailed(Exception error, GrainId grain);
 }

@@ -73,13 +73,13 @@ public sealed partial class ClockJumps(
 
     [LoggerMessage(
         LogLevel.Information,
-        "The clock has jumped ahead by {Ahead}: flows and schedules look at what is due"
+        "The clock has jumped ahead by {Ahead}: flows and schedules are checking for due runs"
     )]
     private partial void LogJumped(TimeSpan ahead);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Flows and schedules could not be told that the clock has jumped; trying again"
+        "Flows and schedules could not be notified of a clock jump; trying again"
     )]
     private partial void LogFailed(Exception error);
 }

@@ -42,19 +42,19 @@ internal sealed partial class TrainingRunGrain
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Run {Run} could not release its dataset; it does so when it is next looked at."
+        "Run {Run} could not release its dataset; will retry at the next check."
     )]
     private partial void LogReleaseFailed(Exception error, TrainingRunId run);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Run {Run} could not drop its older checkpoints; it does so with the next."
+        "Run {Run} could not delete its older checkpoints; will retry at the next checkpoint."
     )]
     private partial void LogDropFailed(Exception error, TrainingRunId run);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Run {Run} could not stop attempt {Attempt} on {Slot}; its next report stops it."
+        "Run {Run} could not stop attempt {Attempt} on {Slot}; it will be stopped at its next report."
     )]
     private partial void LogStopFailed(
         Exception error,
@@ -65,13 +65,13 @@ internal sealed partial class TrainingRunGrain
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Run {Run} could not free the slot of attempt {Attempt}; the pool finds it free by its reports."
+        "Run {Run} could not free the slot of attempt {Attempt}; the pool will free it from slot reports."
     )]
     private partial void LogFreeFailed(Exception error, TrainingRunId run, int attempt);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Run {Run}: attempt {Attempt} is fenced off by a newer one; this activation is out of date and ends."
+        "Run {Run}: attempt {Attempt} is fenced off by a newer one; this activation is stale and will deactivate."
     )]
     private partial void LogFenced(Exception error, TrainingRunId run, int attempt);
 }

@@ -304,7 +304,7 @@ internal sealed partial class ModelWatchGrain(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Windows of model {Model} could not be closed; it is tried again."
+        "Monitoring windows of model {Model} could not be closed; will retry."
     )]
     private partial void LogFailed(Exception error, string model);
 }

@@ -405,7 +405,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
             Error = reason,
         };
 
-    [LoggerMessage(LogLevel.Debug, "{Work} can't begin on {Silo} yet")]
+    [LoggerMessage(LogLevel.Debug, "{Work} can't start on {Silo} yet")]
     private static partial void LogWaits(
         ILogger logger,
         Exception error,

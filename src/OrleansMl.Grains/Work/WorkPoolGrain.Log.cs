@@ -23,19 +23,19 @@ internal sealed partial class WorkPoolGrain
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Run {Work} could not be told that attempt {Attempt} is lost; telling it again."
+        "Run {Work} could not be notified that attempt {Attempt} is lost; will retry."
     )]
     private partial void LogTellFailed(Exception error, WorkKey work, int attempt);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Run {Work} could not be stopped on {Slot}; its next report stops it."
+        "Run {Work} could not be stopped on {Slot}; it will be stopped at its next report."
     )]
     private partial void LogStopFailed(Exception error, WorkKey work, string slot);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The pool's state could not be written; this activation ends."
+        "The pool's state could not be written; deactivating."
     )]
     private partial void LogSaveFailed(Exception error);
 
@@ -47,10 +47,10 @@ internal sealed partial class WorkPoolGrain
 
     [LoggerMessage(
         LogLevel.Information,
-        "Run {Work} was {Phase} but unknown to the pool; it goes on."
+        "Run {Work} was {Phase} but unknown to the pool; resuming it."
     )]
     private partial void LogRepaired(WorkKey work, WorkPhase phase);
 
-    [LoggerMessage(LogLevel.Warning, "Run {Work} could not be looked after; trying again.")]
+    [LoggerMessage(LogLevel.Warning, "Run {Work} could not be checked; trying again.")]
     private partial void LogRepairFailed(Exception error, WorkKey work);
 }

@@ -173,16 +173,16 @@ internal sealed partial class EventConsumers : BackgroundService
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Leases of consumer groups can't be renewed; the next turn tries again."
+        "Consumer group leases could not be renewed; will retry."
     )]
     private partial void LogFailed(Exception error);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Leases of consumer groups could not be given up, they run out by themselves: {Error}"
+        "Consumer group leases could not be released and will expire: {Error}"
     )]
     private partial void LogLeaveFailed(string error);
 
-    [LoggerMessage(LogLevel.Debug, "Consuming events ends.")]
+    [LoggerMessage(LogLevel.Debug, "Event consumption is stopping.")]
     private partial void LogStopping();
 }

@@ -280,19 +280,19 @@ internal sealed partial class PartitionConsumer(
 
     [LoggerMessage(
         LogLevel.Information,
-        "Partition {Partition} of group {Group} is no longer this consumer's: {Reason}"
+        "Partition {Partition} of group {Group} is no longer assigned to this consumer: {Reason}"
     )]
     private partial void LogLost(GroupId group, int partition, string reason);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Group {Group} can't go on in partition {Partition}; again in {Pause}."
+        "Group {Group} can't make progress in partition {Partition}; retrying in {Pause}."
     )]
     private partial void LogAgain(Exception error, GroupId group, int partition, TimeSpan pause);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "A batch of group {Group} in partition {Partition} failed, try {Tries} of {MaxTries}."
+        "A batch of group {Group} in partition {Partition} failed, attempt {Tries} of {MaxTries}."
     )]
     private partial void LogFailed(
         Exception error,

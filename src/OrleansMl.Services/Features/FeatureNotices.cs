@@ -60,13 +60,13 @@ internal sealed partial class FeatureNotices(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Alert {Change}: the newest data of feature view {View} are of {Newest}."
+        "Alert {Change}: the newest data of feature view {View} is from {Newest}."
     )]
     private partial void LogChange(string change, string view, DateTimeOffset? newest);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "That feature view {View} is stale, or no longer, could not be published; it is tried again."
+        "The staleness change of feature view {View} could not be published; will retry."
     )]
     private partial void LogNotTold(Exception error, string view);
 }

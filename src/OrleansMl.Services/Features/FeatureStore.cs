@@ -283,7 +283,7 @@ public sealed partial class FeatureStore(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "A newer feature snapshot could not be loaded; {Number} answers, and it is tried again."
+        "A newer feature snapshot could not be loaded; still serving snapshot {Number}, will retry."
     )]
     private partial void LogBehind(Exception error, long number);
 

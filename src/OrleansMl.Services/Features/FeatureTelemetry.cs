@@ -14,7 +14,7 @@ internal static class FeatureTelemetry
     private static readonly Histogram<double> Duration = Meter.CreateHistogram<double>(
         "oml.features.read.duration",
         "s",
-        "Time in which a silo finds the features of one key"
+        "Time to look up the features of one key"
     );
 
     private static readonly Counter<long> Unusable = Meter.CreateCounter<long>(

@@ -182,7 +182,7 @@ internal sealed partial class TopicTail : IDisposable
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Topic {Topic} can't be read; features are answered as of its last event, and it is tried again."
+        "Topic {Topic} can't be read; serving features as of its last event, will retry."
     )]
     private partial void LogAway(Exception error, string topic);
 

@@ -30,11 +30,11 @@ internal static class GrainTelemetry
 
     /// <summary>Runs that wait for a slot.</summary>
     public static Gauge<long> Queue { get; } =
-        Meter.CreateGauge<long>("oml.training.queue", description: "Runs that wait for a slot");
+        Meter.CreateGauge<long>("oml.training.queue", description: "Runs waiting for a slot");
 
     /// <summary>Slots at work.</summary>
     public static Gauge<long> Leases { get; } =
-        Meter.CreateGauge<long>("oml.training.leases", description: "Compute slots at work");
+        Meter.CreateGauge<long>("oml.training.leases", description: "Compute slots in use");
 
     /// <summary>Model versions registered.</summary>
     public static Counter<long> VersionsRegistered { get; } =
@@ -56,14 +56,14 @@ internal static class GrainTelemetry
         Meter.CreateHistogram<double>(
             "oml.predictor.duration",
             "s",
-            "Time of a prediction by a loaded model"
+            "Prediction latency of a loaded model"
         );
 
     /// <summary>Calls of sequences, by <c>result</c>: applied, or repeated.</summary>
     public static Counter<long> SequenceCalls { get; } =
         Meter.CreateCounter<long>(
             "oml.sequence.calls",
-            description: "Calls of sequences, by whether they were applied or repeated an applied one"
+            description: "Sequence requests, by whether they were applied or were duplicates"
         );
 
     /// <summary>Sequences that are over, by <c>reason</c>.</summary>

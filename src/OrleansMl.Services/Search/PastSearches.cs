@@ -116,7 +116,7 @@ public sealed partial class PastSearches(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Search {Search}: what it found isn't kept for searches on similar tables."
+        "Search {Search}: its results were not saved to warm-start searches on similar datasets."
     )]
     private partial void LogNotKept(string search, Exception error);
 }

@@ -190,7 +190,7 @@ internal sealed partial class ModelLoader(
 
     [LoggerMessage(
         LogLevel.Information,
-        "Calls of model version {Version} run one by one: {Reason}."
+        "Requests to model version {Version} run without batching: {Reason}."
     )]
     private partial void LogUnbatched(ModelVersionId version, string reason);
 }

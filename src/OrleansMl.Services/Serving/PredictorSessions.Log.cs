@@ -7,13 +7,13 @@ internal sealed partial class PredictorSessions
 {
     [LoggerMessage(
         LogLevel.Information,
-        "Loaded model version {Version}; it counts for {Bytes} bytes."
+        "Loaded model version {Version}; it takes {Bytes} bytes of the memory budget."
     )]
     private partial void LogLoaded(ModelVersionId version, long bytes);
 
     [LoggerMessage(
         LogLevel.Information,
-        "Let go of model version {Version}, the one used longest ago."
+        "Evicted least recently used model version {Version}."
     )]
     private partial void LogEvicted(ModelVersionId version);
 
@@ -25,7 +25,7 @@ internal sealed partial class PredictorSessions
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The serving policy for model version {Version} could not be read; the last known one holds."
+        "The serving policy for model version {Version} could not be read; using the last known policy."
     )]
     private partial void LogPolicyFailed(Exception error, ModelVersionId version);
 }

@@ -53,7 +53,7 @@ internal sealed partial class ClusterKeyRefresh(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The cluster's keys could not be read; this silo goes on by its copy."
+        "The cluster's keys could not be read; this silo uses its cached copy."
     )]
     private partial void LogFailed(Exception error);
 }

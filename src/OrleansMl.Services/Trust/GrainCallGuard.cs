@@ -231,7 +231,7 @@ internal sealed partial class GrainCallGuard(
     // At a level that strangers can't fill a log by; the metric says that it happens.
     [LoggerMessage(
         LogLevel.Debug,
-        "A call of {Interface}.{Method} that names {Source} as its sender was refused: {Reason}"
+        "A call of {Interface}.{Method} that names {Source} as its sender was rejected: {Reason}"
     )]
     private partial void LogRefused(
         string @interface,
@@ -242,7 +242,7 @@ internal sealed partial class GrainCallGuard(
 
     [LoggerMessage(
         LogLevel.Error,
-        "The audit log could not take how a client's call ended: {Action} on {Subject} was {Outcome}."
+        "The audit log could not record the outcome of a client's call: {Action} on {Subject} was {Outcome}."
     )]
     private partial void LogUnfinished(
         string action,

@@ -75,7 +75,7 @@ internal sealed partial class AlertNotices(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Alert {Change}: rule {Rule} of {Version}, {Measure} {Feature} is {Value:G4}, bound {Bound:G4}."
+        "Alert {Change}: rule {Rule} of {Version}, {Measure} {Feature} is {Value:G4}, threshold {Bound:G4}."
     )]
     private partial void LogAlert(
         string change,
@@ -89,7 +89,7 @@ internal sealed partial class AlertNotices(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "{Count} alerts of model {Model} could not be published; they are tried again."
+        "{Count} alerts of model {Model} could not be published; will retry."
     )]
     private partial void LogNotPublished(Exception error, int count, string model);
 }

@@ -308,10 +308,10 @@ internal sealed partial class CallWatcher(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "What to compare {Version} with could not be read; its calls are not counted until it can."
+        "The monitoring baseline of {Version} could not be read; its requests are not monitored until it can be."
     )]
     private partial void LogNoProfile(Exception? error, ModelVersionId version);
 
-    [LoggerMessage(LogLevel.Error, "A copied call could not be counted.")]
+    [LoggerMessage(LogLevel.Error, "A copied request could not be recorded.")]
     private partial void LogFailed(Exception error);
 }

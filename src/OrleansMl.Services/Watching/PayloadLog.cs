@@ -110,13 +110,13 @@ internal sealed partial class PayloadLog(
 
     [LoggerMessage(
         LogLevel.Error,
-        "{Rows} rows of calls are not taken by data set {Dataset} and are lost."
+        "{Rows} logged request rows were rejected by dataset {Dataset} and are lost."
     )]
     private partial void LogRefused(Exception error, int rows, string dataset);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "{Rows} rows of calls could not be written into data set {Dataset}; they are tried again."
+        "{Rows} logged request rows could not be written to dataset {Dataset}; will retry."
     )]
     private partial void LogFailed(Exception error, int rows, string dataset);
 }

@@ -184,13 +184,13 @@ internal sealed partial class PredictionLog(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Predictions of model {Model} could not be kept for their outcomes; it is tried again."
+        "Predictions of model {Model} could not be stored for joining with ground truth; will retry."
     )]
     private partial void LogFailed(Exception error, string model);
 
     [LoggerMessage(
         LogLevel.Information,
-        "Predictions of model {Model} are not kept for their outcomes: {Error}"
+        "Predictions of model {Model} are not stored for joining with ground truth: {Error}"
     )]
     private partial void LogGone(string error, string model);
 

@@ -84,6 +84,6 @@ internal sealed partial class WatchReporter(
     [LoggerMessage(LogLevel.Warning, "The counts of {Version} could not be reported: {Error}")]
     private partial void LogFailed(string error, string version);
 
-    [LoggerMessage(LogLevel.Debug, "Reports of watched models end.")]
+    [LoggerMessage(LogLevel.Debug, "Model monitoring reports are stopping.")]
     private partial void LogStopped();
 }

@@ -10,13 +10,13 @@ internal static class WatchTelemetry
 
     /// <summary>Calls that were counted.</summary>
     public static Counter<long> Calls { get; } =
-        Meter.CreateCounter<long>("oml.watch.calls", description: "Calls that were looked at");
+        Meter.CreateCounter<long>("oml.watch.calls", description: "Monitored requests");
 
     /// <summary>Copies of calls that were given up, by <c>reason</c>.</summary>
     public static Counter<long> Dropped { get; } =
         Meter.CreateCounter<long>(
             "oml.watch.dropped",
-            description: "Copies of calls given up, by reason: queue, loading, versions, payloads, predictions"
+            description: "Request copies dropped by monitoring, by reason: queue, loading, versions, payloads, predictions"
         );
 
     /// <summary>Rows that were outliers.</summary>
@@ -34,6 +34,6 @@ internal static class WatchTelemetry
     public static Counter<long> PayloadRows { get; } =
         Meter.CreateCounter<long>(
             "oml.watch.payload.rows",
-            description: "Rows of calls written into data sets"
+            description: "Request rows logged to datasets"
         );
 }

@@ -51,7 +51,7 @@ internal sealed partial class WorkItemServices(
 
     [LoggerMessage(
         LogLevel.Information,
-        "Something of {Work} was left undone; the next look makes it good"
+        "An operation for {Work} did not complete; will retry at the next check"
     )]
     private partial void LogUndone(Exception error, WorkKey work);
 }

@@ -218,7 +218,7 @@ internal sealed partial class WorkRunner(
         Changed?.Invoke(this, EventArgs.Empty);
     }
 
-    [LoggerMessage(LogLevel.Information, "The silo stops; {Count} pieces of work are handed over")]
+    [LoggerMessage(LogLevel.Information, "The silo is stopping; handing over {Count} tasks")]
     private partial void LogStopping(int count);
 
     [LoggerMessage(LogLevel.Information, "Attempt {Attempt} of {Work} ended without a result")]
@@ -226,7 +226,7 @@ internal sealed partial class WorkRunner(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "{Work} could not be told how its attempt {Attempt} ended; it begins again"
+        "{Work} could not be notified of the outcome of attempt {Attempt}; it will restart"
     )]
     private partial void LogLost(Exception error, WorkKey work, int attempt);
 

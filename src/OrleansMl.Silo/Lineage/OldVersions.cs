@@ -53,7 +53,7 @@ internal sealed partial class OldVersions(
 
     [LoggerMessage(
         LogLevel.Information,
-        "The lineage of old versions is not asked for yet; trying again in a minute"
+        "The lineage backfill for old versions could not be requested yet; trying again in a minute"
     )]
     private partial void LogFailed(Exception error);
 }

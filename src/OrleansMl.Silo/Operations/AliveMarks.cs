@@ -41,7 +41,7 @@ internal sealed partial class AliveMarks(
 
     [LoggerMessage(
         LogLevel.Information,
-        "The silo could not mark itself alive in the database; it tries again"
+        "The silo could not mark itself alive in the database; will retry"
     )]
     private partial void LogLate(Exception error);
 }

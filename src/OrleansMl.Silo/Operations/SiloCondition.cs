@@ -38,6 +38,6 @@ internal sealed partial class SiloCondition(ILogger<SiloCondition> logger) : IHe
     [LoggerMessage(LogLevel.Warning, "Health: {Check}: {Problem}")]
     private partial void LogBegan(string check, string problem);
 
-    [LoggerMessage(LogLevel.Information, "Health: {Check} is well again")]
+    [LoggerMessage(LogLevel.Information, "Health: {Check} has recovered")]
     private partial void LogEnded(string check);
 }

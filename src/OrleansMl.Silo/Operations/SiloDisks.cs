@@ -119,10 +119,10 @@ internal sealed partial class SiloDisks(
 
     [LoggerMessage(
         LogLevel.Error,
-        "This silo takes no runs and hands over those that it has, until it can write again: {Problem}"
+        "This silo accepts no runs and hands over its current ones until it can write again: {Problem}"
     )]
     private partial void LogShort(string problem);
 
-    [LoggerMessage(LogLevel.Information, "This silo can write again and takes runs")]
+    [LoggerMessage(LogLevel.Information, "This silo can write again and accepts runs")]
     private partial void LogBack();
 }

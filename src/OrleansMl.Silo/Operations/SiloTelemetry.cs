@@ -45,7 +45,7 @@ internal static class SiloTelemetry
     public static Gauge<int> Problems { get; } =
         Meter.CreateGauge<int>(
             "oml.health.problem",
-            description: "1 while the check finds something wrong with this silo, else 0"
+            description: "1 while the health check fails on this silo, otherwise 0"
         );
 
     /// <summary>Free bytes where the silo writes, by <c>place</c>.</summary>

@@ -34,7 +34,7 @@ internal sealed partial class GoldenModelCheck(
 
     [LoggerMessage(
         LogLevel.Information,
-        "The exported model gives what the trained one gave on {Rows} rows, within {Difference:E1}"
+        "The exported model matches the trained model on {Rows} rows, within {Difference:E1}"
     )]
     private partial void LogVerified(long rows, double difference);
 }

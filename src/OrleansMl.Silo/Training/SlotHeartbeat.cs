@@ -132,12 +132,12 @@ internal sealed partial class SlotHeartbeat(
     [LoggerMessage(LogLevel.Warning, "The slots could not be reported to the pool: {Error}")]
     private partial void LogFailed(string error);
 
-    [LoggerMessage(LogLevel.Information, "The pool takes this silo's slot reports again")]
+    [LoggerMessage(LogLevel.Information, "The pool accepts this silo's slot reports again")]
     private partial void LogBack();
 
-    [LoggerMessage(LogLevel.Debug, "Slot reports end")]
+    [LoggerMessage(LogLevel.Debug, "Slot reporting is stopping")]
     private partial void LogStopped();
 
-    [LoggerMessage(LogLevel.Warning, "The pool could not be told that this silo leaves: {Error}")]
+    [LoggerMessage(LogLevel.Warning, "The pool could not be notified that this silo is leaving: {Error}")]
     private partial void LogGoodbyeFailed(string error);
 }

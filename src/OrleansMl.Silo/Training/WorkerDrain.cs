@@ -42,6 +42,6 @@ internal sealed partial class WorkerDrain(
     )]
     private partial void LogDraining(double seconds);
 
-    [LoggerMessage(LogLevel.Information, "All workers handed over")]
+    [LoggerMessage(LogLevel.Information, "All workers handed over their runs")]
     private partial void LogDrained();
 }

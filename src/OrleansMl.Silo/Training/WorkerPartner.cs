@@ -63,7 +63,7 @@ internal abstract partial class WorkerPartner(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Run {Run}, attempt {Attempt}: what its worker needs of the cluster can't be reached"
+        "Run {Run}, attempt {Attempt}: cluster resources that its worker needs are unreachable"
     )]
     protected partial void LogUnreachable(Exception exception, TrainingRunId run, int attempt);
 }

@@ -140,7 +140,7 @@ internal static partial class SiloTls
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "A caller's certificate was refused: {Reason}.")]
+    [LoggerMessage(LogLevel.Warning, "A caller's certificate was rejected: {Reason}.")]
     private static partial void LogClientRefused(ILogger logger, string reason);
 
     [LoggerMessage(LogLevel.Warning, "{Text}")]

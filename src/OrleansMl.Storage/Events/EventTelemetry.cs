@@ -15,14 +15,14 @@ internal static class EventTelemetry
     public static Counter<long> Consumed { get; } =
         Meter.CreateCounter<long>(
             "oml.events.consumed",
-            description: "Events of which the effect was committed, by topic and group"
+            description: "Events whose effect was committed, by topic and group"
         );
 
     /// <summary>Dead letters made through this silo, by <c>topic</c> and <c>group</c>.</summary>
     public static Counter<long> Dead { get; } =
         Meter.CreateCounter<long>(
             "oml.events.dead",
-            description: "Events given up, by topic and group"
+            description: "Dead-lettered events, by topic and group"
         );
 
     /// <summary>Events not consumed, by <c>topic</c> and <c>group</c>, as this silo last saw it.</summary>

@@ -113,10 +113,10 @@ internal sealed partial class EndpointHealths(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Endpoint} does not answer and is left alone for {Pause}."
+        Message = "{Endpoint} is not responding and will be skipped for {Pause}."
     )]
     private partial void LogOpened(Uri endpoint, TimeSpan pause);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Endpoint} answers again.")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Endpoint} is responding again.")]
     private partial void LogClosed(Uri endpoint);
 }

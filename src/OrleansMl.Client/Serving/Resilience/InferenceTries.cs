@@ -284,13 +284,13 @@ internal sealed partial class InferenceTries
 
     [LoggerMessage(
         Level = LogLevel.Debug,
-        Message = "{Model} is tried again ({Retry}) in {Delay}: {Failure}."
+        Message = "Retrying {Model} ({Retry}) in {Delay}: {Failure}."
     )]
     private partial void LogRetry(string model, int retry, TimeSpan delay, string failure);
 
     [LoggerMessage(
         Level = LogLevel.Debug,
-        Message = "{Model} is slow: request {Number} goes out beside it."
+        Message = "{Model} is slow: sending hedged request {Number}."
     )]
     private partial void LogHedge(string model, int number);
 }

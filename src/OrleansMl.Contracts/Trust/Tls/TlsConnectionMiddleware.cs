@@ -127,7 +127,7 @@ public sealed partial class TlsConnectionMiddleware(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "A connection {Direction} {Peer} was refused: {Reason}."
+        Message = "A connection {Direction} {Peer} was rejected: {Reason}."
     )]
     private partial void LogRefused(string direction, string? peer, string reason);
 

@@ -12,7 +12,7 @@ public static class PipelineTelemetry
 
     private static readonly Counter<long> Rows = Meter.CreateCounter<long>(
         "oml.pipeline.rows",
-        description: "Rows that conditions let through and kept out, by step"
+        description: "Rows that passed or failed a condition, by step"
     );
 
     internal static void Decided(string step, int yes, int no)

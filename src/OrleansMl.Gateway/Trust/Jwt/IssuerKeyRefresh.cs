@@ -35,6 +35,6 @@ internal sealed partial class IssuerKeyRefresh(
         }
     }
 
-    [LoggerMessage(LogLevel.Debug, "The issuers' keys are no longer read.")]
+    [LoggerMessage(LogLevel.Debug, "Issuer key refresh has stopped.")]
     private partial void LogStopped();
 }

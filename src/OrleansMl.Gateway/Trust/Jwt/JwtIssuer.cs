@@ -292,12 +292,12 @@ internal sealed partial class JwtIssuer(
         }
     }
 
-    [LoggerMessage(LogLevel.Information, "Issuer {Name} has {Count} keys that can be used.")]
+    [LoggerMessage(LogLevel.Information, "Issuer {Name} has {Count} usable keys.")]
     private partial void LogRead(string name, int count);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The keys of issuer {Name} could not be read; those known go on while they are young enough."
+        "The keys of issuer {Name} could not be read; using the cached keys until they expire."
     )]
     private partial void LogFailed(string name, Exception error);
 }

@@ -8,7 +8,7 @@ internal sealed partial class FederatedJobGrain
 {
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "Federated job {Job} was submitted: from {Start}, by {Strategy}."
+        Message = "Federated job {Job} was submitted: initial model {Start}, strategy {Strategy}."
     )]
     private static partial void LogSubmitted(
         ILogger logger,
@@ -19,7 +19,7 @@ internal sealed partial class FederatedJobGrain
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "Federated job {Job} begins with the {Elements} shared values of {Start}."
+        Message = "Federated job {Job} starts from the {Elements} shared parameters of {Start}."
     )]
     private static partial void LogPrepared(
         ILogger logger,
@@ -42,7 +42,7 @@ internal sealed partial class FederatedJobGrain
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Federated job {Job} could not open its next round; it tries again."
+        Message = "Federated job {Job} could not open its next round; will retry."
     )]
     private static partial void LogOpenFailed(ILogger logger, Exception error, string job);
 
@@ -54,7 +54,7 @@ internal sealed partial class FederatedJobGrain
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Federated job {Job}: the work for round {Round} failed (again: {MayRetry}): {Error}"
+        Message = "Federated job {Job}: the task for round {Round} failed (retryable: {MayRetry}): {Error}"
     )]
     private static partial void LogWorkFailed(
         ILogger logger,
@@ -66,7 +66,7 @@ internal sealed partial class FederatedJobGrain
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Federated job {Job}, {Phase}, round {RoundPhase}: a step failed; it is repeated."
+        Message = "Federated job {Job}, {Phase}, round {RoundPhase}: a step failed; will retry."
     )]
     private static partial void LogAdvanceFailed(
         ILogger logger,
@@ -78,19 +78,19 @@ internal sealed partial class FederatedJobGrain
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Leaf {Leaf} could not be told to close; it is told again."
+        Message = "Leaf {Leaf} did not confirm the close request; will retry."
     )]
     private static partial void LogSealFailed(ILogger logger, Exception error, string leaf);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Federated job {Job} could not tidy up after a round; it tries again."
+        Message = "Federated job {Job} could not clean up after a round; will retry."
     )]
     private static partial void LogTidyFailed(ILogger logger, Exception error, string job);
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "Federated job {Job} was changed by {By}; it holds from the next round on."
+        Message = "Federated job {Job} was changed by {By}; the change applies from the next round."
     )]
     private static partial void LogChanged(ILogger logger, string job, string by);
 

@@ -12,14 +12,14 @@ internal static class FederatedTelemetry
     public static Counter<long> Rounds { get; } =
         Meter.CreateCounter<long>(
             "oml.federated.rounds",
-            description: "Rounds that are over, by outcome"
+            description: "Finished rounds, by outcome"
         );
 
     /// <summary>Updates that count in rounds that are over.</summary>
     public static Counter<long> Updates { get; } =
         Meter.CreateCounter<long>(
             "oml.federated.updates",
-            description: "Updates in rounds that are over"
+            description: "Updates counted in finished rounds"
         );
 
     /// <summary>Seconds from a round's opening to its end.</summary>

@@ -341,7 +341,7 @@ internal sealed partial class RoundLeafGrain(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Leaf {Leaf} of '{Job}' round {Round} could not be sealed; the job asks for it again."
+        Message = "Leaf {Leaf} of '{Job}' round {Round} could not be sealed; the job will retry."
     )]
     private static partial void LogSealFailed(
         ILogger logger,

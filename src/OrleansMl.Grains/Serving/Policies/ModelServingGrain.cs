@@ -168,7 +168,7 @@ internal sealed partial class ModelServingGrain(
 
     [LoggerMessage(
         LogLevel.Information,
-        "Serving policy of model {Model} is revision {Revision}, by {By}."
+        "Serving policy of model {Model} is now revision {Revision}, set by {By}."
     )]
     private partial void LogChanged(string model, long revision, string by);
 }

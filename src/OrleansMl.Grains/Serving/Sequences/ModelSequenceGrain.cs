@@ -298,7 +298,7 @@ internal sealed partial class ModelSequenceGrain(
 
     [LoggerMessage(
         LogLevel.Information,
-        "The reminder of sequence {Sequence}, which is over, could not be removed; it is when it comes next."
+        "The reminder of ended sequence {Sequence} could not be removed; will retry when it next fires."
     )]
     private partial void LogReminderStays(Exception error, string sequence);
 }

@@ -301,7 +301,7 @@ internal sealed partial class ModelTrafficGrain
     private static string Describe(CanaryStatus status) =>
         $"{status.Phase} with {status.Share:P1} on version {status.Candidate}";
 
-    [LoggerMessage(LogLevel.Error, "The audit log could not take how {Change} ended.")]
+    [LoggerMessage(LogLevel.Error, "The audit log could not record the outcome of {Change}.")]
     private partial void LogUnrecorded(string change, Exception error);
 
     [LoggerMessage(LogLevel.Information, "Canary of model {Model}: {Kind}, because {Reason}")]

@@ -119,7 +119,7 @@ internal sealed partial class DeviceNotes(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Count} reports about devices could not be written yet; they are tried again."
+        Message = "{Count} device reports could not be written yet; will retry."
     )]
     private partial void LogFailed(Exception error, int count);
 }

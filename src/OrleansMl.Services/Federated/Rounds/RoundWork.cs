@@ -139,19 +139,19 @@ internal sealed partial class RoundWork(
 
     [LoggerMessage(
         LogLevel.Information,
-        "The work for '{Job}', round {Round}, was given up ({Error})"
+        "The task for '{Job}', round {Round}, was abandoned ({Error})"
     )]
     private partial void LogAbandoned(string error, string job, int round);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The work for '{Job}', round {Round}, failed; it may be tried again: {MayRetry}"
+        "The task for '{Job}', round {Round}, failed; retryable: {MayRetry}"
     )]
     private partial void LogFailed(Exception error, string job, int round, bool mayRetry);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "'{Job}' could not be told that the work for round {Round} failed; it asks again"
+        "'{Job}' could not be notified that the task for round {Round} failed; the job will poll again"
     )]
     private partial void LogUntold(Exception error, string job, int round);
 }

@@ -126,10 +126,10 @@ internal sealed partial class OfferFeed(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The open rounds could not be asked for; devices are chosen by the last ones known."
+        Message = "The open rounds could not be fetched; devices are selected for the last known rounds."
     )]
     private partial void LogFailed(Exception error);
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "Open rounds are no longer asked for.")]
+    [LoggerMessage(Level = LogLevel.Debug, Message = "Polling for open rounds has stopped.")]
     private partial void LogStopped();
 }

@@ -81,7 +81,7 @@ internal sealed partial class OfferPublisher(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The open round of federated job {Job} could not be published; it is repeated."
+        Message = "The open round of federated job {Job} could not be published; will retry."
     )]
     private static partial void LogFailed(ILogger logger, Exception error, string job);
 }

@@ -261,7 +261,7 @@ internal sealed partial class SecureLeaf : IDisposable
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Group}: a step could not be ended; it is tried again."
+        Message = "{Group}: a step could not be completed; will retry."
     )]
     private static partial void LogAdvanceFailed(ILogger logger, Exception error, string group);
 

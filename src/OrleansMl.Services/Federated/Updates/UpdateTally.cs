@@ -148,7 +148,7 @@ internal sealed partial class UpdateTally(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The update of device {Device} could not be added to '{Job}' round {Round} leaf {Leaf} yet; it is when the leaf is sealed."
+        Message = "The update of device {Device} could not be added to '{Job}' round {Round} leaf {Leaf} yet; will retry when the leaf is sealed."
     )]
     private static partial void LogFoldFailed(
         ILogger logger,
@@ -161,7 +161,7 @@ internal sealed partial class UpdateTally(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The ledger of '{Job}' round {Round} leaf {Leaf} could not be read; it is when the leaf is sealed."
+        Message = "The ledger of '{Job}' round {Round} leaf {Leaf} could not be read; will retry when the leaf is sealed."
     )]
     private static partial void LogCatchUpFailed(
         ILogger logger,

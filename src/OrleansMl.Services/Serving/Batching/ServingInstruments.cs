@@ -33,12 +33,12 @@ internal sealed class ServingInstruments : IDisposable
         _meter.CreateObservableGauge(
             "oml.serving.threads.utilization",
             Utilization,
-            description: "Share of the inference threads' time that models run, 0 to 1 and more when callers' own threads run models, too"
+            description: "Fraction of inference thread time spent running models; can exceed 1 when callers' threads also run models"
         );
         _meter.CreateObservableGauge(
             "oml.serving.queue.depth",
             () => loaded().Sum(model => (long)model.Batcher.Waiting),
-            description: "Calls that wait for a model"
+            description: "Requests waiting for a model"
         );
         _meter.CreateObservableGauge(
             "oml.serving.models",
@@ -54,12 +54,12 @@ internal sealed class ServingInstruments : IDisposable
         _meter.CreateObservableCounter(
             "oml.serving.batch.closed",
             Closed,
-            description: "Runs, by model, version and why the batch was closed"
+            description: "Batches, by model, version and reason for closing"
         );
         _meter.CreateObservableCounter(
             "oml.serving.batch.size",
             Sizes,
-            description: "Runs, by model, version and size: the largest of its class"
+            description: "Batches, by model, version and size (the bucket's upper bound)"
         );
     }
 
@@ -68,7 +68,7 @@ internal sealed class ServingInstruments : IDisposable
         Shared.CreateHistogram<double>(
             "oml.serving.queue.duration",
             "s",
-            "Time that calls which had to wait waited for their run"
+            "Queue time of requests that had to wait"
         );
 
     public void Dispose() => _meter.Dispose();

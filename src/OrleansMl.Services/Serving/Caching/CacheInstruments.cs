@@ -19,27 +19,27 @@ internal sealed class CacheInstruments : IDisposable
         Func<long> expirations
     )
     {
-        _meter.CreateObservableGauge("oml.cache.bytes", bytes, "By", "Memory of kept answers");
-        _meter.CreateObservableGauge("oml.cache.entries", entries, description: "Kept answers");
+        _meter.CreateObservableGauge("oml.cache.bytes", bytes, "By", "Memory used by cached responses");
+        _meter.CreateObservableGauge("oml.cache.entries", entries, description: "Cached responses");
         _meter.CreateObservableCounter(
             "oml.cache.evictions",
             evictions,
-            description: "Answers that went for want of room"
+            description: "Responses evicted for lack of capacity"
         );
         _meter.CreateObservableCounter(
             "oml.cache.expirations",
             expirations,
-            description: "Answers that were found too old"
+            description: "Cached responses found expired"
         );
         _meter.CreateObservableCounter(
             "oml.cache.hits",
             () => Volatile.Read(ref _hits),
-            description: "Calls that an earlier one's answer was given to"
+            description: "Requests served from the cache"
         );
         _meter.CreateObservableCounter(
             "oml.cache.misses",
             () => Volatile.Read(ref _misses),
-            description: "Calls of models with a cache that were run"
+            description: "Requests that missed the cache and ran the model"
         );
     }
 

@@ -158,7 +158,7 @@ internal sealed partial class ServingSilos(
 
     [LoggerMessage(
         LogLevel.Information,
-        "Serving silo {Silo} did not say what it has; what it said before holds."
+        "Serving silo {Silo} did not report its state; using its previous report."
     )]
     private partial void LogSilent(Exception error, string silo);
 }

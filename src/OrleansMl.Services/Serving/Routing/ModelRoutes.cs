@@ -268,7 +268,7 @@ public sealed partial class ModelRoutes(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Model {Model} could not be asked in time; its route as of {Age:F1} s ago serves."
+        "Model {Model} did not respond in time; using its route from {Age:F1} s ago."
     )]
     private partial void LogStale(Exception exception, string model, double age);
 
@@ -277,7 +277,7 @@ public sealed partial class ModelRoutes(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "A version that model {Model} is now routed to could not be loaded before; it is routed to all the same."
+        "A version that model {Model} is now routed to could not be preloaded; routing to it anyway."
     )]
     private partial void LogCold(Exception exception, string model);
 }

@@ -63,7 +63,7 @@ public sealed partial class ShadowRunner(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Shadow {Version} failed a call; of further failures one in 1,000 is logged."
+        "Shadow {Version} failed a request; only one in 1,000 further failures is logged."
     )]
     private partial void LogFailed(Exception exception, string version);
 }

@@ -20,6 +20,6 @@ internal sealed partial class ShadowService(ShadowRunner runner, ILogger<ShadowS
         }
     }
 
-    [LoggerMessage(LogLevel.Debug, "Shadows end.")]
+    [LoggerMessage(LogLevel.Debug, "Shadow traffic is stopping.")]
     private partial void LogStopped();
 }

@@ -121,16 +121,16 @@ internal sealed partial class TrafficReporter(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The traffic of model {Model} could not be reported; it is repeated: {Error}"
+        "The traffic of model {Model} could not be reported; will retry: {Error}"
     )]
     private partial void LogFailed(string model, string error);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "{Count} reports of traffic that could not be delivered for long are given up."
+        "{Count} traffic reports were dropped after prolonged delivery failures."
     )]
     private partial void LogGivenUp(int count);
 
-    [LoggerMessage(LogLevel.Debug, "Reports of traffic end.")]
+    [LoggerMessage(LogLevel.Debug, "Traffic reporting is stopping.")]
     private partial void LogStopped();
 }
