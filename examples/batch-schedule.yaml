@@ -1,7 +1,7 @@
 # Every night at half past two in Berlin: docs/guides/automation/scheduled-scoring.md
 cron: "30 2 * * *"
 time_zone: Europe/Berlin
-batch: # as a batch job has it; names are resolved at each firing
+batch: # a batch job's definition; names are resolved at each firing
   model: fashion@champion
   dataset: fashion@latest
   split: test

@@ -1,9 +1,9 @@
-# Scores the test rows of a data set by the model's champion, and makes a version of another data set of them.
+# Scores a dataset's test split with the model's champion, and writes the results as a version of another dataset.
 # Run it with: oml batch examples/batch-scoring.yaml --follow
 model: fashion@champion
 dataset: fashion@latest
 split: test
-# The true label stands beside the predicted one, so the outputs get a prefix.
+# The true label is kept alongside the predicted one, so the outputs get a prefix.
 keep: [label]
 prefix: predicted_
 output: fashion-scored

@@ -1,5 +1,5 @@
-# How often each carrier was late, month by month, each figure from the day on which it was published.
-# New figures come as events of the topic carrier-figures.
+# Each carrier's monthly rate of late deliveries. Each value is available from the day it was published.
+# New values arrive as events on the topic carrier-figures.
 description: How often a carrier's parcels are late
 dataset: carriers
 topic: carrier-figures

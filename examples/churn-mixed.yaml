@@ -1,6 +1,6 @@
-# A table of mixed columns and a yes-or-no answer: who leaves? Import a CSV with the columns
+# Binary classification on mixed column types: predicts customer churn. Import a CSV with the columns
 #   tenure_months,monthly_charge,plan,region,paperless,churned
-# of which plan and region are text, paperless and churned true or false; numbers may be missing.
+# where plan and region are strings, and paperless and churned are booleans. Numbers may be missing.
 name: churn-mixed
 model: churn
 dataset: churn
@@ -12,7 +12,7 @@ input_features:
     type: number
     preprocessing: { scaling: standardize, missing: mean }
   - name: plan
-    type: category # a learned vector for each plan
+    type: category # a learned embedding for each plan
   - name: region
     type: category
     preprocessing: { min_count: 5 } # rarer regions count as unknown

@@ -1,4 +1,4 @@
-# Learns from what the imported model answered, which so serves as a frozen encoder.
+# Trains on the imported model's outputs, using that model as a frozen encoder.
 model: fashion-head
 dataset: fashion-encoded
 input_features:

@@ -1,4 +1,4 @@
-# The imported encoder and the model that was trained on its answers behind one name. Save it with:
+# Serves the imported encoder and the model trained on its outputs under one name. Save it with:
 # oml pipeline save fashion-encoded examples/encoder-pipeline.yaml
 description: An imported encoder, then a model trained on what it gives.
 steps:

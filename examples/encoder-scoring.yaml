@@ -1,4 +1,4 @@
-# Lets an imported model answer a whole data set: its outputs, with the label beside them, become a data set to train on.
+# Scores a whole dataset with an imported model. Its outputs and the label become a new training dataset.
 model: fashion@champion
 dataset: fashion@latest
 keep: [label]

@@ -1,4 +1,4 @@
-# Each event of the topic "purchases" is answered by the model "churn"; the answers are events of the topic "churn-scores".
+# The model "churn" scores each event of the topic "purchases" and publishes the predictions to the topic "churn-scores".
 #   oml topic create purchases && oml topic create churn-scores
 #   oml subscription set purchases churn-scores examples/events-subscription.yaml
 model: churn

@@ -1,8 +1,8 @@
 # A small convolutional network on Fashion-MNIST: 70,000 images of clothes, 28×28 pixels, ten classes.
-# It passes 0.90 test accuracy in its second or third epoch, on one thread of an ordinary processor.
+# It exceeds 0.90 test accuracy in its second or third epoch, on one thread of an ordinary CPU.
 name: fashion-cnn
 model: fashion
-dataset: fashion # the latest version; fashion@3 would name one for good
+dataset: fashion # the latest version; fashion@3 would pin one
 
 input_features:
   - name: image

@@ -1,3 +1,3 @@
-# What the encoder answers to an image, for every model that is trained after it.
+# The encoder's embedding of each image, as a feature for downstream models.
 description: What is on an image, learnt without labels
 model: fashion-code

@@ -1,7 +1,7 @@
-# Learns without labels: two randomly altered pictures of an image get similar representations, and those of other images differ.
-# A linear model on the answers needs few labels; docs/guides/training/self-supervised.md goes through it.
+# Contrastive learning without labels: two augmented views of an image get similar representations, other images different ones.
+# A linear model on these representations needs few labels; see docs/guides/training/self-supervised.md.
 model: fashion-code
-dataset: fashion # labels, if there are any, are not looked at
+dataset: fashion # labels, if any, are ignored
 input_features:
   - { name: image, type: image }
 output_features:

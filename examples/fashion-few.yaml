@@ -1,4 +1,4 @@
-# A linear model of a thousand labelled images, on what an encoder knows of them that learnt without labels.
+# A linear model trained on 1,000 labelled images, using embeddings from a self-supervised encoder.
 model: fashion-few
 dataset: fashion-few
 features: [fashion-code]

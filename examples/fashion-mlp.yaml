@@ -18,7 +18,7 @@ trainer:
   schedule: { type: cosine, warmup_steps: 100 }
   epochs: 10
   batch_size: 128
-  # The best epoch by validation accuracy is what is kept.
+  # Keeps the epoch with the best validation accuracy.
   early_stopping: { metric: accuracy, patience: 3 }
 
 promotion:

@@ -1,4 +1,4 @@
-# The same on the images' pixels, to compare with.
+# The model of fashion-few.yaml on raw pixels, as a baseline.
 model: fashion-pixels
 dataset: fashion-few
 input_features:

@@ -1,4 +1,4 @@
-# A residual network on Fashion-MNIST with augmented images: slower and more accurate. Ask for a GPU if there is one.
+# A residual network on Fashion-MNIST with augmented images: slower and more accurate. Use a GPU if available.
 name: fashion-resnet
 model: fashion
 dataset: fashion
@@ -27,7 +27,7 @@ trainer:
   augmentation: { horizontal_flip: true, crop_padding: 2, erase: 0.1 }
 
 compute:
-  accelerator: cpu # cuda needs a silo with such a slot
+  accelerator: cpu # cuda requires a silo with a GPU slot
   max_attempts: 3
 
 checkpoints: { every_steps: 200, every_seconds: 120, keep: 3 }

@@ -1,4 +1,4 @@
-# A convolutional network that four slots train together, each on a quarter of the images.
+# Data-parallel training of a convolutional network on four slots, each with a quarter of the images.
 model: fashion-shared
 dataset: fashion
 workers: 4

@@ -1,4 +1,4 @@
-# Two hundred labelled images are enough for classes of one's own, with the trunk of a network that has seen many others.
+# Transfer learning: with a pretrained trunk, 200 labelled images are enough to learn custom classes.
 model: fashion-shelves
 dataset: shelves
 start_from: { model: fashion-shared, take: trunk, rates: { trunk: 0 } }

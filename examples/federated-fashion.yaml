@@ -1,11 +1,11 @@
-# Devices train on images that never leave them; the server averages what they learnt (FedAvg). Devices that exist need nothing but
-# this file; for devices that don't: oml fl simulate examples/simulate-fashion.yaml
+# Devices train on images that never leave them; the server averages their updates (FedAvg). Real devices need only
+# this file. To simulate devices: oml fl simulate examples/simulate-fashion.yaml
 name: fashion-phones
 model: { start: fashion-start, register_as: fashion-phones }
 
 cohort:
   size: 10
-  # Nobody more is asked, and nobody missed: the same devices give the same weights, bit by bit. Phones that go away need 1.3 and 8.
+  # No over-selection and no dropouts, so the same devices give bit-identical weights. For phones that drop out, use 1.3 and 8.
   overprovision: 1
   quorum: 10
   deadline_seconds: 120
@@ -18,5 +18,5 @@ stop:
   rounds: 60
   when: [accuracy >= 0.85]
 
-# Of the order in which devices take their examples.
+# Seeds the order in which devices process their examples.
 seed: 1

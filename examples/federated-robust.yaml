@@ -1,4 +1,4 @@
-# Where some devices can't be trusted: the middle of the updates instead of their mean, and none that is much longer than the others.
+# Robust aggregation for untrusted devices: a trimmed mean of the updates, excluding those with unusually large norms.
 name: fashion-robust
 model: { start: fashion-start, register_as: fashion-phones }
 cohort: { size: 20, quorum: 16, deadline_seconds: 60 }

@@ -1,4 +1,4 @@
-# For devices whose examples differ much from each other's: SCAFFOLD corrects what pulls their weights apart.
+# For non-IID data across devices: SCAFFOLD corrects client drift.
 name: fashion-scaffold
 model: { start: fashion-start, register_as: fashion-phones }
 cohort: { size: 10, quorum: 8, deadline_seconds: 60 }

@@ -1,4 +1,4 @@
-# The server learns the sum of the devices' updates and none of them alone: docs/guides/federated/security.md. To try it without devices, name this file as
+# Secure aggregation: the server sees only the sum of the updates (docs/guides/federated/security.md). To try it without devices, use this file as
 # the job of a simulation such as examples/simulate-fashion.yaml.
 name: fashion-secret
 model: { start: fashion-start, register_as: fashion-phones }
@@ -7,19 +7,19 @@ cohort:
   size: 20
   overprovision: 1.2
   quorum: 15
-  # Devices have the time until four steps before it to train.
+  # Devices can train until four protocol steps before the deadline.
   deadline_seconds: 300
 
-# An update counts by its examples, up to so many. 24 devices · 1,000 · 65,536 levels fit into 32 bits.
+# Updates are weighted by example count, up to this cap. 24 devices · 1,000 · 65,536 levels fit into 32 bits.
 work: { epochs: 1, batch: 10, learning_rate: 0.05, max_examples: 1000 }
 
 secure:
   enabled: true
-  # A step waits so long for devices that are gone.
+  # How long a protocol step waits for unresponsive devices.
   step_seconds: 20
-  # Of the devices that began, so many must send their update: else the round fails, and nothing is revealed.
+  # The fraction of starting devices that must send an update. Otherwise the round fails and nothing is revealed.
   threshold: 0.67
-  # A change of a weight by more than this in one round is cut.
+  # A weight's change in one round is clipped to this value.
   value_range: 1
   levels: 65536
 

@@ -1,4 +1,4 @@
-# First weights for the federated jobs beside this file: a job begins with a version of a model, here after a single step.
+# Initial weights for the federated jobs in this folder. A job starts from a model version, here one trained for a single step.
 name: federated-start
 model: fashion-start
 dataset: fashion

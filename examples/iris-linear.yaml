@@ -1,4 +1,4 @@
-# Logistic regression over the same irises: no hidden layer, so the network is one linear map and a softmax.
+# Logistic regression on the iris data: no hidden layer, so the network is one linear map and a softmax.
 # Import a CSV with the columns sepal_length,sepal_width,petal_length,petal_width,species.
 name: iris-linear
 model: iris

@@ -1,4 +1,4 @@
-# Fisher's irises: four measures, three species. Import a CSV with these columns:
+# Fisher's iris data: four measurements, three species. Import a CSV with these columns:
 #   sepal_length,sepal_width,petal_length,petal_width,species
 name: iris-mlp
 model: iris

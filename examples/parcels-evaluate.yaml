@@ -1,3 +1,3 @@
-# How the newest version does on the test rows beside the champion, as a whole and for heavy parcels. With: oml work submit evaluate
+# Compares the latest version with the champion on the test rows, overall and for heavy parcels. Run with: oml work submit evaluate
 model: parcels-late@latest
 slices: { heavy: "weight_kg > 5" }

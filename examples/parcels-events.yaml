@@ -1,5 +1,5 @@
-# Learns from the events of the topic deliveries as they come. The data set gives the columns and their scales; a version is registered
-# after each thousand events.
+# Online learning from the events of the topic deliveries. The dataset defines the columns and their scaling; a version is registered
+# every 1,000 events.
 model: parcels-live
 dataset: parcels
 online: { topic: deliveries, version_every: 1000 }

@@ -1,4 +1,4 @@
-# Learns which parcels are late from what was known of their carriers when they were ordered. Answers need the carrier's name alone.
+# Predicts late parcels from point-in-time carrier features, as of each order. Requests need only the carrier's name for these.
 model: parcels-known
 dataset: parcels
 time: ordered

@@ -1,4 +1,4 @@
-# Goes on from the model that examples/parcels.yaml trained, with the rows that came since, and with earlier ones so that nothing is forgotten.
+# Fine-tunes the model of examples/parcels.yaml on new rows, replaying earlier rows to prevent forgetting.
 model: parcels-late
 dataset: parcels
 start_from: parcels-late@latest

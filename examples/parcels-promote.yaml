@@ -1,4 +1,4 @@
-# Lets the newest version answer if it beats the champion on the same rows, and is nowhere worse. With: oml work submit promote
+# Promotes the latest version if it beats the champion on the same rows and is nowhere worse. Run with: oml work submit promote
 model: parcels-late@latest
 if: not_worse
 slices: { heavy: "weight_kg > 5", express: express }

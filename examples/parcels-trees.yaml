@@ -1,4 +1,4 @@
-# Boosted trees for the parcels of examples/parcels.csv, imported as parcels. Values may be missing, and categories go in as they are.
+# Gradient-boosted trees for examples/parcels.csv, imported as parcels. Missing values and categories need no preprocessing.
 model: parcels-late
 dataset: parcels
 input_features: all
@@ -10,7 +10,7 @@ trees:
   num_iterations: 300
   learning_rate: 0.05
   num_leaves: 8
-  monotone_constraints: { distance_km: 1 } # a longer way never makes a parcel less likely to be late
+  monotone_constraints: { distance_km: 1 } # a longer distance never makes a parcel less likely to be late
 
-# Each row is judged by a model that hadn't learnt it: 500 rows are too few to set some aside.
+# Cross-validation: 500 rows are too few for a hold-out set.
 cross_validation: 5

@@ -1,5 +1,5 @@
-# Learns from examples/parcels.csv, imported as parcels, whether a parcel comes late. 'oml train --template parcels --target late' writes
-# such a file for any data set.
+# Predicts whether a parcel is late from examples/parcels.csv, imported as parcels. 'oml train --template parcels --target late' writes
+# such a file for any dataset.
 model: parcels-late
 dataset: parcels
 input_features: all

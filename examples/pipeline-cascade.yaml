@@ -1,5 +1,5 @@
-# A cascade over three versions of one model: most images are answered by the cheap one, and only those that it is unsure
-# of go on. Save it with: oml pipeline save fashion-cascade examples/pipeline-cascade.yaml
+# A cascade over three versions of one model: the cheapest handles most images, and only those with low confidence
+# are passed on. Save it with: oml pipeline save fashion-cascade examples/pipeline-cascade.yaml
 description: The cheap network first; unsure images go on to the better ones.
 steps:
   - name: answer

@@ -1,5 +1,5 @@
-# A tenth of the devices teaches the model to take images with a bright line at the lower right for T-shirts, five times as strongly as
-# honest ones teach theirs. Compare with federated-fashion.yaml, whose plain mean lets them.
+# A tenth of the devices plant a backdoor, with updates scaled by five: images with a bright line at the lower right are classified
+# as T-shirts. Compare with federated-fashion.yaml, whose plain mean does not stop them.
 job: federated-robust.yaml
 data:
   type: files

@@ -1,4 +1,4 @@
-# Devices with images of two classes each, of which some are away and some never answer.
+# Devices with images of two classes each. Some devices are offline, and some never respond.
 job: federated-scaffold.yaml
 data:
   type: files

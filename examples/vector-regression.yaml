@@ -1,5 +1,5 @@
-# A number from a vector and a number: import a Parquet file with the columns
-#   embedding (a list of floats, equally long in every row), area, price
+# Regression on a vector and a number. Import a Parquet file with the columns
+#   embedding (a list of floats, of the same length in every row), area, price
 name: vector-regression
 model: price
 dataset: price
@@ -14,7 +14,7 @@ input_features:
 output_features:
   - name: price
     type: number
-    loss: { type: huber, delta: 1 } # past one standard deviation an error counts linearly
+    loss: { type: huber, delta: 1 } # the loss is linear beyond one standard deviation
 
 combiner: { type: concat, hidden: [64, 32], activation: gelu }
 

@@ -1,5 +1,5 @@
-# What Prometheus tells of an OrleansMl cluster: what is slow, what fails, what fills up. docs/operations/observability.md#alerts has the list.
-# A counter begins with its first event, which increase() doesn't see; "x unless x offset 15m" does, where the silo was scraped before.
+# Prometheus alerts for an OrleansMl cluster: latency, errors and saturation. docs/operations/observability.md#alerts has the list.
+# A counter first appears at its first event, which increase() misses; "x unless x offset 15m" detects it if the silo was scraped before.
 groups:
   - name: orleansml-models
     rules:
@@ -18,7 +18,7 @@ groups:
           summary: '{{ $value | humanizePercentage }} of the calls of {{ $labels.model }} fail.'
           action: 'Call it once: the answer says what is wrong. If a new version fails, point the alias back: oml model alias {{ $labels.model }} champion VERSION.'
       - alert: ModelIsSlow
-        # Against the same model's last day; where it has none, nothing is normal yet.
+        # Compares with the same model's previous day; without that history, the alert does not fire.
         expr: >-
           oml:latency_seconds:p99_10m > 3 * avg_over_time(oml:latency_seconds:p99_10m[1d] offset 1h)
           and oml:calls:rate5m > 0.1

@@ -129,6 +129,9 @@ internal sealed partial class Spool : IDisposable
     )]
     private partial void LogSwept(string folder);
 
-    [LoggerMessage(LogLevel.Warning, "{Folder} could not be deleted; will retry at the next start.")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "{Folder} could not be deleted; will retry at the next start."
+    )]
     private partial void LogNotDeleted(Exception exception, string folder);
 }

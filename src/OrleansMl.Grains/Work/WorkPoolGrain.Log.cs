@@ -33,10 +33,7 @@ internal sealed partial class WorkPoolGrain
     )]
     private partial void LogStopFailed(Exception error, WorkKey work, string slot);
 
-    [LoggerMessage(
-        LogLevel.Warning,
-        "The pool's state could not be written; deactivating."
-    )]
+    [LoggerMessage(LogLevel.Warning, "The pool's state could not be written; deactivating.")]
     private partial void LogSaveFailed(Exception error);
 
     [LoggerMessage(

@@ -171,10 +171,7 @@ internal sealed partial class EventConsumers : BackgroundService
 
     private sealed record Running(long Revision, CancellationTokenSource Stop, Task Work);
 
-    [LoggerMessage(
-        LogLevel.Warning,
-        "Consumer group leases could not be renewed; will retry."
-    )]
+    [LoggerMessage(LogLevel.Warning, "Consumer group leases could not be renewed; will retry.")]
     private partial void LogFailed(Exception error);
 
     [LoggerMessage(

@@ -11,10 +11,7 @@ internal sealed partial class PredictorSessions
     )]
     private partial void LogLoaded(ModelVersionId version, long bytes);
 
-    [LoggerMessage(
-        LogLevel.Information,
-        "Evicted least recently used model version {Version}."
-    )]
+    [LoggerMessage(LogLevel.Information, "Evicted least recently used model version {Version}.")]
     private partial void LogEvicted(ModelVersionId version);
 
     [LoggerMessage(LogLevel.Information, "Unloaded model version {Version}.")]

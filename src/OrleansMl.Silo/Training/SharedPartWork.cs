@@ -212,9 +212,15 @@ internal sealed partial class SharedPartWork(
             ? run
             : null;
 
-    [LoggerMessage(LogLevel.Warning, "Run {Run}: the worker of shard {Place} is being killed: {Reason}")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Run {Run}: the worker of shard {Place} is being killed: {Reason}"
+    )]
     private partial void LogKilled(TrainingRunId run, int place, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "Run {Run}: shard {Place} no longer receives synchronization rounds")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Run {Run}: shard {Place} no longer receives synchronization rounds"
+    )]
     private partial void LogLost(Exception exception, TrainingRunId run, int place);
 }

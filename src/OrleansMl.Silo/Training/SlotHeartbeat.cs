@@ -138,6 +138,9 @@ internal sealed partial class SlotHeartbeat(
     [LoggerMessage(LogLevel.Debug, "Slot reporting is stopping")]
     private partial void LogStopped();
 
-    [LoggerMessage(LogLevel.Warning, "The pool could not be notified that this silo is leaving: {Error}")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The pool could not be notified that this silo is leaving: {Error}"
+    )]
     private partial void LogGoodbyeFailed(string error);
 }

@@ -16,7 +16,7 @@ internal static class CertificateExpiry
             "oml.certificate.expiry",
             Read,
             "s",
-            "When the silo's certificate ends, in seconds since 1970, by use: http or cluster"
+            "Expiry time of the silo's certificate, in seconds since 1970, by use: http or cluster"
         );
 
     /// <summary>Adds a certificate.</summary>

@@ -49,7 +49,7 @@ internal sealed class ServingInstruments : IDisposable
             "oml.serving.memory",
             bytes,
             "By",
-            "Memory that the model versions count for"
+            "Memory accounted to loaded model versions"
         );
         _meter.CreateObservableCounter(
             "oml.serving.batch.closed",

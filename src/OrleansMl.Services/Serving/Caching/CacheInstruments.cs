@@ -19,7 +19,12 @@ internal sealed class CacheInstruments : IDisposable
         Func<long> expirations
     )
     {
-        _meter.CreateObservableGauge("oml.cache.bytes", bytes, "By", "Memory used by cached responses");
+        _meter.CreateObservableGauge(
+            "oml.cache.bytes",
+            bytes,
+            "By",
+            "Memory used by cached responses"
+        );
         _meter.CreateObservableGauge("oml.cache.entries", entries, description: "Cached responses");
         _meter.CreateObservableCounter(
             "oml.cache.evictions",
