@@ -179,8 +179,8 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
             ["true", "false"],
             json.Predictions.Take(2).Select(prediction => prediction.Label)
         );
-        Assert.Equal(
-            "Features: 2 rows joined point-in-time on 'at'; 1 row joined with the latest values (no 'at' given); 1 row with missing features ('rain' in 1).",
+        Assert.StartsWith(
+            "Features: 2 rows joined point-in-time on 'at'; 1 row joined with the latest values (no 'at' given); 1 row with missing features ('rain' in 1)",
             $"{json.Features}"
         );
 

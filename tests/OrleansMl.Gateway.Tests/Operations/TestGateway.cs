@@ -37,6 +37,7 @@ using OrleansMl.Services.Serving.Sequences;
 using OrleansMl.Services.Work;
 using OrleansMl.Sockets;
 using OrleansMl.Testing.Artifacts;
+using OrleansMl.Testing.Datasets;
 using OrleansMl.Testing.Federated;
 using OrleansMl.Testing.Operations;
 using OrleansMl.Testing.Training;
@@ -143,6 +144,7 @@ public sealed class TestGateway : IAsyncDisposable
         Port<ITrainingMetricsStore, MemoryMetricsStore>(services);
         services.AddSingleton(cluster.World.Importer);
         services.AddSingleton<IDatasetPreview>(cluster.World.Importer);
+        services.AddSingleton<IDatasetShards, NoShards>();
         Port<IInferenceEngine, ScriptedEngine>(services);
         Port<ILocalPredictor, WorldPredictor>(services);
         services.AddSingleton<IModelSource, WorldModelSource>();

@@ -18,6 +18,7 @@ using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Work;
 using OrleansMl.Testing.Artifacts;
+using OrleansMl.Testing.Datasets;
 
 namespace OrleansMl.Grains.Tests.Serving;
 
@@ -342,23 +343,6 @@ public sealed class InferenceJobGrainTests
             seen = (await Job(cluster).WaitAsync(seen.Revision, GrainCluster.Cancel))!;
         }
         return seen;
-    }
-
-    private sealed class NoShards : IDatasetShards
-    {
-        public IEnumerable<DatasetBatch> ReadRows(
-            string path,
-            IReadOnlyList<DatasetColumn> columns,
-            long skip,
-            long take,
-            bool withLines = false
-        ) => throw new NotSupportedException("These jobs answer requests.");
-
-        public Task<DatasetShard> StoreAsync(
-            IReadOnlyList<DatasetColumn> schema,
-            IReadOnlyList<DatasetBatch> batches,
-            CancellationToken cancellationToken
-        ) => throw new NotSupportedException("These jobs answer requests.");
     }
 
     /// <summary>The job's own files, and the engine's for all others.</summary>
