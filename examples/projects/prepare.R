@@ -16,6 +16,12 @@ save_csv(flights[all_flights$month > 10, ], "flights-later.csv")
 dir.create("months", showWarnings = FALSE)
 for (month in 1:12) save_csv(flights[all_flights$month == month, ], sprintf("months/2013-%02d.csv", month))
 
+# A planted fault for validation to find: December's flights again, dated a month later, with distances in kilometres.
+faulty <- flights[all_flights$month == 12, ]
+faulty$time_hour <- in_utc(all_flights$time_hour[all_flights$month == 12] + 31 * 86400)
+faulty$distance <- round(faulty$distance * 1.609344)
+save_csv(faulty, "kilometres.csv")
+
 weather <- as.data.frame(nycflights13::weather)
 weather$time_hour <- in_utc(weather$time_hour)
 save_csv(weather[setdiff(names(weather), c("year", "month", "day", "hour"))], "weather.csv")
