@@ -3,6 +3,7 @@ using OrleansMl.Benchmarks.Datasets;
 using OrleansMl.Benchmarks.Features;
 using OrleansMl.Benchmarks.Federated;
 using OrleansMl.Benchmarks.Operations;
+using OrleansMl.Benchmarks.Projects;
 using OrleansMl.Benchmarks.Serving;
 using OrleansMl.Benchmarks.Training;
 
@@ -14,6 +15,7 @@ return await BenchCommand.RunAsync(
         ["tables"] = TablesBench.RunAsync,
         ["auto"] = AutoBench.RunAsync,
         ["validation"] = ValidationBench.RunAsync,
+        ["projects"] = ProjectsBench.RunAsync,
         ["leakage"] = LeakageBench.RunAsync,
         ["trees"] = TreesBench.RunAsync,
         ["learning"] = LearningOnBench.RunAsync,

@@ -25,8 +25,7 @@ WARM_UP_STEPS = 100
 
 def read(folder, part, kind, header, shape):
     path = os.path.join(folder, f"{part}-{kind}")
-    opened = open(path, "rb") if os.path.exists(path) else gzip.open(path + ".gz", "rb")
-    with opened as file:
+    with open(path, "rb") if os.path.exists(path) else gzip.open(path + ".gz", "rb") as file:
         values = numpy.frombuffer(file.read(), numpy.uint8, offset=header)
     return torch.from_numpy(values.reshape(shape).copy())
 

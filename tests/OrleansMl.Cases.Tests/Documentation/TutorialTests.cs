@@ -27,7 +27,7 @@ public sealed partial class TutorialTests
     }
 
     private static Task<string> RunAsync(TutorialShell shell, string page) =>
-        shell.RunAsync(Budget().Replace(shell.ReadCommands(page), "--budget 20s --trials 2"), Token);
+        shell.RunAsync(Budget().Replace(shell.ReadCommands(page), "--budget 10s"), Token);
 
     [GeneratedRegex(@"--budget \w+")]
     private static partial Regex Budget();

@@ -1,6 +1,9 @@
 """Makes the models that the docs' commands call: fashion, points, sums."""
 import numpy as np
-from onnx import TensorProto as T, checker, helper as h, numpy_helper as n, save
+from onnx import TensorProto as T
+from onnx import checker, save
+from onnx import helper as h
+from onnx import numpy_helper as n
 
 
 def model(name, nodes, inputs, outputs, constants=()):
