@@ -158,7 +158,7 @@ public sealed class FeatureViews(
         }
         var (file, owner, notes) = await OpenAsync(view, stop);
         return new LookedUpView(
-            $"{view.Id} of {view.Table!.Id}",
+            $"View {view.Id} (dataset {view.Table!.Id})",
             columns,
             view.Plan!.Reader,
             asked,

@@ -40,13 +40,13 @@ internal sealed class LookedUpView(
                 _counts[(int)FeatureStatus.Unseen],
                 _counts[(int)FeatureStatus.Outdated]
             );
-            var why = reader.IsStatic ? "their key is not in the table" : "nothing was known yet";
+            var why = reader.IsStatic ? "have a key that is not in the table" : "have none available at their time";
             var own = _origin.OwnEventTime is { } column
                 ? $" The rows are events of this view, so each row sees only events before its own '{column}'."
                 : "";
             return $"{source}: {Share(_counts[(int)FeatureStatus.Known])} of the rows have values"
-                + (unseen > 0 ? $", {Share(unseen)} have none as {why}" : "")
-                + (old > 0 ? $", {Share(old)} as what was known was too old" : "")
+                + (unseen > 0 ? $", {Share(unseen)} {why}" : "")
+                + (old > 0 ? $", {Share(old)} have only expired values" : "")
                 + $".{own}"
                 + string.Concat(notes.Select(note => $" {note.Text}"));
 

@@ -48,7 +48,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
 
         var made = (await Silo.Oml("work", "submit", "training-set", set, "--follow")).Done();
         Assert.Contains(
-            "told@1 of told@1: 50 % of the rows have values, 33.3 % have none as nothing was known yet, 16.7 % as what was known was too old.",
+            "View told@1 (dataset told@1): 50 % of the rows have values, 33.3 % have none available at their time, 16.7 % have only expired values.",
             made.Out + made.Error
         );
 
