@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.Training.Continuing;
 
 namespace OrleansMl.Cli.Training;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.Training.Continuing;
 
 namespace OrleansMl.Gateway.Models;
 

@@ -40,7 +40,9 @@ internal sealed class LookedUpView(
                 _counts[(int)FeatureStatus.Unseen],
                 _counts[(int)FeatureStatus.Outdated]
             );
-            var why = reader.IsStatic ? "have a key that is not in the table" : "have none available at their time";
+            var why = reader.IsStatic
+                ? "have a key that is not in the table"
+                : "have none available at their time";
             var own = _origin.OwnEventTime is { } column
                 ? $" The rows are events of this view, so each row sees only events before its own '{column}'."
                 : "";

@@ -24,36 +24,73 @@ internal static class ProjectsBench
         ("samples", "rare-class.md", "samples-risk"),
     ];
 
-    public static async Task<BenchReport> RunAsync(BenchOptions options, CancellationToken cancellationToken)
+    public static async Task<BenchReport> RunAsync(
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
     {
         if (!File.Exists(Path.Combine(options.Data, "flights.csv")))
         {
-            await Console.Out.WriteLineAsync($"No projects are measured: {options.Data} has no flights.csv. Run examples/projects/prepare.R and pass its folder as --data.");
+            await Console.Out.WriteLineAsync(
+                $"No projects are measured: {options.Data} has no flights.csv. Run examples/projects/prepare.R and pass its folder as --data."
+            );
             return new BenchReport(BenchReport.DescribeMachine(), []);
         }
 
-        await using var shell = new TutorialShell(Directory.GetCurrentDirectory(), Path.GetFullPath("src/OrleansMl.Cli/bin/Release/net10.0/oml.dll"));
-        await shell.RunAsync($"cp -R {TutorialShell.Quote(Path.GetFullPath(options.Data))}/. .", cancellationToken);
+        await using var shell = new TutorialShell(
+            Directory.GetCurrentDirectory(),
+            Path.GetFullPath("src/OrleansMl.Cli/bin/Release/net10.0/oml.dll")
+        );
+        await shell.RunAsync(
+            $"cp -R {TutorialShell.Quote(Path.GetFullPath(options.Data))}/. .",
+            cancellationToken
+        );
         await shell.StartSiloAsync(cancellationToken);
 
         var rows = new List<BenchRow>();
-        foreach (var (name, page, model) in Projects.Where(p => options.More is "" || options.More == p.Name))
+        foreach (
+            var (name, page, model) in Projects.Where(p =>
+                options.More is "" || options.More == p.Name
+            )
+        )
         {
             var output = await shell.RunAsync(shell.ReadCommands(page), cancellationToken);
             await Console.Error.WriteLineAsync(output);
 
-            rows.AddRange(await CompareAsync(shell, name, model, options.Reference ?? "python3", cancellationToken));
+            rows.AddRange(
+                await CompareAsync(
+                    shell,
+                    name,
+                    model,
+                    options.Reference ?? "python3",
+                    cancellationToken
+                )
+            );
             if (name == "flights")
                 rows.AddRange(await CheckFlowAsync(shell, output, cancellationToken));
         }
         return new BenchReport(BenchReport.DescribeMachine(), rows);
     }
 
-    private static async Task<BenchRow[]> CompareAsync(TutorialShell shell, string project, string model, string python, CancellationToken cancellationToken)
+    private static async Task<BenchRow[]> CompareAsync(
+        TutorialShell shell,
+        string project,
+        string model,
+        string python,
+        CancellationToken cancellationToken
+    )
     {
         var script = Path.Combine(AppContext.BaseDirectory, "peers", "projects.py");
-        var later = await ReadAsync<Dictionary<string, double>>(shell, $"{TutorialShell.Quote(python)} {TutorialShell.Quote(script)} {project}", cancellationToken);
-        var version = await ReadAsync<ModelVersionSnapshot>(shell, $"oml model show {model}@latest --json", cancellationToken);
+        var later = await ReadAsync<Dictionary<string, double>>(
+            shell,
+            $"{TutorialShell.Quote(python)} {TutorialShell.Quote(script)} {project}",
+            cancellationToken
+        );
+        var version = await ReadAsync<ModelVersionSnapshot>(
+            shell,
+            $"oml model show {model}@latest --json",
+            cancellationToken
+        );
 
         // The last evaluation is the one that the run reports: on test rows, or else cross-validated.
         var reported = version.Evaluations[^1];
@@ -61,27 +98,80 @@ internal static class ProjectsBench
         var (ours, peer) = (later["ours"], later["peer"]);
         return
         [
-            new($"{project}: reported ({reported.Split}); later rows", Metric, reported.Metrics[Metric], ours, null,
-                string.Create(CultureInfo.InvariantCulture, $"within {interval.Low:0.000} to {interval.High:0.000}"), ours >= interval.Low && ours <= interval.High),
-            new($"{project}: later rows; LightGBM", Metric, ours, peer, null, "peer − 0.01", ours >= peer - AllowedShortfall),
+            new(
+                $"{project}: reported ({reported.Split}); later rows",
+                Metric,
+                reported.Metrics[Metric],
+                ours,
+                null,
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"within {interval.Low:0.000} to {interval.High:0.000}"
+                ),
+                ours >= interval.Low && ours <= interval.High
+            ),
+            new(
+                $"{project}: later rows; LightGBM",
+                Metric,
+                ours,
+                peer,
+                null,
+                "peer − 0.01",
+                ours >= peer - AllowedShortfall
+            ),
         ];
     }
 
     /// <summary>The tutorial fails if a healthy month is blocked, so only the row count and the planted fault remain to be checked.</summary>
-    private static async Task<BenchRow[]> CheckFlowAsync(TutorialShell shell, string output, CancellationToken cancellationToken)
+    private static async Task<BenchRow[]> CheckFlowAsync(
+        TutorialShell shell,
+        string output,
+        CancellationToken cancellationToken
+    )
     {
-        var dataset = await ReadAsync<DatasetManifest>(shell, "oml dataset show flights-monthly@latest --json", cancellationToken);
-        var expected = Directory.GetFiles(Path.Combine(shell.Folder, "months")).Sum(file => File.ReadLines(file).Count() - 1);
+        var dataset = await ReadAsync<DatasetManifest>(
+            shell,
+            "oml dataset show flights-monthly@12 --json",
+            cancellationToken
+        );
+        var expected = Directory
+            .GetFiles(Path.Combine(shell.Folder, "months"))
+            .Sum(file => File.ReadLines(file).Count() - 1);
 
         var lastRun = output[output.LastIndexOf("flights-monthly@12", StringComparison.Ordinal)..];
-        var isBlocked = lastRun.Contains("the month was blocked", StringComparison.Ordinal) && lastRun.Contains("'distance'", StringComparison.Ordinal);
+        var isBlocked =
+            lastRun.Contains("the month was blocked", StringComparison.Ordinal)
+            && lastRun.Contains("'distance'", StringComparison.Ordinal);
         return
         [
-            new("flights: rows after 12 monthly runs", "rows", dataset.Rows, expected, null, "equal", dataset.Rows == expected),
-            new("flights: planted unit change blocked", "months", isBlocked ? 1 : 0, null, null, "1", isBlocked),
+            new(
+                "flights: rows after 12 monthly runs",
+                "rows",
+                dataset.Rows,
+                expected,
+                null,
+                "equal",
+                dataset.Rows == expected
+            ),
+            new(
+                "flights: planted unit change blocked",
+                "months",
+                isBlocked ? 1 : 0,
+                null,
+                null,
+                "1",
+                isBlocked
+            ),
         ];
     }
 
-    private static async Task<T> ReadAsync<T>(TutorialShell shell, string command, CancellationToken cancellationToken) =>
-        JsonSerializer.Deserialize<T>(await shell.RunAsync(command, cancellationToken), ContractsJson.Options)!;
+    private static async Task<T> ReadAsync<T>(
+        TutorialShell shell,
+        string command,
+        CancellationToken cancellationToken
+    ) =>
+        JsonSerializer.Deserialize<T>(
+            await shell.RunAsync(command, cancellationToken),
+            ContractsJson.Options
+        )!;
 }

@@ -9,9 +9,20 @@ internal sealed class TutorialTables(string folder)
 
     public void Write()
     {
-        var visibility = Enumerable.Range(0, 3 * HoursPerMonth).Select(_ => _random.Next(11)).ToArray();
-        Save("weather.csv", "origin,visib,time_hour", visibility.Select((miles, hour) => $"EWR,{miles},{Time(hour)}"));
-        Save("planes.csv", "tailnum,year,seats,engines", Enumerable.Range(0, 20).Select(i => $"N{i},{1990 + i},{50 + 10 * i},{2 + i % 2}"));
+        var visibility = Enumerable
+            .Range(0, 3 * HoursPerMonth)
+            .Select(_ => _random.Next(11))
+            .ToArray();
+        Save(
+            "weather.csv",
+            "origin,visib,time_hour",
+            visibility.Select((miles, hour) => $"EWR,{miles},{Time(hour)}")
+        );
+        Save(
+            "planes.csv",
+            "tailnum,year,seats,engines",
+            Enumerable.Range(0, 20).Select(i => $"N{i},{1990 + i},{50 + 10 * i},{2 + i % 2}")
+        );
 
         Directory.CreateDirectory(Path.Combine(folder, "months"));
         SaveFlights("flights.csv", 0, 1, visibility);
@@ -22,8 +33,16 @@ internal sealed class TutorialTables(string folder)
 
         Save("visits.csv", "patient,bili,died", Enumerable.Range(0, 400).Select(Visit));
         Save("visits-later.csv", "patient,bili,died", Enumerable.Range(400, 100).Select(Visit));
-        Save("samples.csv", "age,follow_up_days,died", Enumerable.Range(0, 1_000).Select(_ => Sample()));
-        Save("samples-later.csv", "age,follow_up_days,died", Enumerable.Range(0, 300).Select(_ => Sample()));
+        Save(
+            "samples.csv",
+            "age,follow_up_days,died",
+            Enumerable.Range(0, 1_000).Select(_ => Sample())
+        );
+        Save(
+            "samples-later.csv",
+            "age,follow_up_days,died",
+            Enumerable.Range(0, 300).Select(_ => Sample())
+        );
     }
 
     private static string Time(int hour) => $"{new DateTime(2013, 1, 1).AddHours(hour):s}Z";
@@ -34,7 +53,9 @@ internal sealed class TutorialTables(string folder)
             "time_hour,tailnum,origin,distance,late",
             Enumerable
                 .Range(month * HoursPerMonth, HoursPerMonth)
-                .Select(hour => $"{Time(hour)},N{_random.Next(20)},EWR,{(int)(_random.Next(200, 2_500) * unit)},{Label(visibility[hour] < 4 ? 0.7 : 0.2)}")
+                .Select(hour =>
+                    $"{Time(hour)},N{_random.Next(20)},EWR,{(int)(_random.Next(200, 2_500) * unit)},{Label(visibility[hour] < 4 ? 0.7 : 0.2)}"
+                )
         );
 
     private string Visit(int row)

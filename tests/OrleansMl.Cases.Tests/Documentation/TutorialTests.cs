@@ -10,13 +10,19 @@ public sealed partial class TutorialTests
     [Fact]
     public async Task Every_tutorial_works_as_printed()
     {
-        await using var shell = new TutorialShell(DocumentedWorld.Root(), Path.Combine(AppContext.BaseDirectory, "oml.dll"));
+        await using var shell = new TutorialShell(
+            DocumentedWorld.Root(),
+            Path.Combine(AppContext.BaseDirectory, "oml.dll")
+        );
         new TutorialTables(shell.Folder).Write();
         await shell.StartSiloAsync(Token);
 
         var flights = await RunAsync(shell, "flight-delays.md");
         Assert.Contains("point-in-time", flights);
-        Assert.Contains("'distance'", flights[flights.LastIndexOf("flights-monthly@2", StringComparison.Ordinal)..]);
+        Assert.Contains(
+            "'distance'",
+            flights[flights.LastIndexOf("flights-monthly@2", StringComparison.Ordinal)..]
+        );
         Assert.Contains("the month was blocked", flights);
 
         Assert.Contains("'patient'", await RunAsync(shell, "repeated-entities.md"));

@@ -123,7 +123,8 @@ public sealed class EvaluateCommandTests : IDisposable
                     """
                     {"line":2,"values":{},"truth":{"label":0},"prediction":{"label":"1","outputs":{}}}
                     {"line":3,"values":{},"truth":{"label":1},"prediction":{"label":"1","outputs":{}}}
-                    """
+                    """,
+                    context.RequestAborted
                 );
             }
         );

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Metrics;
 
-namespace OrleansMl.Core.Models;
+namespace OrleansMl.Core.Training.Continuing;
 
 /// <summary>Reads a model's history off its versions.</summary>
 public static class ModelHistories
