@@ -69,6 +69,7 @@ public sealed partial class DocumentationTests
         Assert.Single(
             BrokenLinks("docs/page.md", "See [this](not-there.md) and [that](contributing/adr/README.md).")
         );
+        Assert.Single(BrokenLinks("docs/page.md", "See [this](README.md#reference) and [that](README.md#nothing)."));
         Assert.Single(
             MissingPaths("docs/page.md", "Run `scripts/cluster up`, then `scripts/nothing`.")
         );
@@ -86,10 +87,22 @@ public sealed partial class DocumentationTests
                 !to.Contains("://", StringComparison.Ordinal)
                 && !to.StartsWith("mailto:", StringComparison.Ordinal)
             )
-            .Select(to => to.Split('#')[0])
-            .Where(to => to.Length > 0 && !Path.Exists(Path.Combine(folder, to)))
+            .Where(to => !Resolves(to.Split('#')))
             .Select(to => $"{page}: {to}");
+
+        bool Resolves(string[] link)
+        {
+            var target = Path.Combine(folder, link[0] is "" ? Path.GetFileName(page) : link[0]);
+            return Path.Exists(target) && (link.Length == 1 || Anchors(target).Contains(link[1]));
+        }
     }
+
+    /// <summary>The anchors that GitHub derives from a page's headings.</summary>
+    private static IEnumerable<string> Anchors(string file) =>
+        File.ReadLines(file)
+            .Where(line => line.StartsWith('#'))
+            .Select(line => line.TrimStart('#').Trim().ToLowerInvariant().Replace(' ', '-'))
+            .Select(heading => string.Concat(heading.Where(c => char.IsLetterOrDigit(c) || c is '-' or '_')));
 
     private static IEnumerable<string> MissingPaths(string page, string text) =>
         NamedPath()

@@ -29,6 +29,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
     }
 
     [Theory]
+    [InlineData("README.md")]
     [InlineData("docs/guides/clients/browser.md")]
     [InlineData("docs/guides/data/export.md")]
     [InlineData("docs/guides/data/import.md")]
@@ -68,7 +69,22 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         var commands = string.Join('\n', Blocks(Path.Combine(DocumentedWorld.Root(), page), word));
         var (code, text) = await world.RunAsync(commands);
         Assert.True(code == 0, $"{page}: exit code {code}\n{commands}\n{text}");
+        if (word == "oml ")
+            AssertShownOutput(page, text);
         return text;
+    }
+
+    /// <summary>Each line of a block marked <c>output</c> must be printed, up to an ellipsis and regardless of column widths.</summary>
+    private static void AssertShownOutput(string page, string printed)
+    {
+        var shown = File.ReadAllText(Path.Combine(DocumentedWorld.Root(), page))
+            .Split("```output\n")
+            .Skip(1)
+            .SelectMany(rest => rest.Split("```")[0].Split('\n'));
+        foreach (var line in shown)
+            Assert.Contains(Squeeze(line.Split('…')[0]), Squeeze(printed), StringComparison.Ordinal);
+
+        static string Squeeze(string text) => string.Join(' ', text.Split(' ', StringSplitOptions.RemoveEmptyEntries));
     }
 
     /// <summary>A page's blocks of commands that have a word.</summary>
