@@ -17,7 +17,7 @@ internal static class DatasetCommand
             ValidationCommands.Expect(),
             ValidationCommands.Validate(),
             ValidationCommands.Block(),
-            ValidationCommands.Unblock("unblock"),
+            ValidationCommands.Unblock(),
             ValidationCommands.Bless(),
             Remove(),
         }.Examples(

@@ -109,21 +109,17 @@ internal static class ValidationCommands
             isBlocked: true
         );
 
-    public static Command Unblock(string name) =>
+    public static Command Unblock() => Unblock("unblock", "Unblock a version and add its rows to the latest version.");
+
+    public static Command Bless() => Unblock("bless", "The earlier name of unblock.");
+
+    private static Command Unblock(string name, string description) =>
         SetsVerdict(
-            new Command(name, "Unblock a version and add its rows to the latest version.").Examples(
-                "oml dataset unblock parcels@2 --reason 'the parcels were heavy'"
+            new Command(name, description).Examples(
+                $"oml dataset {name} parcels@2 --reason 'the parcels were heavy'"
             ),
             isBlocked: false
         );
-
-    /// <summary>The earlier name of <c>unblock</c>.</summary>
-    public static Command Bless()
-    {
-        var command = Unblock("bless");
-        command.Hidden = true;
-        return command;
-    }
 
     private static Command SetsVerdict(Command command, bool isBlocked)
     {

@@ -13,10 +13,14 @@ internal sealed class MappingRule : ValueRule
     private readonly Type _type;
     private readonly IReadOnlyList<DocumentKey> _keys;
 
+    /// <summary>The released spellings of renamed keys, each as a key whose alias is the current name.</summary>
+    private readonly IReadOnlyList<DocumentKey> _earlierKeys;
+
     public MappingRule(Type type)
     {
         _type = type;
         _keys = Declarations.KeysOf(type);
+        _earlierKeys = [.. _keys.Where(key => key.Alias is not null).Select(key => key with { Name = key.Alias!, Alias = key.Name })];
         Common = [.. _keys.Where(key => key.For.Count == 0)];
         Choice = _keys.Count > Common.Count ? _keys[0] : null;
     }
@@ -167,7 +171,7 @@ internal sealed class MappingRule : ValueRule
             : $"'{text}' belongs to {string.Join(", ", others.Select(word => $"{Choice.Name}: {word}"))}; remove it, or change '{Choice.Name}'.";
     }
 
-    private static JsonObject SchemaOf(IReadOnlyList<DocumentKey> keys)
+    private JsonObject SchemaOf(IReadOnlyList<DocumentKey> keys)
     {
         var properties = new JsonObject();
         foreach (var key in keys)
@@ -179,8 +183,8 @@ internal sealed class MappingRule : ValueRule
             if (ToJson(key.Default) is { } value)
                 schema["default"] = value;
             properties[key.Name] = schema;
-            if (key.Alias is not null)
-                properties[key.Alias] = AliasSchemaOf(key);
+            foreach (var earlier in _earlierKeys.Where(earlier => earlier.Alias == key.Name))
+                properties[earlier.Name] = DeprecatedSchemaOf(earlier);
         }
         var result = new JsonObject
         {
@@ -198,10 +202,10 @@ internal sealed class MappingRule : ValueRule
         return result;
     }
 
-    private static JsonObject AliasSchemaOf(DocumentKey key)
+    private static JsonObject DeprecatedSchemaOf(DocumentKey key)
     {
         var schema = key.Rule.ToJsonSchema();
-        schema["description"] = $"Earlier spelling of {key.Name}.";
+        schema["description"] = $"Earlier spelling of {key.Alias}.";
         schema["deprecated"] = true;
         return schema;
     }

@@ -119,31 +119,31 @@ public sealed class HonestValidationTests(CasesSilo silo)
     [Fact]
     public async Task Auto_leaves_an_existing_dataset_fit_for_comparisons()
     {
-        await OmlAsync("dataset", "import", "kept", Days("first.csv", 0, 200), "--time", "day");
+        await OmlAsync("dataset", "import", "retained", Days("first.csv", 0, 200), "--time", "day");
 
         var unrelated = await silo.Oml(
             "auto",
-            Write("kept.csv", "a,y\n1,2\n3,4\n"),
+            Write("retained.csv", "a,y\n1,2\n3,4\n"),
             "--target",
             "y"
         );
         // An unknown target ends each command after its import.
-        var same = await silo.Oml("auto", Days("kept.csv", 0, 200), "--target", "none");
-        var longer = await silo.Oml("auto", Days("kept.csv", 0, 300), "--target", "none");
+        var same = await silo.Oml("auto", Days("retained.csv", 0, 200), "--target", "none");
+        var longer = await silo.Oml("auto", Days("retained.csv", 0, 300), "--target", "none");
         var renamed = await silo.Oml(
             "auto",
-            Days("kept.csv", 0, 50),
+            Days("retained.csv", 0, 50),
             "--target",
             "none",
             "--name",
-            "kept-apart"
+            "retained-apart"
         );
 
         Assert.Contains("Pass --name", unrelated.Ended(2).Error);
-        Assert.Contains("Using kept@1", same.Out);
-        Assert.Contains("kept@2 replaces kept@1", longer.Error);
-        Assert.Contains("kept-apart@1: 50 rows", renamed.Out);
-        var latest = Parse<DatasetManifest>(await OmlAsync("dataset", "show", "kept@2", "--json"));
+        Assert.Contains("Using retained@1", same.Out);
+        Assert.Contains("retained@2 replaces retained@1", longer.Error);
+        Assert.Contains("retained-apart@1: 50 rows", renamed.Out);
+        var latest = Parse<DatasetManifest>(await OmlAsync("dataset", "show", "retained@2", "--json"));
         Assert.Equal("day", latest.Splits.Time);
         Assert.Equal([240, 30, 30], latest.Statistics.Select(split => split.Rows));
     }

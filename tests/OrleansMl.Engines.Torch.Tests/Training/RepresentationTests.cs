@@ -80,7 +80,7 @@ public sealed class RepresentationTests : IDisposable
 
         Assert.Contains(
             on.Notes,
-            note => note.EndsWith("of which everything is taken.", StringComparison.Ordinal)
+            note => note.EndsWith("all inputs and outputs match.", StringComparison.Ordinal)
         );
         Assert.Contains("forgetting", on.Evaluations[^1].Metrics.Keys);
         var labelled = _bench.Train(
