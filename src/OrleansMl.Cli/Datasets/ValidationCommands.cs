@@ -109,7 +109,8 @@ internal static class ValidationCommands
             isBlocked: true
         );
 
-    public static Command Unblock() => Unblock("unblock", "Unblock a version and add its rows to the latest version.");
+    public static Command Unblock() =>
+        Unblock("unblock", "Unblock a version and add its rows to the latest version.");
 
     public static Command Bless() => Unblock("bless", "The earlier name of unblock.");
 

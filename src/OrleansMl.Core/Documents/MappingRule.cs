@@ -20,7 +20,12 @@ internal sealed class MappingRule : ValueRule
     {
         _type = type;
         _keys = Declarations.KeysOf(type);
-        _earlierKeys = [.. _keys.Where(key => key.Alias is not null).Select(key => key with { Name = key.Alias!, Alias = key.Name })];
+        _earlierKeys =
+        [
+            .. _keys
+                .Where(key => key.Alias is not null)
+                .Select(key => key with { Name = key.Alias!, Alias = key.Name }),
+        ];
         Common = [.. _keys.Where(key => key.For.Count == 0)];
         Choice = _keys.Count > Common.Count ? _keys[0] : null;
     }

@@ -67,9 +67,17 @@ public sealed partial class DocumentationTests
     public void The_rules_can_fail()
     {
         Assert.Single(
-            BrokenLinks("docs/page.md", "See [this](not-there.md) and [that](contributing/adr/README.md).")
+            BrokenLinks(
+                "docs/page.md",
+                "See [this](not-there.md) and [that](contributing/adr/README.md)."
+            )
         );
-        Assert.Single(BrokenLinks("docs/page.md", "See [this](README.md#reference) and [that](README.md#nothing)."));
+        Assert.Single(
+            BrokenLinks(
+                "docs/page.md",
+                "See [this](README.md#reference) and [that](README.md#nothing)."
+            )
+        );
         Assert.Single(
             MissingPaths("docs/page.md", "Run `scripts/cluster up`, then `scripts/nothing`.")
         );
@@ -102,7 +110,9 @@ public sealed partial class DocumentationTests
         File.ReadLines(file)
             .Where(line => line.StartsWith('#'))
             .Select(line => line.TrimStart('#').Trim().ToLowerInvariant().Replace(' ', '-'))
-            .Select(heading => string.Concat(heading.Where(c => char.IsLetterOrDigit(c) || c is '-' or '_')));
+            .Select(heading =>
+                string.Concat(heading.Where(c => char.IsLetterOrDigit(c) || c is '-' or '_'))
+            );
 
     private static IEnumerable<string> MissingPaths(string page, string text) =>
         NamedPath()

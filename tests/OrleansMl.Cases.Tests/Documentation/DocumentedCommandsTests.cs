@@ -82,9 +82,14 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
             .Skip(1)
             .SelectMany(rest => rest.Split("```")[0].Split('\n'));
         foreach (var line in shown)
-            Assert.Contains(Squeeze(line.Split('…')[0]), Squeeze(printed), StringComparison.Ordinal);
+            Assert.Contains(
+                Squeeze(line.Split('…')[0]),
+                Squeeze(printed),
+                StringComparison.Ordinal
+            );
 
-        static string Squeeze(string text) => string.Join(' ', text.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        static string Squeeze(string text) =>
+            string.Join(' ', text.Split(' ', StringSplitOptions.RemoveEmptyEntries));
     }
 
     /// <summary>A page's blocks of commands that have a word.</summary>

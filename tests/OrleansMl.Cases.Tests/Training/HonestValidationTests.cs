@@ -143,7 +143,9 @@ public sealed class HonestValidationTests(CasesSilo silo)
         Assert.Contains("Using retained@1", same.Out);
         Assert.Contains("retained@2 replaces retained@1", longer.Error);
         Assert.Contains("retained-apart@1: 50 rows", renamed.Out);
-        var latest = Parse<DatasetManifest>(await OmlAsync("dataset", "show", "retained@2", "--json"));
+        var latest = Parse<DatasetManifest>(
+            await OmlAsync("dataset", "show", "retained@2", "--json")
+        );
         Assert.Equal("day", latest.Splits.Time);
         Assert.Equal([240, 30, 30], latest.Statistics.Select(split => split.Rows));
     }
