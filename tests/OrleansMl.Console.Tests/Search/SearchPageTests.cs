@@ -22,7 +22,9 @@ public sealed class SearchPageTests(ConsoleWorld world, Browser browser)
 
         await Expect(tab.Page.Locator(".bar .pill").First)
             .ToHaveTextAsync("succeeded", new() { Timeout = 90_000 });
-        await Expect(tab.Page.GetByRole(AriaRole.Table).First)
+        await Expect(tab.Page.Locator("section[aria-labelledby=final-scores]"))
+            .ToContainTextAsync("roc_auc");
+        await Expect(tab.Page.Locator("section[aria-labelledby=leaderboard]"))
             .ToContainTextAsync("constant baseline");
         await Expect(tab.Page.GetByRole(AriaRole.Figure)).Not.ToHaveCountAsync(0);
         await Expect(tab.Page.Locator("dl.facts").First.GetByRole(AriaRole.Link))
