@@ -21,6 +21,11 @@ internal static class LineagePages
             )
             .Needs(Permission.Read, ModelScope.All);
         // The API does not accept the console's session cookie.
-        pages.MapGet("/datasets/{name}/versions/{version}/export", DatasetDownloads.SendAsync);
+        // A lambda, because ASP.NET Core's route analyzer crashes on a method group from another assembly.
+        pages.MapGet(
+            "/datasets/{name}/versions/{version}/export",
+            (string name, string version, HttpContext context) =>
+                DatasetDownloads.SendAsync(name, version, context)
+        );
     }
 }

@@ -11,6 +11,7 @@ internal static class TableKeyEndpointExtensions
         where TBuilder : IEndpointConventionBuilder =>
         TableKeys.Names.Aggregate(
             builder,
-            (each, key) => each.TakesQuery(key, "How the table is read, see docs/guides/data/import.md.")
+            (each, key) =>
+                each.TakesQuery(key, "How the table is read, see docs/guides/data/import.md.")
         );
 }

@@ -15,7 +15,10 @@ public sealed class AreaPageTests
     [Fact]
     public void The_architecture_pages_name_every_grain()
     {
-        var (house, inside) = (Read("docs/contributing/architecture.md"), Read("docs/contributing/internals.md"));
+        var (house, inside) = (
+            Read("docs/contributing/architecture.md"),
+            Read("docs/contributing/internals.md")
+        );
         var silent = House
             .Load("OrleansMl.Grains")
             .GetTypes()

@@ -40,7 +40,9 @@ public sealed partial class OperationsPageTests
     [Fact]
     public void Every_error_code_of_the_gateway_stands_in_its_page()
     {
-        var page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "reference", "http-api.md"));
+        var page = File.ReadAllText(
+            Path.Combine(SourceTree.Root, "docs", "reference", "http-api.md")
+        );
         var codes = House
             .Load("OrleansMl.Gateway")
             .GetType("OrleansMl.Gateway.Operations.ErrorCodes", throwOnError: true)!

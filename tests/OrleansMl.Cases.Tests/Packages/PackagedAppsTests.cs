@@ -17,7 +17,12 @@ public sealed class PackagedAppsTests(CasesSilo silo)
             ["OrleansMl.Client", "Microsoft.Orleans.Client"],
             ("30000", $"{silo.OrleansPort}")
         );
-        apps.Write("device", "docs/guides/federated/dotnet-device.md", ["OrleansMl.Devices"], address);
+        apps.Write(
+            "device",
+            "docs/guides/federated/dotnet-device.md",
+            ["OrleansMl.Devices"],
+            address
+        );
         Assert.Equal(
             AppFolder.ProgramOf("docs/guides/federated/dotnet-device.md"),
             AppFolder.ProgramOf("build/packaging/OrleansMl.Devices/README.md")
