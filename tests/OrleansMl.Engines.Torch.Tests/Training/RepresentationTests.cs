@@ -100,7 +100,7 @@ public sealed class RepresentationTests : IDisposable
         );
         Assert.Contains(
             labelled.Notes,
-            note => note.EndsWith("new to it: the output 'label'.", StringComparison.Ordinal)
+            note => note.EndsWith("new: the output 'label'.", StringComparison.Ordinal)
         );
         Assert.True(labelled.Evaluations[^1].Metrics["accuracy"] > 0.9);
     }
