@@ -119,7 +119,7 @@ internal static class OptionsPage
         if (type == typeof(double) || type == typeof(float))
             return "number";
         if (type.IsPrimitive)
-            return "whole number";
+            return "integer";
         return type.IsGenericType && type.GetGenericArguments().Length == 2
             ? "names with values"
             : "list";
