@@ -56,7 +56,7 @@ internal sealed class FeatureViewGrain(
     {
         if (!ResourceName.IsValid(Name))
             throw new InvalidInputException(
-                $"'{Name}' is not a feature view's name: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{Name}' is not a valid feature view name: expected 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
         if (!FeatureViewDocument.TryParse(document, out var view, out var errors))
             throw DocumentError.Refuse("feature view", errors);
@@ -94,7 +94,7 @@ internal sealed class FeatureViewGrain(
         }
         if (kept.Count >= MaxVersions)
             throw new ConflictException(
-                $"The feature view '{Name}' has {kept.Count} versions that something was made of, the most it may have; begin another view."
+                $"Feature view '{Name}' already has the maximum of {kept.Count} versions in use. Create a new view."
             );
         // Before the version is there, so that none is without.
         var id = $"{Name}@{version.Version}";
@@ -157,7 +157,7 @@ internal sealed class FeatureViewGrain(
         var users = await FindUsersAsync(cancellationToken);
         if (users.Count > 0)
             throw new ConflictException(
-                $"The feature view '{Name}' is needed by {string.Join(", ", users.Take(MaxNamed))}{(users.Count > MaxNamed ? $" and {users.Count - MaxNamed} more" : "")}; nothing was deleted."
+                $"Feature view '{Name}' cannot be deleted because it is used by {string.Join(", ", users.Take(MaxNamed))}{(users.Count > MaxNamed ? $" and {users.Count - MaxNamed} more" : "")}."
             );
         await Snapshots.WantAsync(Name, []);
         foreach (var version in _state.Current.Versions)

@@ -12,7 +12,7 @@ internal static class CommandIds
     {
         if (string.IsNullOrWhiteSpace(commandId) || commandId.Length > MaxLength)
             throw new InvalidInputException(
-                $"commandId: expected 1 to {MaxLength} characters, got {commandId?.Length ?? 0}; choose one for each command and repeat it when you repeat the command."
+                $"commandId: expected 1 to {MaxLength} characters, got {commandId?.Length ?? 0}. Use a unique ID for each command, and the same ID when you retry it."
             );
     }
 }

@@ -66,7 +66,7 @@ internal sealed partial class DurableState<T>(
                 new DeactivationReason(
                     DeactivationReasonCode.ApplicationError,
                     unavailable,
-                    "Its state could not be written."
+                    "The grain's state could not be written."
                 ),
                 CancellationToken.None
             );

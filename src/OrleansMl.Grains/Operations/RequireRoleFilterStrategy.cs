@@ -17,7 +17,9 @@ internal sealed class RequireRoleFilterStrategy(string role) : PlacementFilterSt
     public override void AdditionalInitialize(GrainProperties properties) =>
         Role =
             GetPlacementFilterGrainProperty(RoleProperty, properties)
-            ?? throw new InvalidOperationException("A grain that requires a role names none.");
+            ?? throw new InvalidOperationException(
+                "The grain type's RequireRole attribute specifies no role."
+            );
 
     protected override IEnumerable<KeyValuePair<string, string>> GetAdditionalGrainProperties(
         IServiceProvider services,

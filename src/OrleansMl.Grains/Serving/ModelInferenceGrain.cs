@@ -52,6 +52,6 @@ internal sealed class ModelInferenceGrain(ModelPredictor models, ModelSignatures
         var model = this.GetPrimaryKeyString();
         return ResourceName.IsValid(model)
             ? new InferenceCall(model, reference, key)
-            : throw new InvalidInputException($"'{model}' is not a model name.");
+            : throw new InvalidInputException($"'{model}' is not a valid model name.");
     }
 }

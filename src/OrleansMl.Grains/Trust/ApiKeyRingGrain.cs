@@ -107,7 +107,7 @@ internal sealed partial class ApiKeyRingGrain(
         var isSameKey = kind == ApiKeyCommandKind.Create || before.KeyId == change.Id;
         if (!isSameKey || (before.Kind != kind && before.Kind != ApiKeyCommandKind.Unknown))
             throw new ConflictException(
-                $"Command '{change.CommandId}' was another one, of the key '{before.KeyId}'; choose a new id for a new command."
+                $"Command ID '{change.CommandId}' was already used for a different command on key '{before.KeyId}'. Use a new ID for each command."
             );
     }
 
@@ -124,17 +124,17 @@ internal sealed partial class ApiKeyRingGrain(
                 $"roles: expected one or more of {string.Join(", ", Enum.GetNames<AccessRole>()).ToLowerInvariant()}, got '{string.Join(", ", change.Roles)}'."
             );
         if (change.ExpiresAt <= time.GetUtcNow())
-            problems.Add($"expiresAt: expected a time to come, got {change.ExpiresAt:O}.");
+            problems.Add($"expiresAt: expected a time in the future, got {change.ExpiresAt:O}.");
         if (problems.Count > 0)
             throw new InvalidInputException(string.Join(' ', problems));
         var living = now.Keys.Count(key => key.Key.RevokedAt is null);
         if (living >= options.Value.KeyLimit)
             throw new InvalidInputException(
-                $"There are {living} keys, the most that {KeyRingOptions.Section}:{nameof(KeyRingOptions.KeyLimit)} allows: revoke some."
+                $"The limit on API keys has been reached: {living} keys exist ({KeyRingOptions.Section}:{nameof(KeyRingOptions.KeyLimit)}). Revoke unused keys."
             );
         if (now.Keys.Any(key => key.Key.RevokedAt is null && key.Key.Name == change.Name))
             throw new ConflictException(
-                $"There is a key named '{change.Name}': rotate or revoke it, or choose another name."
+                $"A key named '{change.Name}' already exists. Rotate or revoke it, or choose another name."
             );
         var added = new ApiKeyCredential
         {
@@ -163,11 +163,11 @@ internal sealed partial class ApiKeyRingGrain(
             );
         if (old.Key.RevokedAt is { } revoked)
             throw new ConflictException(
-                $"Key '{old.Key.Name}' ({old.Key.Id}) was revoked at {revoked:O}: create another."
+                $"Key '{old.Key.Name}' ({old.Key.Id}) was revoked at {revoked:O}. Create a new key."
             );
         if (old.Key.ExpiresAt <= time.GetUtcNow())
             throw new ConflictException(
-                $"Key '{old.Key.Name}' ({old.Key.Id}) expired at {old.Key.ExpiresAt:O}: create another."
+                $"Key '{old.Key.Name}' ({old.Key.Id}) expired at {old.Key.ExpiresAt:O}. Create a new key."
             );
         return Replace(
             now,
@@ -218,7 +218,7 @@ internal sealed partial class ApiKeyRingGrain(
 
     private static ApiKeyCredential Find(ApiKeyRingState now, string id) =>
         now.Keys.FirstOrDefault(key => key.Key.Id == id)
-        ?? throw new NotFoundException($"There is no key with the id '{id}'.");
+        ?? throw new NotFoundException($"API key '{id}' was not found.");
 
     private static ApiKeyRing Ring(ApiKeyRingState of) =>
         new() { Revision = of.Revision, Keys = of.Keys };

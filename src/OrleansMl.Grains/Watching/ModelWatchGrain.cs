@@ -63,7 +63,7 @@ internal sealed partial class ModelWatchGrain(
             return new WatchReceipt { DurableThrough = long.MaxValue, Taken = false };
         if (report.Windows.FirstOrDefault(w => !WatchCounts.Fit(w, profile)) is { } odd)
             throw new InvalidInputException(
-                $"window {odd.Window} of {profile.Version}: its counts are not of the profile {profile.Key}."
+                $"window {odd.Window} of {profile.Version}: the counts do not match monitoring profile {profile.Key}."
             );
         if (!_open.TryGetValue(report.Version, out var open) || open.Profile.Key != profile.Key)
             _open[report.Version] = open = new OpenWindows(profile);
@@ -84,7 +84,7 @@ internal sealed partial class ModelWatchGrain(
         var route = await routes.GetAsync(Model, cancellationToken);
         if (route.Serving.Policy.Watch is not { } watch)
             throw new NotFoundException(
-                $"Model '{Model}' is not watched: its serving policy has no section 'watch'."
+                $"Model '{Model}' is not monitored: its serving policy has no 'watch' section."
             );
         var versions = new List<WatchedVersion>();
         var numbers = _state.Current.Versions.Select(v => v.Version).Union(_open.Keys);

@@ -113,7 +113,7 @@ internal static class WatchClosing
                 a with
                 {
                     ClearedAt = now,
-                    Reason = "The version has not been called for long.",
+                    Reason = "The version has received no recent requests.",
                 }
             )
             .ToList();

@@ -77,7 +77,9 @@ internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
             // Its last book is better than one for which not every job has told yet.
             await polls.WaitAsync(_never.Task, left, cancellationToken);
             if (polls.IsOver)
-                throw new UnavailableException("The open rounds move to another silo; ask again.");
+                throw new UnavailableException(
+                    "The directory of open rounds is moving to another silo; try again."
+                );
         }
         if (!_silos.TryGetValue(silo, out var view))
         {

@@ -16,7 +16,7 @@ internal sealed partial class FederatedJobGrain
         var state = Existing();
         if (RoundTransitions.IsEnded(state.Phase))
             throw new ConflictException(
-                $"Federated job '{Job}' is {state.Phase}: there is nothing to pause."
+                $"Federated job '{Job}' cannot be paused because its phase is {state.Phase}."
             );
         if (state.Phase is FederatedJobPhase.Running && IsBetweenRounds(state))
             await MoveAsync(state with { Phase = FederatedJobPhase.Paused }, cancellationToken);
@@ -40,7 +40,7 @@ internal sealed partial class FederatedJobGrain
         }
         else if (state.Phase is FederatedJobPhase.Succeeded)
             throw new ConflictException(
-                $"Federated job '{Job}' is {state.Phase}: there is nothing to resume. To go on from {state.Version}, submit another job that starts with it."
+                $"Federated job '{Job}' cannot be resumed because its phase is {state.Phase}. To continue training, submit a new job that starts from {state.Version}."
             );
         else if (RoundTransitions.IsEnded(state.Phase))
             await ReviveAsync(cancellationToken);
@@ -119,14 +119,14 @@ internal sealed partial class FederatedJobGrain
         var state = Existing();
         if (RoundTransitions.IsEnded(state.Phase))
             throw new ConflictException(
-                $"Federated job '{Job}' is {state.Phase} and can't change any more; submit another."
+                $"Federated job '{Job}' cannot be changed because its phase is {state.Phase}. Submit a new job."
             );
         if (FederatedSpecs.AreSame(RoundDecisions.Coming(state), next))
             return Snapshot();
         // Rounds count as changes too; what must not have changed unseen is the definition.
         if (expectedRevision < state.SpecRevision || expectedRevision > state.Revision)
             throw new ConflictException(
-                $"Federated job '{Job}' was changed with revision {state.SpecRevision}, after revision {expectedRevision}: look at it again."
+                $"Federated job '{Job}' was last changed at revision {state.SpecRevision}, but this request is based on revision {expectedRevision}. Reload the job and try again."
             );
         // What a run made, or still makes, of the configuration.
         if (next.Model is { Start: null, Config: { } config } && config == state.Spec!.Model.Config)
@@ -146,7 +146,7 @@ internal sealed partial class FederatedJobGrain
 
     private FederatedJobState Existing() =>
         _state.Current.Spec is null
-            ? throw new NotFoundException($"There is no federated job '{Job}'.")
+            ? throw new NotFoundException($"Federated job '{Job}' was not found.")
             : _state.Current;
 
     /// <summary>What there is to tidy up after; nothing at the beginning.</summary>

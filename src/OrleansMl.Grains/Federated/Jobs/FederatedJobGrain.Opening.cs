@@ -140,7 +140,7 @@ internal sealed partial class FederatedJobGrain
             {
                 OpenAt = Now + RepeatAfter,
                 Error =
-                    $"It waits for devices: {drawn.Count} of {cohort.Population} eligible ones were drawn, and a round needs {spec.Cohort.Quorum}.",
+                    $"Waiting for devices: {drawn.Count} of {cohort.Population} eligible devices were sampled, but a round needs {spec.Cohort.Quorum}.",
             };
         }
         _draw = 0;

@@ -16,7 +16,7 @@ internal sealed partial class FederatedJobGrain
         RoundPhase.Combining,
         RoundPhase.Registering,
     ];
-    private const string Waits = "It waits, and goes on by itself:";
+    private const string Waits = "The job is waiting and will continue automatically:";
     private readonly Dictionary<int, int> _counts = [];
     private readonly Dictionary<int, LeafResult> _sealed = [];
     private readonly ToldDevices _told = new();
@@ -128,10 +128,11 @@ internal sealed partial class FederatedJobGrain
         {
             var error =
                 closed.Leaves.Select(result => result.Failure).OfType<string>().FirstOrDefault()
-                ?? $"it got {updates} of the {state.Round.Quorum} updates that it needs within {(state.SealedAt - state.Round.OpenedAt)?.TotalSeconds:0.#} s.";
+                ?? $"only {updates} of the {state.Round.Quorum} required updates were received within {(state.SealedAt - state.Round.OpenedAt)?.TotalSeconds:0.#} s.";
             var counts = RoundDecisions.CountsAbsence(RoundDecisions.Coming(state).Stop);
             if (!counts)
-                _absence = $"{Waits} too few devices came to round {state.Round.Round}: {error}";
+                _absence =
+                    $"{Waits} too few devices took part in round {state.Round.Round}: {error}";
             await FailRoundAsync(closed, error, counts, cancellationToken);
         }
         else
@@ -284,7 +285,7 @@ internal sealed partial class FederatedJobGrain
     private string? FindAbsence(FederatedJobState state) =>
         !IsIn(state, RoundPhase.Open) ? null
         : _waitsSince is not null && Accepted < state.Round!.Quorum
-            ? $"{Waits} round {state.Round.Round} has {Accepted} of the {state.Round.Quorum} updates that it needs, and more devices have to come."
+            ? $"{Waits} round {state.Round.Round} has {Accepted} of the {state.Round.Quorum} required updates and needs more devices."
         : _absence;
 
     /// <summary>Whether nothing more is to come. Masked updates are of no use before their devices helped to unmask them.</summary>

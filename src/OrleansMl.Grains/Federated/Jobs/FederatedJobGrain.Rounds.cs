@@ -137,7 +137,7 @@ internal sealed partial class FederatedJobGrain
         catch (Exception error)
             when (error is Contracts.InvalidInputException or Contracts.ConflictException)
         {
-            var refused = $"its model was refused: {error.Message}";
+            var refused = $"the round's model was rejected: {error.Message}";
             await TidyAsync();
             await EndAsync(
                 RoundDecisions.Fail(state, Record(state, RoundPhase.Failed, refused)),
@@ -195,7 +195,7 @@ internal sealed partial class FederatedJobGrain
             {
                 Unversioned = false,
                 Error =
-                    $"{state.Error} Its last weights could not become a version: {error}".TrimStart(),
+                    $"{state.Error} The job's last weights could not be registered as a model version: {error}".TrimStart(),
             }
         );
 
@@ -256,7 +256,7 @@ internal sealed partial class FederatedJobGrain
             await EndAsync(
                 next,
                 FederatedJobPhase.Failed,
-                $"{next.FailedRounds} rounds in a row failed, the last: {error}"
+                $"{next.FailedRounds} consecutive rounds failed. Last error: {error}"
             );
         else
             await GoOnAsync(next, cancellationToken);

@@ -143,7 +143,7 @@ internal sealed partial class FederatedJobGrain
             return FederatedSpecs.AreSame(there, spec)
                 ? Snapshot()
                 : throw new ConflictException(
-                    $"There is a federated job '{Job}' with another definition; choose another name, or change that job."
+                    $"Federated job '{Job}' already exists with a different definition. Choose another name, or change the existing job."
                 );
         FederatedSpecs.Check(Job, spec, _options);
         if (spec.Privacy is not null)
@@ -263,7 +263,7 @@ internal sealed partial class FederatedJobGrain
             && !RoundTransitions.MayFollow(state.Phase, next.Phase)
         )
             throw new InvalidOperationException(
-                $"Federated job '{Job}' can't go from {state.Phase} to {next.Phase}."
+                $"Federated job '{Job}' cannot transition from {state.Phase} to {next.Phase}."
             );
         if (
             state.Round is { } round
@@ -272,7 +272,7 @@ internal sealed partial class FederatedJobGrain
             && !RoundTransitions.MayFollow(state.RoundPhase, next.RoundPhase)
         )
             throw new InvalidOperationException(
-                $"Round {round.Round} of federated job '{Job}' can't go from {state.RoundPhase} to {next.RoundPhase}."
+                $"Round {round.Round} of federated job '{Job}' cannot transition from {state.RoundPhase} to {next.RoundPhase}."
             );
     }
 
@@ -329,23 +329,23 @@ internal sealed partial class FederatedJobGrain
         {
             if (!ResourceName.IsValid(StartTraining.Run(Job)))
                 throw new InvalidInputException(
-                    $"federated job '{Job}': its name leaves no room for that of the run '{StartTraining.Run(Job)}', which makes its first weights; choose a shorter one."
+                    $"federated job '{Job}': the name is too long to derive a valid name for the training run that creates the initial weights ('{StartTraining.Run(Job)}'). Choose a shorter name."
                 );
             return;
         }
         var start =
             spec.Model.Start
             ?? throw new InvalidInputException(
-                $"federated job '{Job}', model.start: expected a version to begin with, got none."
+                $"federated job '{Job}', model.start: expected an initial model version, got none."
             );
         var version =
             await GrainFactory
                 .GetGrain<IModelGrain>(start.Name)
                 .GetVersionAsync(start.Version, cancellationToken)
-            ?? throw new NotFoundException($"There is no model version {start}.");
+            ?? throw new NotFoundException($"Model version {start} was not found.");
         if (version.Weights is null)
             throw new InvalidInputException(
-                $"federated job '{Job}', model.start: {start} was registered without a weights file, which devices train; start from a version that was trained here."
+                $"federated job '{Job}', model.start: {start} was registered without a weights file, which devices need for training. Start from a version that was trained in this cluster."
             );
     }
 

@@ -17,7 +17,7 @@ internal static class FederatedSpecs
     {
         if (!ResourceName.IsValid(job) || spec.Name != job)
             throw new InvalidInputException(
-                $"'{job}' is not this job's name: expected '{spec.Name}', of 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"Invalid job name '{job}': it must match the name in the definition ('{spec.Name}'), consist of 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-', and begin with a letter or digit."
             );
         Require(
             spec.Config.Length <= options.MaxConfigLength,
@@ -25,7 +25,7 @@ internal static class FederatedSpecs
         );
         Require(
             ResourceName.IsValid(spec.Model.RegisterAs),
-            $"model.register_as: '{spec.Model.RegisterAs}' is not a model's name: expected lower-case letters, digits, '.', '_' and '-'"
+            $"model.register_as: '{spec.Model.RegisterAs}' is not a valid model name: expected lower-case letters, digits, '.', '_' and '-'"
         );
         Require(
             RoundPlans.Target(spec.Cohort) <= options.MaxCohort,
@@ -33,7 +33,7 @@ internal static class FederatedSpecs
         );
         Require(
             spec.Cohort.Size >= 1 && spec.Cohort.Quorum >= 1 && spec.Stop.Rounds >= 1,
-            $"expected a size, a quorum and rounds of 1 or more, got {spec.Cohort.Size}, {spec.Cohort.Quorum} and {spec.Stop.Rounds}"
+            $"expected the cohort size, quorum and number of rounds to be at least 1, got {spec.Cohort.Size}, {spec.Cohort.Quorum} and {spec.Stop.Rounds}"
         );
         FederatedRules.Check(spec);
 
@@ -86,14 +86,14 @@ internal static class FederatedSpecs
             );
         if (next.Stop.Rounds < least)
             throw new InvalidInputException(
-                $"federated job '{now.Name}', stop.rounds: expected at least {least}, as {state.Succeeded} are done, got {next.Stop.Rounds}; to end it now, cancel it."
+                $"federated job '{now.Name}', stop.rounds: expected at least {least} (rounds completed: {state.Succeeded}), got {next.Stop.Rounds}. To end the job now, cancel it."
             );
 
         void Stay<T>(string key, T was, T wanted)
         {
             if (!Equals(was, wanted))
                 throw new InvalidInputException(
-                    $"federated job '{now.Name}', {key}: '{was}' stays for as long as the job goes on, got '{wanted}'; submit another job."
+                    $"federated job '{now.Name}', {key}: cannot be changed from '{was}' to '{wanted}' after submission. Submit a new job."
                 );
         }
 
@@ -101,7 +101,7 @@ internal static class FederatedSpecs
         {
             if (wanted > was)
                 throw new InvalidInputException(
-                    $"federated job '{now.Name}', {key}: devices took part under a budget of {was}, which can't grow, got {wanted}."
+                    $"federated job '{now.Name}', {key}: cannot be increased from {was} to {wanted}, because devices took part under the lower budget."
                 );
         }
     }

@@ -59,7 +59,7 @@ internal static class RoundDecisions
 
     /// <summary>Why a job ends whose next round would pass its privacy budget.</summary>
     public static string BudgetSpent(FederatedSpec spec) =>
-        $"The privacy budget of epsilon {spec.Privacy!.Epsilon} at delta {spec.Privacy.Delta} is spent: another round would pass it.";
+        $"The privacy budget (epsilon {spec.Privacy!.Epsilon}, delta {spec.Privacy.Delta}) is exhausted: another round would exceed it.";
 
     /// <summary>Whether a version is due after so many rounds that succeeded, though the job goes on.</summary>
     public static bool IsDue(FederatedSpec spec, int succeeded) =>

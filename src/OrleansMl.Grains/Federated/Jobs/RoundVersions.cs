@@ -22,7 +22,9 @@ internal static class RoundVersions
             await grains
                 .GetGrain<IModelGrain>(start.Name)
                 .GetVersionAsync(start.Version, cancellationToken)
-            ?? throw new InvalidInputException($"{start}, which the job began with, is gone.");
+            ?? throw new InvalidInputException(
+                $"The job's initial model version {start} no longer exists."
+            );
         // A round that failed may have registered one of its models before another was refused.
         var command =
             $"{RoundTidying.Owner(spec.Name)}/{state.Round!.Round}{(state.EndedAt is null ? "" : "/last")}";

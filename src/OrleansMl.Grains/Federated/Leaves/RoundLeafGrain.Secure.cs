@@ -54,7 +54,7 @@ internal sealed partial class RoundLeafGrain
         {
             LogStepsUnread(logger, error, _job, _round, _leaf);
             throw new UnavailableException(
-                $"The steps of round {_round} of '{_job}' can't be read now; ask again.",
+                $"The secure aggregation state of round {_round} of '{_job}' is temporarily unavailable; try again.",
                 error
             );
         }
@@ -188,9 +188,9 @@ internal sealed partial class RoundLeafGrain
             SharedNoise.Levels(plan.Privacy, quantizer, MaskedSum.ElementsOf(form) - 1)
             * Math.Sqrt(updates);
         return quantizer.LargestWeight(updates, noise) < most
-                ? $"{updates} updates came, more than a ring of {quantizer.RingBits} bits can hold: ask fewer devices, or take secure.ring_bits: 64."
+                ? $"{updates} updates were received, more than a ring of {quantizer.RingBits} bits can hold. Use a smaller cohort, or set secure.ring_bits: 64."
             : weight < updates || weight > updates * most
-                ? $"the weights of {updates} updates add up to {weight}, expected {updates} to {updates * most}: a device masked something else than the plan asks for."
+                ? $"the weights of {updates} updates add up to {weight}, expected {updates} to {updates * most}: a device sent a masked update that does not follow the plan."
             : null;
     }
 
@@ -208,7 +208,7 @@ internal sealed partial class RoundLeafGrain
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The steps of '{Job}' round {Round} leaf {Leaf} could not be read; devices are asked to repeat their calls."
+        Message = "The secure aggregation state of '{Job}' round {Round} leaf {Leaf} could not be read; devices are instructed to retry."
     )]
     private static partial void LogStepsUnread(
         ILogger logger,

@@ -103,7 +103,7 @@ internal sealed partial class RoundLeafGrain(
             {
                 Refusal = UpdateRefusals.Duplicate,
                 Error =
-                    $"Device {update.Device} already sent another update for round {update.BaseRound} of '{_job}'; the first one counts.",
+                    $"Device {update.Device} already sent a different update for round {update.BaseRound} of '{_job}'; only the first update is used.",
             },
             _ => new UpdateAnswer
             {
@@ -197,7 +197,7 @@ internal sealed partial class RoundLeafGrain(
         {
             LogWriteFailed(logger, error, _job, _round, _leaf);
             throw new UnavailableException(
-                $"The update for round {_round} of '{_job}' could not be written; it may be sent again.",
+                $"The update for round {_round} of '{_job}' could not be stored; send it again.",
                 error
             );
         }
@@ -329,7 +329,7 @@ internal sealed partial class RoundLeafGrain(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "An update of '{Job}' round {Round} leaf {Leaf} could not be written; its device is asked to send it again."
+        Message = "An update for '{Job}' round {Round} leaf {Leaf} could not be stored; the device is instructed to resend it."
     )]
     private static partial void LogWriteFailed(
         ILogger logger,

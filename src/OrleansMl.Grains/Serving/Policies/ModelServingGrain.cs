@@ -51,7 +51,7 @@ internal sealed partial class ModelServingGrain(
             throw new InvalidInputException(string.Join(' ', problems));
         var model =
             await GrainFactory.GetGrain<IModelGrain>(Model).GetAsync(cancellationToken)
-            ?? throw new NotFoundException($"There is no model '{Model}'.");
+            ?? throw new NotFoundException($"Model '{Model}' was not found.");
         now = _state.Current;
         // An unchanged section stays allowed when its versions' aliases have moved on.
         var unfit = IsUnchanged(now.Policy.Traffic, change.Policy.Traffic)
@@ -65,14 +65,14 @@ internal sealed partial class ModelServingGrain(
             && !IsUnchanged(now.Policy.Cache, cache)
         )
             throw new InvalidInputException(
-                $"cache: expected none, because '{Model}' is a pipeline, whose answers change with its steps' models; set it on those, and the pipeline uses their caches."
+                $"cache: not supported for pipeline '{Model}', because its predictions change with the models of its steps. Enable caching on those models; the pipeline uses their caches."
             );
         await RequireSameInputsAsync(model, now.Policy, change.Policy, cancellationToken);
         await RequireSequencesAsync(model, now.Policy, change.Policy, cancellationToken);
         now = _state.Current;
         if (change.Expected is { } expected && expected != now.Revision)
             throw new ConflictException(
-                $"The serving policy of model '{Model}' has revision {now.Revision}, expected {expected}; read it again and change that."
+                $"The serving policy of model '{Model}' has revision {now.Revision}, expected {expected}. Reload the policy and reapply your change."
             );
         var next = now with
         {
@@ -146,7 +146,7 @@ internal sealed partial class ModelServingGrain(
         var problems = SequencePolicyChecks.Problems(sequences, version.Signature).ToList();
         if (problems.Count > 0)
             throw new InvalidInputException(
-                $"Model version {served} does not fit: {string.Join(' ', problems)}"
+                $"Model version {served} is incompatible with the sequences section: {string.Join(' ', problems)}"
             );
         // The values are tried, too.
         _ = InitialState.Of(sequences, version.Signature);

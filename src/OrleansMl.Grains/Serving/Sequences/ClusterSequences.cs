@@ -19,7 +19,7 @@ internal sealed class ClusterSequences(IGrainFactory grains) : ISequenceRunner
         var sequence = request.Parameters.SequenceId!;
         if (request.Parameters.Explain is not null)
             throw new InvalidInputException(
-                "explain: calls of a sequence are not explained; ask without sequence_id and send the state as inputs."
+                "explain: not supported for requests in a sequence. Omit sequence_id and send the state as inputs."
             );
         var grain = grains.GetGrain<IModelSequenceGrain>(SequenceKey.Of(route.Call, sequence));
         var call = new SequenceCall
@@ -35,7 +35,7 @@ internal sealed class ClusterSequences(IGrainFactory grains) : ISequenceRunner
         catch (OrleansMessageRejectionException error) when (!SequenceRules.IsRepeatable(request))
         {
             throw new UnavailableException(
-                $"The silo that held sequence '{sequence}' went down with the call, and whether it was applied is not known: begin anew. A call with an id or sequence_step can be repeated.",
+                $"The silo that held sequence '{sequence}' failed during the request, which may or may not have been applied. Restart the sequence. Requests with an id or sequence_step can be retried safely.",
                 error
             );
         }

@@ -53,7 +53,7 @@ internal sealed partial class ModelSequenceGrain(
     {
         if (_calls > call.Policy.MaxWaiting)
             throw new OverloadedException(
-                $"{call.Policy.MaxWaiting} calls of sequence '{call.Request.Parameters.SequenceId}' of model '{call.Version.Name}' wait already (sequences.maxWaiting); try again later."
+                $"Sequence '{call.Request.Parameters.SequenceId}' of model '{call.Version.Name}' already has {call.Policy.MaxWaiting} queued requests (sequences.maxWaiting); try again later."
             );
         var arrived = time.GetTimestamp();
         return InTurnAsync(() => StepInTurnAsync(call, arrived, cancellationToken));
@@ -119,7 +119,7 @@ internal sealed partial class ModelSequenceGrain(
         var problems = SequencePolicyChecks.Problems(policy, signature).ToList();
         if (problems.Count > 0)
             throw new ConflictException(
-                $"Model version {call.Version} does not fit the model's serving policy: {string.Join(' ', problems)}"
+                $"Model version {call.Version} is incompatible with the model's serving policy: {string.Join(' ', problems)}"
             );
         var run = new ModelSequenceState
         {
@@ -250,7 +250,7 @@ internal sealed partial class ModelSequenceGrain(
         return left > 0
             ? left
             : throw new UnavailableException(
-                $"The calls before this one of sequence '{call.Request.Parameters.SequenceId}' took longer than its timeout of {timeout / 1e3:0.###} ms; it was not applied."
+                $"The request exceeded its timeout of {timeout / 1e3:0.###} ms while waiting for earlier requests of sequence '{call.Request.Parameters.SequenceId}'; it was not applied."
             );
     }
 

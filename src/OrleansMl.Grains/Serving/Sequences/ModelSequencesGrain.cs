@@ -21,7 +21,7 @@ internal sealed class ModelSequencesGrain(TimeProvider time) : Grain, IModelSequ
         return _seats.TryEnter(sequence, most, Idle(idleSeconds), time.GetUtcNow())
             ? Task.CompletedTask
             : throw new OverloadedException(
-                $"Model '{this.GetPrimaryKeyString()}' has {_seats.Count} sequences, of {most} that may run at a time (sequences.maxSequences); end one, or try again later."
+                $"Model '{this.GetPrimaryKeyString()}' has {_seats.Count} active sequences, and the limit is {most} (sequences.maxSequences). End a sequence, or try again later."
             );
     }
 

@@ -27,27 +27,27 @@ internal static class SequenceRules
         if (asked.SequenceStart)
             return asked.SequenceStep > 1
                 ? throw new InvalidInputException(
-                    $"{Name(state, request)}: sequence_start begins with sequence_step 1, got {asked.SequenceStep}."
+                    $"{Name(state, request)}: expected sequence_step 1 with sequence_start, got {asked.SequenceStep}."
                 )
                 : OfStart(state, request, isRepeat ? applied : null, now);
         if (isRepeat)
             return new(SequenceMove.Repeat, applied);
         if (applied is not null)
             throw new ConflictException(
-                $"{Name(state, request)}: its step {applied.Step} had the same id or step and another content; every call needs an id of its own, and a repeat has the same content."
+                $"{Name(state, request)}: step {applied.Step} already used this id or sequence_step with different content. Each request needs a unique id, and a retry must have identical content."
             );
         if (state.Runs(now))
             return asked.SequenceStep == 0 || asked.SequenceStep == state.Steps + 1
                 ? new(SequenceMove.Continue)
                 : throw new ConflictException(
                     asked.SequenceStep <= state.Steps
-                        ? $"{Name(state, request)}: step {asked.SequenceStep} was applied, and its answer is not kept any more; the next is {state.Steps + 1}."
+                        ? $"{Name(state, request)}: step {asked.SequenceStep} was already applied, and its response is no longer stored. The next step is {state.Steps + 1}."
                         : $"{Name(state, request)}: expected sequence_step {state.Steps + 1}, got {asked.SequenceStep}."
                 );
         if (policy.ImplicitStart && asked.SequenceStep <= 1)
             return new(SequenceMove.Begin);
         throw new InvalidInputException(
-            $"{Name(state, request)} is not running: {Why(state, policy, isKept)} Begin it with sequence_start."
+            $"{Name(state, request)} is not running: {Why(state, policy, isKept)} Start it with sequence_start."
         );
     }
 
@@ -64,11 +64,11 @@ internal static class SequenceRules
         {
             if (request.Inputs.Any(input => input?.Name == state.Tensor.Name))
                 throw new InvalidInputException(
-                    $"input '{state.Tensor.Name}' is the sequence's state, which is kept here: leave it out."
+                    $"input '{state.Tensor.Name}' is sequence state, which the server manages. Remove it from the request."
                 );
             if (!policy.ReturnState && request.Outputs.Contains(state.Output))
                 throw new InvalidInputException(
-                    $"output '{state.Output}' is the sequence's state, which is not shown: leave it out, or set sequences.returnState."
+                    $"output '{state.Output}' is sequence state, which is not returned. Remove it from the request, or set sequences.returnState."
                 );
         }
         return request with
@@ -182,7 +182,7 @@ internal static class SequenceRules
             bytes += output.Data.Length;
             if (bytes > policy.MaxStateBytes)
                 throw new InvalidInputException(
-                    $"The call was not applied: the state that it leaves has more than {policy.MaxStateBytes} bytes (sequences.maxStateBytes), {bytes} up to output '{output.Name}'."
+                    $"The request was not applied: the resulting state exceeds {policy.MaxStateBytes} bytes (sequences.maxStateBytes), reaching {bytes} bytes at output '{output.Name}'."
                 );
             next[i] = state with
             {
@@ -225,7 +225,7 @@ internal static class SequenceRules
         catch (InvalidInputException error)
         {
             throw new InvalidInputException(
-                $"The call was not applied: the state that it leaves can't be an input. {error.Message}",
+                $"The request was not applied: the resulting state is not a valid input for the next step. {error.Message}",
                 error
             );
         }
@@ -244,7 +244,7 @@ internal static class SequenceRules
             var bytes = Bytes(response.Outputs);
             if (bytes > policy.MaxAnswerBytes)
                 throw new InvalidInputException(
-                    $"The call was not applied: its answer has {bytes} bytes, of which {policy.MaxAnswerBytes} can be kept for a repeat (sequences.maxAnswerBytes); ask for fewer outputs, or without an id and sequence_step."
+                    $"The request was not applied: its response has {bytes} bytes, but at most {policy.MaxAnswerBytes} can be stored for retries (sequences.maxAnswerBytes). Request fewer outputs, or omit id and sequence_step."
                 );
             answers.Add(
                 new AppliedStep
@@ -282,7 +282,7 @@ internal static class SequenceRules
 
     private static string Why(ModelSequenceState state, SequencePolicy policy, bool isKept) =>
         state.Version is null
-            ? $"it was not begun, has ended, or had no call for {policy.IdleSeconds} s (sequences.idleSeconds)."
+            ? $"it was never started, has ended, or received no request for {policy.IdleSeconds} s (sequences.idleSeconds)."
         : isKept ? "it has ended."
-        : $"it expired after {state.IdleSeconds} s without a call.";
+        : $"it expired after {state.IdleSeconds} s without a request.";
 }

@@ -51,7 +51,7 @@ internal sealed partial class ModelTrafficGrain
         };
         await ApplyAsync(
             move,
-            command.Reason.Length == 0 ? "by hand" : command.Reason,
+            command.Reason.Length == 0 ? "requested manually" : command.Reason,
             ChangeNotes.CallerOr(command.By),
             command.CommandId,
             cancellationToken
@@ -77,12 +77,12 @@ internal sealed partial class ModelTrafficGrain
         }
         catch (NotFoundException error)
         {
-            return (state, $"no canary begins: {error.Message}");
+            return (state, $"no canary was started: {error.Message}");
         }
         if (!model.Aliases.TryGetValue(policy.Alias, out var stable) || stable == candidate)
             return (
                 state,
-                $"no canary begins: alias '{policy.Alias}' is at {(stable == 0 ? "no version" : $"version {stable} already")}"
+                $"no canary was started: alias '{policy.Alias}' {(stable == 0 ? "points to no version" : $"already points to version {stable}")}"
             );
         return (
             state with
@@ -95,10 +95,10 @@ internal sealed partial class ModelTrafficGrain
                     Step = 0,
                     Share = policy.Steps[0],
                     Since = now,
-                    Reason = "it began",
+                    Reason = "the canary started",
                 },
             },
-            $"version {candidate} begins beside version {stable} with {policy.Steps[0]:P1} of the calls"
+            $"version {candidate} starts as a canary against version {stable} with {policy.Steps[0]:P1} of requests"
         );
     }
 
@@ -182,7 +182,7 @@ internal sealed partial class ModelTrafficGrain
         };
         var text =
             move == CanaryMove.Advance
-                ? $"version {status.Candidate} gets {next.Share:P1} of the calls: {reason}"
+                ? $"version {status.Candidate} receives {next.Share:P1} of requests: {reason}"
                 : $"version {status.Candidate}: {reason}";
         var detail = $"{Describe(status)} -> {Describe(next)}: {reason}";
         ChangeNotes.Add(detail);
@@ -256,7 +256,7 @@ internal sealed partial class ModelTrafficGrain
         {
             // Somebody moved the alias meanwhile: theirs is the last word, and the canary is over.
             phase = CanaryPhase.RolledBack;
-            reason = $"alias '{policy.Alias}' was moved by somebody else: {error.Message}";
+            reason = $"alias '{policy.Alias}' was moved by someone else: {error.Message}";
             await RecordAsync(audit.RefusedAsync(asked, reason, CancellationToken.None), asked);
         }
         var kind = phase == CanaryPhase.RolledBack ? "rolled-back" : "promoted";
@@ -304,6 +304,6 @@ internal sealed partial class ModelTrafficGrain
     [LoggerMessage(LogLevel.Error, "The audit log could not record the outcome of {Change}.")]
     private partial void LogUnrecorded(string change, Exception error);
 
-    [LoggerMessage(LogLevel.Information, "Canary of model {Model}: {Kind}, because {Reason}")]
+    [LoggerMessage(LogLevel.Information, "Canary of model {Model}: {Kind} ({Reason})")]
     private partial void LogDecided(string model, string kind, string reason);
 }

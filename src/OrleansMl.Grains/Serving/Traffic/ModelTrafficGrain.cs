@@ -124,7 +124,7 @@ internal sealed partial class ModelTrafficGrain(
         var state = _state.Current;
         if (state.Policy is not { } policy)
             throw new ConflictException(
-                $"The serving policy of model '{Model}' has no traffic section, so that outcomes count for nothing; set one first, an empty one is enough."
+                $"Cannot record outcomes: the serving policy of model '{Model}' has no traffic section. Add one first; it may be empty."
             );
         var model = await FindModelAsync(cancellationToken);
         var now = time.GetUtcNow();
@@ -137,7 +137,7 @@ internal sealed partial class ModelTrafficGrain(
         );
         if (watch?.Quality is null && outcomes.Any(outcome => outcome.Value is null))
             throw new ConflictException(
-                $"The serving policy of model '{Model}' has no section watch.quality, so that labels and numbers count for nothing; set one first, or tell values."
+                $"Cannot record ground-truth labels or numbers: the serving policy of model '{Model}' has no watch.quality section. Add one first, or send a value with each outcome."
             );
         var quality = await join.JoinAsync(Model, watch, truths, cancellationToken);
         var counted =
@@ -186,7 +186,7 @@ internal sealed partial class ModelTrafficGrain(
             .ToList();
         if (known.Count == 0)
             throw new NotFoundException(
-                $"Nothing is known of any version of model '{Model}' in its experiment {state.Experiment} yet."
+                $"Experiment {state.Experiment} of model '{Model}' has no requests or outcomes for any version yet."
             );
         var first = baseline ?? state.Canary?.Stable ?? known[0];
         var second = candidate ?? state.Canary?.Candidate ?? known[^1];
@@ -194,12 +194,12 @@ internal sealed partial class ModelTrafficGrain(
         {
             if (!known.Contains(version))
                 throw new NotFoundException(
-                    $"Version {version} of model '{Model}' had no calls and no outcomes in experiment {state.Experiment}; those that had: {string.Join(", ", known)}."
+                    $"Version {version} of model '{Model}' has no requests or outcomes in experiment {state.Experiment}. Versions with data: {string.Join(", ", known)}."
                 );
         }
         if (first == second)
             throw new InvalidInputException(
-                $"baseline and candidate: expected two versions, got {first} twice."
+                $"baseline and candidate: expected two different versions, got {first} twice."
             );
         return new VersionComparison
         {
@@ -245,7 +245,9 @@ internal sealed partial class ModelTrafficGrain(
             Sources = state.Sources,
             Commands = state.Commands,
         };
-        var reason = policy is null ? "the section was removed" : "the section was changed";
+        var reason = policy is null
+            ? "the traffic section was removed"
+            : "the traffic section was changed";
         if (policy?.Canary is { } canary)
         {
             var model = await FindModelAsync(cancellationToken);
@@ -262,7 +264,7 @@ internal sealed partial class ModelTrafficGrain(
 
     private async Task<ModelSnapshot> FindModelAsync(CancellationToken cancellationToken) =>
         await GrainFactory.GetGrain<IModelGrain>(Model).GetAsync(cancellationToken)
-        ?? throw new NotFoundException($"There is no model '{Model}'.");
+        ?? throw new NotFoundException($"Model '{Model}' was not found.");
 
     private ModelTrafficState Decided(
         ModelTrafficState state,
