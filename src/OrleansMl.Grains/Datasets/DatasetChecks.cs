@@ -20,13 +20,13 @@ internal static class DatasetChecks
             );
         CommandIds.Check(commit.CommandId);
         if (commit.Schema.Count == 0)
-            throw new InvalidInputException($"dataset '{name}': its schema has no column.");
+            throw new InvalidInputException($"dataset '{name}': its schema has no columns.");
         HashSet<string> names = [];
         foreach (var column in commit.Schema)
         {
             if (string.IsNullOrEmpty(column.Name) || !names.Add(column.Name))
                 throw new InvalidInputException(
-                    $"dataset '{name}': column names must be given and differ, got '{column.Name}' twice or empty."
+                    $"dataset '{name}': column names must be unique and not empty, got '{column.Name}'."
                 );
             var rank = column.Kind switch
             {
@@ -36,27 +36,27 @@ internal static class DatasetChecks
             };
             if (column.Shape.Count != rank || column.Shape.Any(size => size < 1))
                 throw new InvalidInputException(
-                    $"dataset '{name}', column '{column.Name}': expected {rank} dimensions of 1 or more for {column.Kind}, got [{string.Join(", ", column.Shape)}]."
+                    $"dataset '{name}', column '{column.Name}': expected a shape with {rank} positive dimensions for type {column.Kind}, got [{string.Join(", ", column.Shape)}]."
                 );
         }
         if (commit is { ParentShards: not null, AppendTo: null })
             throw new InvalidInputException(
-                $"dataset '{name}': only an append can replace the shards of its parent."
+                $"dataset '{name}': only an append can replace the shards of the parent version."
             );
         if (commit.NewShards.Count == 0)
-            throw new InvalidInputException($"dataset '{name}': the commit brings no shard.");
+            throw new InvalidInputException($"dataset '{name}': the commit contains no shards.");
         foreach (var shard in commit.NewShards)
         {
             if (shard.Rows < 1 || shard.Bytes < 1)
                 throw new InvalidInputException(
-                    $"dataset '{name}', shard {shard.Artifact}: expected rows and bytes, got {shard.Rows} rows in {shard.Bytes} bytes."
+                    $"dataset '{name}', shard {shard.Artifact}: a shard must not be empty, got {shard.Rows} rows in {shard.Bytes} bytes."
                 );
         }
         foreach (var split in commit.Statistics)
         {
             if (!Splits.Contains(split.Split))
                 throw new InvalidInputException(
-                    $"dataset '{name}': expected statistics of train, validation and test, got '{split.Split}'."
+                    $"dataset '{name}': expected statistics for the train, validation or test split, got '{split.Split}'."
                 );
         }
     }
@@ -67,7 +67,7 @@ internal static class DatasetChecks
         var split = manifest.Statistics.Sum(statistics => statistics.Rows);
         if (split != manifest.Rows)
             throw new InvalidInputException(
-                $"dataset '{manifest.Id.Name}': its shards have {manifest.Rows} rows, but the statistics of its splits {split}."
+                $"dataset '{manifest.Id.Name}': its shards have {manifest.Rows} rows, but its split statistics count {split}."
             );
     }
 
@@ -83,7 +83,7 @@ internal static class DatasetChecks
             );
         if (parent.Schema.Count != commit.Schema.Count)
             throw new InvalidInputException(
-                $"dataset {parent.Id} has {parent.Schema.Count} columns, the rows to append have {commit.Schema.Count}."
+                $"dataset {parent.Id} has {parent.Schema.Count} columns, but the rows to append have {commit.Schema.Count}."
             );
         for (var i = 0; i < parent.Schema.Count; i++)
         {
@@ -93,7 +93,7 @@ internal static class DatasetChecks
             var fits = was.Kind == now.Kind || DatasetSchemas.Widens(was, now) || replacesAll;
             if (was.Name != now.Name || !fits || !was.Shape.SequenceEqual(now.Shape))
                 throw new InvalidInputException(
-                    $"dataset {parent.Id}, column {i + 1}: expected {Write(was)}, the rows to append have {Write(now)}."
+                    $"dataset {parent.Id}, column {i + 1}: expected {Write(was)}, but the rows to append have {Write(now)}."
                 );
         }
     }
@@ -104,7 +104,7 @@ internal static class DatasetChecks
         var bytes = JsonSerializer.SerializeToUtf8Bytes(manifest, ContractsJson.Options).Length;
         if (bytes > maxBytes)
             throw new InvalidInputException(
-                $"dataset {manifest.Id}: expected a manifest of at most {maxBytes} bytes as JSON, got {bytes}; import fewer columns, or start the dataset afresh to merge its shards."
+                $"dataset {manifest.Id}: expected a manifest of at most {maxBytes} bytes as JSON, got {bytes}; import fewer columns, or re-import the whole dataset to merge its shards."
             );
     }
 

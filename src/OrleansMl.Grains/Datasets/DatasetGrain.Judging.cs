@@ -40,7 +40,7 @@ internal sealed partial class DatasetGrain
             // Silos of the last release would forget them, and what is blocked.
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since010,
-                "Expectations of data sets",
+                "Dataset expectations",
                 cancellationToken
             );
         }
@@ -60,7 +60,7 @@ internal sealed partial class DatasetGrain
             throw NoVersion(verdict.Version);
         await upgrade.RequireAsync(
             IClusterUpgrade.Since010,
-            "Blocked versions of data sets",
+            "Blocked dataset versions",
             cancellationToken
         );
         await _state.CommitAsync(state with { Versions = WithVerdicts(state.Versions, [verdict]) });

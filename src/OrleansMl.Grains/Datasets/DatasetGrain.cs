@@ -63,7 +63,7 @@ internal sealed partial class DatasetGrain(
         var state = _state.Current;
         if (state.Versions.Count >= _options.VersionLimit)
             throw new ConflictException(
-                $"Dataset '{Name}' has {state.Versions.Count} versions, the most it may have; delete one first."
+                $"Dataset '{Name}' has {state.Versions.Count} versions, the maximum allowed; delete one first."
             );
         var manifest = await DraftAsync(commit, cancellationToken);
         DatasetChecks.CheckRows(manifest);
@@ -127,7 +127,7 @@ internal sealed partial class DatasetGrain(
             || hold.Holder.Length > CommandIds.MaxLength + 10
         )
             throw new InvalidInputException(
-                $"hold on dataset '{Name}': expected a holder's name, got '{hold.Holder}'."
+                $"hold on dataset '{Name}': expected a holder name, got '{hold.Holder}'."
             );
         var state = _state.Current;
         if (!Has(hold.Version))
@@ -136,7 +136,7 @@ internal sealed partial class DatasetGrain(
             return;
         if (state.Holds.Count >= _options.HoldLimit)
             throw new ConflictException(
-                $"Dataset '{Name}' is needed by {state.Holds.Count} runs and model versions, the most that may be."
+                $"Dataset '{Name}' is referenced by {state.Holds.Count} runs and model versions, the maximum allowed."
             );
         await _state.CommitAsync(state with { Holds = [.. state.Holds, hold] });
     }
@@ -316,7 +316,7 @@ internal sealed partial class DatasetGrain(
         var manifest = await GetVersionAsync(done.Version, cancellationToken);
         if (manifest is null)
             throw new ConflictException(
-                $"Command '{done.CommandId}' made {Name}@{done.Version}, which was deleted since; choose a new id to import again."
+                $"Command '{done.CommandId}' created {Name}@{done.Version}, which has since been deleted; choose a new id to import again."
             );
         var same = manifest
             .Shards.Where(shard => shard.SinceVersion == done.Version)
@@ -325,7 +325,7 @@ internal sealed partial class DatasetGrain(
         return same
             ? manifest
             : throw new ConflictException(
-                $"Command '{done.CommandId}' of dataset '{Name}' was another one; choose a new id for a new command."
+                $"Command id '{done.CommandId}' was already used for a different command on dataset '{Name}'; choose a new id for a new command."
             );
     }
 
@@ -360,11 +360,13 @@ internal sealed partial class DatasetGrain(
 
     private bool Has(int version) => _state.Current.Versions.Any(entry => entry.Version == version);
 
-    private NotFoundException NoDataset() => new($"There is no dataset '{Name}'.");
+    private NotFoundException NoDataset() => new($"Dataset '{Name}' was not found.");
 
     private NotFoundException NoVersion(int version) =>
         _state.Current.Versions is [.., var newest]
-            ? new($"Dataset '{Name}' has no version {version}; its newest is {newest.Version}.")
+            ? new(
+                $"Dataset '{Name}' has no version {version}; its newest version is {newest.Version}."
+            )
             : NoDataset();
 
     private IDatasetVersionGrain VersionGrain(int version) =>

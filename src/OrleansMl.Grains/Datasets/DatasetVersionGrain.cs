@@ -30,7 +30,7 @@ internal sealed class DatasetVersionGrain(
                     .SequenceEqual(manifest.Shards.Select(shard => shard.Artifact))
             )
                 throw new ConflictException(
-                    $"dataset version {manifest.Id} is there already with other shards; versions never change."
+                    $"dataset version {manifest.Id} already exists with different shards; versions are immutable."
                 );
             return;
         }

@@ -53,7 +53,7 @@ internal sealed class FlowCauses(IGrainFactory grains)
     {
         var there =
             await grains.GetGrain<IDatasetGrain>(dataset).GetAsync(cancellationToken)
-            ?? throw new NotFoundException($"There is no dataset '{dataset}'.");
+            ?? throw new NotFoundException($"Dataset '{dataset}' was not found.");
         var blocked = there
             .Verdicts.Where(verdict => verdict.IsBlocked)
             .Select(verdict => verdict.Version)
@@ -90,7 +90,7 @@ internal sealed class FlowCauses(IGrainFactory grains)
             {
                 if (before == flow)
                     throw new InvalidInputException(
-                        $"triggers: each run would begin the next one for ever: {before} → {one.Way}. Give the first of them a schedule instead."
+                        $"triggers: these flows would trigger each other in an endless cycle: {before} → {one.Way}. Give the first flow a schedule instead."
                     );
                 if (
                     seen.Add(before)
@@ -139,10 +139,10 @@ internal sealed class FlowCauses(IGrainFactory grains)
         [
             .. plan.Document.Triggers.Select(trigger =>
                 trigger.Dataset is { } dataset
-                    ? $"a version of the dataset {dataset}{(seen.GetValueOrDefault(trigger.Subject) is { Length: > 0 } version ? $" after {version}" : "")}"
-                : trigger.Topic is { } topic ? $"an event of the topic {topic}"
-                : trigger.Flow is { } flow ? $"a run of the flow {flow} that succeeds"
-                : $"an alert of the model {trigger.Alert}"
+                    ? $"a new version of dataset {dataset}{(seen.GetValueOrDefault(trigger.Subject) is { Length: > 0 } version ? $" after version {version}" : "")}"
+                : trigger.Topic is { } topic ? $"an event on topic {topic}"
+                : trigger.Flow is { } flow ? $"a successful run of flow {flow}"
+                : $"an alert on model {trigger.Alert}"
             ),
         ];
 

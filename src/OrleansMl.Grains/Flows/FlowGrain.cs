@@ -65,13 +65,13 @@ internal sealed class FlowGrain(
         var state = State;
         if (!ResourceName.IsValid(Name) || Name.Length > MaxName)
             throw new InvalidInputException(
-                $"'{Name}' is not a flow's name: expected at most {MaxName} lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{Name}' is not a valid flow name: expected at most {MaxName} lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
         if (state.Document == document)
             return Snapshot();
         if (expected is { } revision && revision != state.Revision)
             throw new ConflictException(
-                $"Flow '{Name}' has revision {state.Revision}, not {revision}: look at it again."
+                $"Flow '{Name}' has revision {state.Revision}, not {revision}: reload it and try again."
             );
         var plan = Read(document);
         steps.Require(plan);
@@ -152,7 +152,7 @@ internal sealed class FlowGrain(
                     request.Of
                     ?? State.Job
                     ?? throw new InvalidInputException(
-                        $"from: the flow '{Name}' has not run yet, so that there is nothing before '{from}'."
+                        $"from: flow '{Name}' has not run yet, so the steps before '{from}' have no results to reuse."
                     ),
             };
         }
@@ -171,14 +171,14 @@ internal sealed class FlowGrain(
         RequireThere();
         if (backfill.Parallel is < 1 or > MaxParallel)
             throw new InvalidInputException(
-                $"parallel: expected 1 to {MaxParallel} runs at a time, got {backfill.Parallel}."
+                $"parallel: expected 1 to {MaxParallel} concurrent runs, got {backfill.Parallel}."
             );
         var found = backfill.Dataset is { } dataset
             ? await causes.ListAsync(dataset, backfill, Now, cancellationToken)
             : TimesOf(backfill);
         if (found.Count is 0 or > BackfillDocument.MostRuns)
             throw new InvalidInputException(
-                $"backfill: expected 1 to {BackfillDocument.MostRuns} versions or times, got {(found.Count == 0 ? "none" : "more")}."
+                $"backfill: expected 1 to {BackfillDocument.MostRuns} dataset versions or schedule times, got {(found.Count == 0 ? "none" : "more")}."
             );
         List<BackfillCause> runs =
         [
@@ -388,7 +388,7 @@ internal sealed class FlowGrain(
     private void RequireThere()
     {
         if (!IsThere)
-            throw new NotFoundException($"There is no flow '{Name}'.");
+            throw new NotFoundException($"Flow '{Name}' was not found.");
     }
 
     private static FlowPlan Read(string document) =>
@@ -411,8 +411,8 @@ internal sealed class FlowGrain(
         if (Timetable is not { } timetable || backfill.From is not { } from)
             throw new InvalidInputException(
                 Timetable is null
-                    ? $"backfill: the flow '{Name}' has no schedule; name a dataset whose versions it is to run for."
-                    : "from: expected the first time."
+                    ? $"backfill: flow '{Name}' has no schedule; specify a dataset to run the flow for its versions."
+                    : "from: specify the start time of the backfill."
             );
         return
         [

@@ -49,12 +49,12 @@ internal static class ModelChecks
         if (state.LastVersion > 0 && state.IsPipeline != pipeline)
             throw new ConflictException(
                 pipeline
-                    ? $"'{name}' is a model with versions of its own; choose another name for the pipeline."
+                    ? $"'{name}' is already the name of a model; choose another name for the pipeline."
                     : $"'{name}' is a pipeline; choose another name for the model."
             );
         if (registration.ExpectedLatest is { } expected && expected != state.LastVersion)
             throw new ConflictException(
-                $"'{name}' was expected at {(expected == 0 ? "no version" : $"version {expected}")}, but is at {(state.LastVersion == 0 ? "none" : $"version {state.LastVersion}")}; look again and decide anew."
+                $"The latest version of '{name}' was expected to be {(expected == 0 ? "none" : $"version {expected}")}, but is {(state.LastVersion == 0 ? "none" : $"version {state.LastVersion}")}; check its current versions and try again."
             );
     }
 
@@ -67,7 +67,7 @@ internal static class ModelChecks
             || long.TryParse(alias, NumberStyles.None, CultureInfo.InvariantCulture, out _)
         )
             throw new InvalidInputException(
-                $"'{alias}' is not an alias: expected 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-', neither a number nor 'latest'."
+                $"'{alias}' is not a valid alias: expected 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-'; an alias can't be a number or 'latest'."
             );
     }
 
@@ -85,7 +85,7 @@ internal static class ModelChecks
         {
             if (string.IsNullOrEmpty(tensor.Name) || !names.Add(tensor.Name))
                 throw new InvalidInputException(
-                    $"model '{name}': {kind} names must be given and differ, got '{tensor.Name}'."
+                    $"model '{name}': {kind} names must be unique and not empty, got '{tensor.Name}'."
                 );
             if (TensorDatatypes.SizeOf(tensor.Datatype) is null)
                 throw new InvalidInputException(
@@ -100,13 +100,13 @@ internal static class ModelChecks
                 )
             )
                 throw new InvalidInputException(
-                    $"model '{name}': {kind} '{tensor.Name}' of datatype {tensor.Datatype} allows missing values; expected that of an input of FP16, BF16, FP32, FP64, INT64 or BYTES alone."
+                    $"model '{name}': {kind} '{tensor.Name}' of datatype {tensor.Datatype} allows missing values, which is only supported for inputs of datatype FP16, BF16, FP32, FP64, INT64 or BYTES."
                 );
             foreach (var dimension in tensor.Shape)
             {
                 if (dimension < -1)
                     throw new InvalidInputException(
-                        $"model '{name}': {kind} '{tensor.Name}' has a dimension of {dimension}; expected -1 (variable) or 0 and more."
+                        $"model '{name}': {kind} '{tensor.Name}' has a dimension of {dimension}; expected -1 (variable) or a size of 0 or more."
                     );
             }
         }

@@ -22,7 +22,7 @@ internal sealed partial class ModelGrain
         var state = await ReadyAsync();
         var next = state with { Review = rules };
         if (rules.IsRequired)
-            next = Keep(next, "versions need approval from now on", by);
+            next = Keep(next, "new versions now require approval", by);
         return await CommitReviewAsync(
             next,
             $"review {(rules.IsRequired ? "required" : "not required")}{(rules.Owner.Length > 0 ? $", owner {rules.Owner}" : "")}"
@@ -66,7 +66,7 @@ internal sealed partial class ModelGrain
         var state = await ReadyAsync();
         if (version < 1 || version > state.LastVersion)
             throw new NotFoundException(
-                $"Model '{Name}' has no version {version}; it has 1 to {state.LastVersion}."
+                $"Model '{Name}' has no version {version}; its versions are 1 to {state.LastVersion}."
             );
         if (FindProposal(version) is { IsApproved: not false })
             return Snapshot();
@@ -88,22 +88,22 @@ internal sealed partial class ModelGrain
         var proposal =
             FindProposal(version)
             ?? throw new NotFoundException(
-                $"Nobody has proposed {Name}@{version}: 'oml model propose {Name}@{version}'."
+                $"{Name}@{version} has not been proposed; run 'oml model propose {Name}@{version}' first."
             );
         if (proposal.IsApproved == isApproved)
             return Snapshot();
         if (proposal.IsApproved is { } decided)
             throw new ConflictException(
-                $"{proposal.DecidedBy} has {(decided ? "approved" : "declined")} {Name}@{version} already: propose it again, or point the alias elsewhere."
+                $"{proposal.DecidedBy} has already {(decided ? "approved" : "declined")} {Name}@{version}: propose it again, or point the alias at another version."
             );
         var who = ChangeNotes.CallerOr(by);
         if (state.Review.Owner is { Length: > 0 } owner && owner != who)
             throw new ConflictException(
-                $"{Name} has an owner, '{owner}', who decides about its versions, not '{who}'."
+                $"Only the owner of {Name}, '{owner}', can approve or decline its versions; the caller is '{who}'."
             );
         if (isApproved && state.Review.IsRequired && who == proposal.By && who != Anybody)
             throw new ConflictException(
-                $"'{who}' has proposed {Name}@{version}: somebody else has to approve it."
+                $"'{who}' proposed {Name}@{version}, so someone else must approve it."
             );
         return await CommitReviewAsync(
             Replace(
@@ -125,7 +125,7 @@ internal sealed partial class ModelGrain
         await CompletePendingAsync(CancellationToken.None);
         return _state.Current.LastVersion > 0
             ? _state.Current
-            : throw new NotFoundException($"There is no model '{Name}'.");
+            : throw new NotFoundException($"Model '{Name}' was not found.");
     }
 
     private async Task<ModelSnapshot> CommitReviewAsync(ModelState next, string note)
@@ -143,11 +143,11 @@ internal sealed partial class ModelGrain
             return;
         if (version is not { } number)
             throw new ConflictException(
-                $"{Name}: its versions need approval, and without the alias '{PromotionPolicy.ChampionAlias}' calls would go to the newest: point it at another version."
+                $"{Name} requires approval, so the alias '{PromotionPolicy.ChampionAlias}' can't be removed: requests would go to the newest version. Point the alias at another version instead."
             );
         if (!Snapshot().MayServe(number))
             throw new ConflictException(
-                $"{Name}@{number} is not approved: 'oml model propose {Name}@{number}', then 'oml model approve {Name}@{number}' by somebody else."
+                $"{Name}@{number} is not approved: run 'oml model propose {Name}@{number}', then have someone else run 'oml model approve {Name}@{number}'."
             );
     }
 

@@ -81,7 +81,7 @@ internal sealed partial class ModelGrain(
             decision = decision with
             {
                 Promoted = false,
-                Reason = $"{decision.Reason}. It waits for approval",
+                Reason = $"{decision.Reason}. The version is awaiting approval",
             };
         }
         CheckAliasLimit(decision?.Promoted == true ? decision.Alias : null);
@@ -175,15 +175,15 @@ internal sealed partial class ModelGrain(
 
         var state = _state.Current;
         if (state.LastVersion == 0)
-            throw new NotFoundException($"There is no model '{Name}'.");
+            throw new NotFoundException($"Model '{Name}' was not found.");
         if (move.Version is { } version && (version < 1 || version > state.LastVersion))
             throw new NotFoundException(
-                $"Model '{Name}' has no version {version}; it has 1 to {state.LastVersion}."
+                $"Model '{Name}' has no version {version}; its versions are 1 to {state.LastVersion}."
             );
         var from = Find(state.Aliases, move.Alias);
         if (move.Expected is { } expected && expected != (from ?? 0))
             throw new ConflictException(
-                $"Alias '{move.Alias}' of model '{Name}' was expected at {(expected == 0 ? "no version" : $"version {expected}")}, but is at {(from is null ? "none" : $"version {from}")}; look again and decide anew."
+                $"Alias '{move.Alias}' of model '{Name}' was expected to point to {(expected == 0 ? "no version" : $"version {expected}")}, but points to {(from is null ? "no version" : $"version {from}")}; check the model's current aliases and try again."
             );
         CheckAliasLimit(move.Version is null ? null : move.Alias);
         if (move.Alias == PromotionPolicy.ChampionAlias)
@@ -252,7 +252,7 @@ internal sealed partial class ModelGrain(
                 next,
                 PromotionPolicy.ChampionAlias,
                 held,
-                $"version {version.Id.Version} does not fit its callers",
+                $"version {version.Id.Version} is incompatible with existing callers",
                 version.RegisteredBy
             );
         if (pending.Proposal is { } proposal)
@@ -342,7 +342,7 @@ internal sealed partial class ModelGrain(
         return record is not null && record.Onnx == registration.Onnx
             ? record
             : throw new ConflictException(
-                $"Command '{command.CommandId}' of model '{Name}' was another one; choose a new id for a new command."
+                $"Command id '{command.CommandId}' was already used for a different command on model '{Name}'; choose a new id for a new command."
             );
     }
 
@@ -350,7 +350,7 @@ internal sealed partial class ModelGrain(
     {
         if (command.Alias != move.Alias || command.Target != move.Version)
             throw new ConflictException(
-                $"Command '{command.CommandId}' of model '{Name}' was another one; choose a new id for a new command."
+                $"Command id '{command.CommandId}' was already used for a different command on model '{Name}'; choose a new id for a new command."
             );
         var later = (int)Math.Min(_state.Current.Moves - command.Moves, int.MaxValue);
         return Snapshot() with
@@ -397,7 +397,7 @@ internal sealed partial class ModelGrain(
             && aliases.Count >= _options.AliasLimit
         )
             throw new ConflictException(
-                $"Model '{Name}' has {aliases.Count} aliases, the most it may have; remove one before adding '{alias}'."
+                $"Model '{Name}' has {aliases.Count} aliases, the maximum allowed; remove one before adding '{alias}'."
             );
     }
 
@@ -468,7 +468,7 @@ internal sealed partial class ModelGrain(
     private static int? Find(IReadOnlyDictionary<string, int> aliases, string alias) =>
         aliases.TryGetValue(alias, out var version) ? version : null;
 
-    [LoggerMessage(LogLevel.Error, "The audit log could not record that {Change} was done.")]
+    [LoggerMessage(LogLevel.Error, "The audit log could not record the completion of {Change}.")]
     private partial void LogUnrecorded(string change, Exception error);
 
     [LoggerMessage(LogLevel.Information, "Registered {Version}, produced by {Run}.")]

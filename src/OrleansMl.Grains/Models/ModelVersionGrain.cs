@@ -33,13 +33,13 @@ internal sealed class ModelVersionGrain(
     {
         if (version.Id.ToString() != this.GetPrimaryKeyString())
             throw new InvalidInputException(
-                $"model version {this.GetPrimaryKeyString()}: expected its own record, got that of {version.Id}."
+                $"model version {this.GetPrimaryKeyString()} can't store the record of a different version, {version.Id}."
             );
         if (_state.Current.Version is { } there)
         {
             if (there.Onnx != version.Onnx || there.CreatedAt != version.CreatedAt)
                 throw new ConflictException(
-                    $"model version {version.Id} is there already, with ONNX file {there.Onnx}; versions never change."
+                    $"model version {version.Id} already exists with ONNX file {there.Onnx}; versions are immutable."
                 );
             return;
         }

@@ -169,7 +169,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
             await StartAsync(cancellationToken);
         if (State.Firing.Starting is { } other)
             throw new UnavailableException(
-                $"{Capital(What)} '{Name}': the job of the firing of {other.Due:O} is not submitted yet ({other.Error}); try again in a minute."
+                $"{Capital(What)} '{Name}': the job due at {other.Due:O} has not been submitted yet ({other.Error}); try again in a minute."
             );
         await DecideAsync(
             new ScheduleFiring
@@ -195,7 +195,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
             return;
         if (IsPaused || State.Firing is not { Starting: null, Waiting: null })
             throw new UnavailableException(
-                $"{Capital(What)} '{Name}' {(IsPaused ? "is paused" : "has a firing that waits already")}."
+                $"{Capital(What)} '{Name}' {(IsPaused ? "is paused" : "already has a run waiting to start")}."
             );
         await DecideAsync(firing, State, cancellationToken);
         await WakeAsync();
@@ -229,7 +229,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         var counts = await _services.Catalog.CountAsync(catalogKind, cancellationToken);
         if (counts.Values.Sum() >= Options.Limit)
             throw new OverloadedException(
-                $"There are {counts.Values.Sum()} {What}s, the most that may be ({ScheduleOptions.Section}:{nameof(ScheduleOptions.Limit)}): delete one."
+                $"The cluster has {counts.Values.Sum()} {What}s, the maximum allowed ({ScheduleOptions.Section}:{nameof(ScheduleOptions.Limit)}): delete one first."
             );
     }
 
@@ -240,7 +240,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         if (!ScheduleTimes.TryCreate(Name, timetable, out var times, out var problem))
             // It could be read when it was set: this silo lacks the time zone.
             throw new UnavailableException(
-                $"{Capital(What)} '{Name}' can't be read here: {problem}"
+                $"{Capital(What)} '{Name}' can't be evaluated on this silo: {problem}"
             );
         _times = (timetable, times);
         return times;
@@ -314,8 +314,8 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
                     Outcome = FiringOutcome.Overlapped,
                     Error =
                         Overlap is OverlapPolicy.Queue
-                            ? $"job {held.Job} goes on, and the firing of {held.Waiting!.Due:O} waits already"
-                            : $"job {held.Job} goes on",
+                            ? $"job {held.Job} is still running, and the run due at {held.Waiting!.Due:O} is already waiting"
+                            : $"job {held.Job} is still running",
                 },
             };
         }
@@ -465,7 +465,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
 
     [LoggerMessage(
         LogLevel.Information,
-        "The {What} {Name}: the firing of {Due} is {Outcome} (job {Job}): {Error}"
+        "The {What} {Name}: the run due at {Due} has outcome {Outcome} (job {Job}): {Error}"
     )]
     private static partial void LogFiring(
         ILogger logger,
@@ -479,7 +479,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The {What} {Name}: the job of the firing of {Due} could not be submitted; trying again in a minute."
+        "The {What} {Name}: the job due at {Due} could not be submitted; trying again in a minute."
     )]
     private static partial void LogSubmitFailed(
         ILogger logger,

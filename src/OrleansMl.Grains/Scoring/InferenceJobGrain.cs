@@ -50,7 +50,7 @@ internal sealed class InferenceJobGrain(
         {
             if (!ScoringSpecs.AreSame(there, spec))
                 throw new ConflictException(
-                    $"Job '{Id}' was submitted with another ask; choose another id for another job."
+                    $"Job '{Id}' already exists with a different spec; choose another id for a new job."
                 );
         }
         else
@@ -132,7 +132,7 @@ internal sealed class InferenceJobGrain(
         var done = InferenceJobState.RowsOf(State.Chunks);
         if (done != State.Spec!.Rows)
             throw new InvalidInputException(
-                $"job '{Id}': expected {State.Spec.Rows} rows to be done, got {done}."
+                $"job '{Id}': expected {State.Spec.Rows} processed rows, got {done}."
             );
         var step = Read(result)!;
         if (step.Result is { } artifact)
@@ -212,7 +212,7 @@ internal sealed class InferenceJobGrain(
             {
                 Attempt = attempt,
                 Outcome = AttemptOutcome.HandedOver,
-                Error = "A silo of a newer release has it.",
+                Error = "A silo running a newer release took over the job.",
             },
             cancellationToken
         );

@@ -24,7 +24,7 @@ internal static class ScoringSpecs
     {
         if (!ResourceName.IsValid(id))
             throw new InvalidInputException(
-                $"'{id}' is not a job's id: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{id}' is not a valid job id: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
         if (spec.Request is null == spec.Dataset is null)
             throw new InvalidInputException(
@@ -32,7 +32,7 @@ internal static class ScoringSpecs
             );
         if (spec.Request is not null && (spec.Output is not null || spec.Keep.Count > 0))
             throw new InvalidInputException(
-                $"job '{id}': output and keep are of a dataset's rows; the answer to a request is a file."
+                $"job '{id}': 'output' and 'keep' only apply when scoring a dataset; the result of scoring a request is a file."
             );
         if (spec.Split is not null && !DatasetSplits.Names.Contains(spec.Split))
             throw new InvalidInputException(
@@ -40,7 +40,7 @@ internal static class ScoringSpecs
             );
         if (spec.Output is not null && !ResourceName.IsValid(spec.Output))
             throw new InvalidInputException(
-                $"job '{id}': output: '{spec.Output}' is not a dataset's name."
+                $"job '{id}': output: '{spec.Output}' is not a valid dataset name."
             );
         if (spec.ChunkRows is < 1 or > MaxChunkRows)
             throw new InvalidInputException(
@@ -48,11 +48,11 @@ internal static class ScoringSpecs
             );
         if (spec.Rows < 1 || spec.Rows / spec.ChunkRows >= maxChunks)
             throw new InvalidInputException(
-                $"job '{id}': expected 1 to {maxChunks} chunks, got {spec.Rows} rows in chunks of {spec.ChunkRows}; choose larger ones."
+                $"job '{id}': expected 1 to {maxChunks} chunks, got {spec.Rows} rows in chunks of {spec.ChunkRows}; use a larger chunk size."
             );
         if (spec.KeepFor < TimeSpan.FromMinutes(1) || spec.KeepFor > TimeSpan.FromDays(3_650))
             throw new InvalidInputException(
-                $"job '{id}': keepFor: expected a minute to 3,650 days, got {spec.KeepFor}."
+                $"job '{id}': keepFor: expected 1 minute to 3,650 days, got {spec.KeepFor}."
             );
         if (spec.Prefix.Length > MaxPrefix || spec.SubmittedBy.Length > MaxBy)
             throw new InvalidInputException(

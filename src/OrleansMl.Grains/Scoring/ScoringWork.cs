@@ -47,7 +47,7 @@ internal sealed class ScoringWork(
                 await grains
                     .GetGrain<IDatasetGrain>(dataset.Name)
                     .GetVersionAsync(dataset.Version, stop)
-                ?? throw new NotFoundException($"There is no dataset version {dataset}.");
+                ?? throw new NotFoundException($"Dataset version {dataset} was not found.");
             // Every attempt joins the same versions at the same time, so that a resumed job does not mix values.
             var rows = RowSource.Of(manifest) with
             {

@@ -24,7 +24,7 @@ internal sealed class RunWatchers(int limit, int buffer)
     {
         if (_channels.Count >= limit)
             throw new OverloadedException(
-                $"The run has {_channels.Count} watchers, the most it may have; watch it later or read it now and then."
+                $"The run has reached its limit of {_channels.Count} watchers; try again later or poll its status."
             );
         var channel = Channel.CreateBounded<TrainingEvent>(
             new BoundedChannelOptions(buffer) { FullMode = BoundedChannelFullMode.DropOldest }

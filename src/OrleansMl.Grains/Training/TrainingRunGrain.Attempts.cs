@@ -33,7 +33,7 @@ internal sealed partial class TrainingRunGrain
                 {
                     Attempt = state.Attempt,
                     Outcome = AttemptOutcome.LeaseLost,
-                    Error = "another lease began",
+                    Error = "superseded by a newer lease",
                 }
             );
             if (state.Phase is not TrainingRunPhase.Queued)
@@ -88,7 +88,7 @@ internal sealed partial class TrainingRunGrain
     {
         if (report.Points.Count > MaxPoints)
             throw new InvalidInputException(
-                $"run '{Id}': expected a report of at most {MaxPoints} points, got {report.Points.Count}; send the rest in another."
+                $"run '{Id}': expected at most {MaxPoints} metric points per report, got {report.Points.Count}; send the rest in another report."
             );
         if (State.Current.Course.Refuse(report.Attempt) is { } directive)
             return directive;
@@ -124,7 +124,7 @@ internal sealed partial class TrainingRunGrain
             return State.Current.Course.Directive;
         if (checkpoint.Step < 1 || checkpoint.Bytes < 1)
             throw new InvalidInputException(
-                $"run '{Id}': expected a checkpoint of a step and bytes of 1 or more, got step {checkpoint.Step}, {checkpoint.Bytes} bytes."
+                $"run '{Id}': a checkpoint's step and size must both be at least 1, got step {checkpoint.Step}, {checkpoint.Bytes} bytes."
             );
         // References first, so that nothing that the state names can be collected; those dropped go last.
         await references.AddAsync(Owner, [checkpoint.Artifact], cancellationToken);
@@ -163,7 +163,7 @@ internal sealed partial class TrainingRunGrain
     {
         if (end.Outcome is AttemptOutcome.Running or AttemptOutcome.Succeeded)
             throw new InvalidInputException(
-                $"run '{Id}': an attempt that ended without a model can't be {end.Outcome}."
+                $"run '{Id}': an attempt that ended without a model can't have the outcome {end.Outcome}."
             );
         var state = State.Current;
         if (

@@ -31,7 +31,7 @@ internal sealed partial class TrainingRunGrain
                 {
                     Attempt = result.Attempt,
                     Outcome = AttemptOutcome.Cancelled,
-                    Error = "cancelled while it ended",
+                    Error = "cancelled just before it completed",
                 },
                 cancellationToken
             );
@@ -113,7 +113,11 @@ internal sealed partial class TrainingRunGrain
         }
         catch (Exception error) when (error is InvalidInputException or ConflictException)
         {
-            await EndAsync(state, WorkPhase.Failed, $"its model was refused: {error.Message}");
+            await EndAsync(
+                state,
+                WorkPhase.Failed,
+                $"the trained model was rejected by the model registry: {error.Message}"
+            );
             return;
         }
         catch (Exception error)

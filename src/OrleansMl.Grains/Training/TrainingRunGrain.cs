@@ -99,7 +99,7 @@ internal sealed partial class TrainingRunGrain(
         {
             if (!RunSpecs.AreSame(there, spec))
                 throw new ConflictException(
-                    $"Run '{Id}' was submitted with another spec; choose another id for another run."
+                    $"Run '{Id}' already exists with a different spec; choose another id for a new run."
                 );
             if (State.Current.Phase is TrainingRunPhase.Queued)
                 await PlaceAsync(cancellationToken);
@@ -404,18 +404,18 @@ internal sealed partial class TrainingRunGrain(
     private void LetWatchersGo() => _watchers.Complete(Moving());
 
     private UnavailableException Moving() =>
-        new($"Run '{this.GetPrimaryKeyString()}' moves to another silo; watch it again.");
+        new($"Run '{this.GetPrimaryKeyString()}' is moving to another silo; watch it again.");
 
     /// <summary>What was asked for, if there is a run and a client that asks may use its model.</summary>
     private TrainingRunSpec SpecForCaller()
     {
         var spec =
             State.Current.Spec
-            ?? throw new NotFoundException($"There is no run '{this.GetPrimaryKeyString()}'.");
+            ?? throw new NotFoundException($"Run '{this.GetPrimaryKeyString()}' was not found.");
         ChangeNotes.RequireModel(spec.Model);
         return spec;
     }
 
     private static NotFoundException NoDataset(TrainingRunSpec spec) =>
-        new($"There is no dataset version {spec.Dataset}; import it first.");
+        new($"Dataset version {spec.Dataset} was not found; import it first.");
 }

@@ -14,7 +14,7 @@ internal static class SlotReports
     {
         if (string.IsNullOrWhiteSpace(report.Silo) || report.Silo.Contains('/'))
             throw new InvalidInputException(
-                $"slots report: expected a silo's name without '/', got '{report.Silo}'."
+                $"slots report: expected a silo name without '/', got '{report.Silo}'."
             );
         var slots = report.Slots.Concat(report.WorkSlots).ToList();
         if (slots.Count > MaxSlots)

@@ -68,7 +68,7 @@ internal sealed class WorkGrain(
         {
             if (Text(there) != Text(spec))
                 throw new ConflictException(
-                    $"Work '{Id}' was submitted with another ask; choose another id for other work."
+                    $"Task '{Id}' already exists with a different spec; choose another id for a new task."
                 );
         }
         else
@@ -196,7 +196,7 @@ internal sealed class WorkGrain(
                 is null
             )
                 throw new ConflictException(
-                    $"Work '{Id}' can't be resumed: the files that it needs went when it ended. Submit it anew."
+                    $"Task '{Id}' can't be resumed: its input files were deleted after it ended. Submit it again."
                 );
         }
         await References.AddAsync(Inputs, inputs, cancellationToken);
@@ -240,7 +240,7 @@ internal sealed class WorkGrain(
     {
         if (!ResourceName.IsValid(Id))
             throw new InvalidInputException(
-                $"'{Id}' is not an id of work: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{Id}' is not a valid task id: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
         WorkKind.Find(kinds, spec.Kind, ChangeNotes.IsClients).Check(spec.Document);
         Require(
@@ -266,7 +266,7 @@ internal sealed class WorkGrain(
         Require(
             spec.KeepFor is null
                 || (spec.KeepFor >= TimeSpan.FromMinutes(1) && spec.KeepFor <= LongestKept),
-            "keep: expected a minute to 3,650 days",
+            "keep: expected 1 minute to 3,650 days",
             spec.KeepFor
         );
 
@@ -281,7 +281,7 @@ internal sealed class WorkGrain(
     {
         if (json is { Length: > MaxJson })
             throw new InvalidInputException(
-                $"work '{Id}': expected a {what} of at most {MaxJson} characters, got {json.Length}; store the rest as a file."
+                $"task '{Id}': expected a {what} of at most {MaxJson} characters, got {json.Length}; store the rest as a file."
             );
     }
 

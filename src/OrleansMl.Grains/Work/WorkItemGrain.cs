@@ -155,7 +155,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         RequireExisting();
         if (State.Course.Phase is not (WorkPhase.Failed or WorkPhase.Cancelled))
             throw new ConflictException(
-                $"{Owner} is {State.Course.Phase}; only what failed or was cancelled can be resumed."
+                $"{Owner} is {State.Course.Phase}; only a failed or cancelled task can be resumed."
             );
         await HoldAsync(cancellationToken);
         await CommitAsync(State, State.Course.Resume());
@@ -176,7 +176,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         {
             if (course.LeaseId == leaseId)
                 return Start(slots);
-            course = course.Close(Lost(course.Attempt, "another lease began"), Limits, Now);
+            course = course.Close(Lost(course.Attempt, "superseded by a newer lease"), Limits, Now);
             if (course.IsEnded)
             {
                 await CommitAsync(State, course);
@@ -384,7 +384,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     private void RequireExisting()
     {
         if (!Exists)
-            throw new NotFoundException($"There is no {_owner} '{Id}'.");
+            throw new NotFoundException(
+                $"{(_owner == "work" ? "Task" : "Job")} '{Id}' was not found."
+            );
         RequireCaller();
     }
 

@@ -38,7 +38,7 @@ internal sealed partial class WorkPoolGrain
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The catalogue could not be searched for runs that wait for the pool; trying again."
+        "The catalogue could not be scanned for queued runs; trying again."
     )]
     private partial void LogReconcileFailed(Exception error);
 

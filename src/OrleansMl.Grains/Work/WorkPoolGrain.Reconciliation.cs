@@ -87,7 +87,7 @@ internal sealed partial class WorkPoolGrain
             {
                 LogRepaired(work, standing.Phase);
                 // Fenced by the attempt's number: should the work have got a new lease meanwhile, this does nothing.
-                await LoseAsync(work, standing.Attempt, "the pool has no lease of it");
+                await LoseAsync(work, standing.Attempt, "the pool has no lease for this attempt");
             }
         }
         catch (Exception error) when (!_stopped.IsCancellationRequested)

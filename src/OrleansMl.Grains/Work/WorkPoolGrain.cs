@@ -92,7 +92,7 @@ internal sealed partial class WorkPoolGrain(
         limit = work.Work.IsRun ? _options.QueueLimit : limit;
         if (!_leasing.Enqueue(work, limit ?? int.MaxValue))
             throw new OverloadedException(
-                $"The queue is full: {_leasing.CountWaiting(work.Work.Type)} like '{work.Work.Id}' wait, the limit is {limit}; submit it again later."
+                $"The queue is full: '{work.Work.Id}' was rejected because {_leasing.CountWaiting(work.Work.Type)} tasks of the same type are waiting (limit: {limit}); submit it again later."
             );
         await SaveAsync();
         Kick();
@@ -262,7 +262,7 @@ internal sealed partial class WorkPoolGrain(
             }
             if (!_leasing.Begin(lease.LeaseId, work, attempt))
             {
-                await LoseAsync(work, attempt, "its lease was lost before it began");
+                await LoseAsync(work, attempt, "the lease was lost before the attempt started");
                 return;
             }
             await SaveAsync();
@@ -296,7 +296,7 @@ internal sealed partial class WorkPoolGrain(
         _leasing.TakeBack(
             lease.LeaseId,
             lease.Work,
-            $"it could not be started on {lease.Slot}: {error.Message}",
+            $"the attempt could not be started on {lease.Slot}: {error.Message}",
             time.GetUtcNow() + _options.StartRetryDelay
         );
         await SaveAsync();

@@ -51,13 +51,13 @@ internal sealed class BatchScheduleGrain(
         var state = State;
         if (!ResourceName.IsValid(Name))
             throw new InvalidInputException(
-                $"'{Name}' is not a schedule's name: expected lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{Name}' is not a valid schedule name: expected lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
         if (state.Spec is { } there && AreSame(there, spec))
             return Snapshot();
         if (expected is { } revision && revision != state.Revision)
             throw new ConflictException(
-                $"Schedule '{Name}' has revision {state.Revision}, not {revision}: look at it again."
+                $"Schedule '{Name}' has revision {state.Revision}, not {revision}: reload it and try again."
             );
         List<string> problems =
         [
@@ -164,7 +164,9 @@ internal sealed class BatchScheduleGrain(
     }
 
     private BatchScheduleState Existing() =>
-        State.Spec is null ? throw new NotFoundException($"There is no schedule '{Name}'.") : State;
+        State.Spec is null
+            ? throw new NotFoundException($"Schedule '{Name}' was not found.")
+            : State;
 
     private BatchScheduleSnapshot Snapshot() =>
         new()
