@@ -59,7 +59,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         ArgumentNullException.ThrowIfNull(job);
         ArgumentNullException.ThrowIfNull(observer);
         if (Interlocked.Exchange(ref s_busy, 1) == 1)
-            throw new ConflictException("This process is at work on another training.");
+            throw new ConflictException("This process is already executing another training run.");
         try
         {
             return TrainAlone(job, observer, rounds, events);

@@ -101,7 +101,7 @@ internal static class Declarations
         if (property.GetCustomAttribute<TextAttribute>() is { } text)
             return new TextRule(text.Expected, text.MaxLength, text.Pattern);
         if (type == typeof(string))
-            return new TextRule("a text", 1_000, null);
+            return new TextRule("a string", 1_000, null);
         var range = property.GetCustomAttribute<RangeAttribute>();
         if (range is null && !type.IsPrimitive)
             return Of(type);

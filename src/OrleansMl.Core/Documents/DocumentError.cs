@@ -32,7 +32,7 @@ public sealed record DocumentError(int Line, int Column, string Path, string Mes
     {
         ArgumentNullException.ThrowIfNull(errors);
         return new(
-            $"The {what} has {(errors.Count == 1 ? "an error" : $"{errors.Count} errors; the first")}: {errors[0]}"
+            $"Invalid {what}{(errors.Count == 1 ? "" : $" ({errors.Count} errors, showing the first)")}: {errors[0]}"
         )
         {
             Details =

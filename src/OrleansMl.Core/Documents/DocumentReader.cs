@@ -33,7 +33,7 @@ internal sealed class DocumentReader
                 1,
                 1,
                 "",
-                $"the document has {bytes:N0} bytes, at most {limits.MaxDocumentBytes:N0} are allowed."
+                $"the document has {bytes:N0} bytes, but at most {limits.MaxDocumentBytes:N0} are allowed."
             );
             return null;
         }
@@ -51,7 +51,7 @@ internal sealed class DocumentReader
         catch (YamlException e)
         {
             var (line, column) = Place(e.Start);
-            reading.Report(line, column, "", $"this is no well-formed YAML: {Tidy(e.Message)}");
+            reading.Report(line, column, "", $"invalid YAML: {Tidy(e.Message)}");
             return null;
         }
         catch (Exception e)
@@ -62,7 +62,7 @@ internal sealed class DocumentReader
                 reader._line,
                 reader._column,
                 "",
-                "this is no well-formed YAML somewhere after this place."
+                "invalid YAML at or after this position."
             );
             return null;
         }
@@ -93,7 +93,7 @@ internal sealed class DocumentReader
                 line,
                 column,
                 "",
-                "a second document begins here; a configuration is one document, so remove the '---' and what follows."
+                "a second YAML document starts here, but only one is allowed; remove the '---' and everything after it."
             );
             return null;
         }
@@ -108,7 +108,7 @@ internal sealed class DocumentReader
             throw new StopReadingException(
                 line,
                 column,
-                $"the nesting is deeper than {_limits.MaxDepth} levels."
+                $"the document exceeds the maximum nesting depth of {_limits.MaxDepth} levels."
             );
         Count(1, line, column);
 
@@ -119,7 +119,7 @@ internal sealed class DocumentReader
             throw new StopReadingException(
                 line,
                 column,
-                $"the tag '{tagged.Tag}' has no meaning here; write the plain value."
+                $"the YAML tag '{tagged.Tag}' is not supported; write the value without it."
             );
 
         DocumentNode node;
@@ -172,7 +172,7 @@ internal sealed class DocumentReader
                     name.Line,
                     name.Column,
                     "",
-                    $"the key '{name.Text}' is there twice, first on line {first.Line}; remove one."
+                    $"duplicate key '{name.Text}' (first defined on line {first.Line}); remove one of them."
                 );
             }
             else
@@ -190,14 +190,14 @@ internal sealed class DocumentReader
             throw new StopReadingException(
                 line,
                 column,
-                $"the alias '*{alias.Value}' refers to no anchor that ends before it."
+                $"the alias '*{alias.Value}' must refer to an anchor that is fully defined earlier in the document."
             );
         Count(node.Size, line, column);
         if (depth + node.Depth > _limits.MaxDepth)
             throw new StopReadingException(
                 line,
                 column,
-                $"with this alias the nesting is deeper than {_limits.MaxDepth} levels."
+                $"expanding this alias exceeds the maximum nesting depth of {_limits.MaxDepth} levels."
             );
         return node;
     }
@@ -209,7 +209,7 @@ internal sealed class DocumentReader
             throw new StopReadingException(
                 line,
                 column,
-                $"the document has more than {_limits.MaxNodes:N0} nodes, with every alias written out."
+                $"the document has more than {_limits.MaxNodes:N0} nodes after its aliases are expanded."
             );
     }
 

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Documents;
 /// <summary>A whole number in a range.</summary>
 internal sealed class IntegerRule(long minimum, long maximum) : ValueRule
 {
-    public override string Expected => $"a whole number from {minimum:#,0} to {maximum:#,0}";
+    public override string Expected => $"an integer from {minimum:#,0} to {maximum:#,0}";
 
     public override object? Read(DocumentNode node, string path, DocumentReading reading)
     {

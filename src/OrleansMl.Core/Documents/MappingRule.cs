@@ -136,7 +136,7 @@ internal sealed class MappingRule : ValueRule
                 reading.Report(
                     name,
                     path,
-                    $"'{key.Alias}' is another spelling of '{key.Name}', and both are given; remove '{key.Alias}'."
+                    $"'{key.Alias}' is an alternative spelling of '{key.Name}', and both are set; remove '{key.Alias}'."
                 );
                 sound = false;
             }
@@ -172,8 +172,8 @@ internal sealed class MappingRule : ValueRule
         string[] others = [.. Words.Where(word => Only(word).Any(key => key.IsCalled(name)))];
         return others.Length == 0 ? $"unknown key '{text}'{hint}"
             : Choice!.Name == TypeKey
-                ? $"'{text}' is a key of type {string.Join(", ", others.Select(word => $"'{word}'"))}, not of this type{hint}"
-            : $"'{text}' belongs to {string.Join(", ", others.Select(word => $"{Choice.Name}: {word}"))}; remove it, or change '{Choice.Name}'.";
+                ? $"the key '{text}' applies only to type {string.Join(", ", others.Select(word => $"'{word}'"))}{hint}"
+            : $"'{text}' applies only to {string.Join(", ", others.Select(word => $"{Choice.Name}: {word}"))}; remove it, or change '{Choice.Name}'.";
     }
 
     private JsonObject SchemaOf(IReadOnlyList<DocumentKey> keys)

@@ -10,7 +10,7 @@ internal sealed partial class MomentRule : ValueRule
     private const string Form =
         "^[0-9]{4}-[0-9]{2}-[0-9]{2}([Tt ][0-9]{2}:[0-9]{2}(:[0-9]{2})?([.][0-9]{1,7})?([Zz]|[+-][0-9]{2}:[0-9]{2})?)?$";
 
-    public override string Expected => "a time such as 2027-03-01T00:00:00Z";
+    public override string Expected => "a timestamp such as 2027-03-01T00:00:00Z";
 
     public override object? Read(DocumentNode node, string path, DocumentReading reading)
     {
@@ -21,7 +21,7 @@ internal sealed partial class MomentRule : ValueRule
         reading.Report(
             node,
             path,
-            $"expected a time that exists, such as 2027-03-01T00:00:00Z, got '{text}'."
+            $"expected a valid timestamp such as 2027-03-01T00:00:00Z, got '{text}'."
         );
         return null;
     }

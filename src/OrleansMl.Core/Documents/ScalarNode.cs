@@ -43,8 +43,8 @@ internal sealed record ScalarNode(int Line, int Column, string Text, bool Quoted
     public bool IsText => Quoted || (!IsNull && Boolean is null && Number is null);
 
     public override string Kind =>
-        IsNull ? "nothing (to get the default, leave the key out)"
-        : Quoted ? $"the text '{Shorten(Text)}'"
+        IsNull ? "an empty value (omit the key to use the default)"
+        : Quoted ? $"the string '{Shorten(Text)}'"
         : $"'{Shorten(Text)}'";
 
     private static string Shorten(string text) =>

@@ -8,5 +8,6 @@ internal sealed record SequenceNode(int Line, int Column, IReadOnlyList<Document
 
     public override int Depth { get; } = 1 + Items.Select(i => i.Depth).DefaultIfEmpty().Max();
 
-    public override string Kind => $"a list of {Items.Count}";
+    public override string Kind =>
+        $"a list of {Items.Count} {(Items.Count == 1 ? "item" : "items")}";
 }

@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Documents;
 /// <summary>A span of time, as <see cref="SpanText"/> has it.</summary>
 internal sealed class SpanRule : ValueRule
 {
-    public override string Expected => "a time such as 90s, 15m, 12h or 7d";
+    public override string Expected => "a duration such as 90s, 15m, 12h or 7d";
 
     public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
         node is ScalarNode { Text: var text } && SpanText.SecondsOf(text) is { } seconds

@@ -61,7 +61,7 @@ public sealed class Leaderboard
                 Math.Abs(trial.Metrics[metric] - done[0].Metrics[metric]) <= error
             );
             return level > 1
-                ? $"The first {level} are within the noise of {State.Folds} folds ({metric} ± {Text(error)})."
+                ? $"The top {level} trials are within one standard error of the best score across {State.Folds} folds ({metric} ± {Text(error)})."
                 : null;
         }
     }
@@ -84,12 +84,12 @@ public sealed class Leaderboard
             new[]
             {
                 State.Chosen.TryGetValue(trial.Number, out var weight)
-                    ? $"counts {weight} of {State.Chosen.Values.Sum()}"
+                    ? $"ensemble weight {weight} of {State.Chosen.Values.Sum()}"
                     : null,
                 State.Metrics.Count > 1
                 && trial.IsDone
                 && TrialRanking.IsUnbeaten(trial, State.Trials, State.Metrics)
-                    ? "unbeaten"
+                    ? "Pareto-optimal"
                     : null,
             }.OfType<string>()
         );

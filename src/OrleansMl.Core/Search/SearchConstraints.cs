@@ -42,9 +42,9 @@ public sealed record SearchConstraints(double? Milliseconds, double? Bytes)
     {
         ArgumentNullException.ThrowIfNull(result);
         if (result.LatencyMilliseconds > Milliseconds)
-            return $"a call takes {result.LatencyMilliseconds:0.###} ms, at most {Milliseconds:0.###} ms are allowed";
+            return $"prediction latency is {result.LatencyMilliseconds:0.###} ms, above the limit of {Milliseconds:0.###} ms";
         return result.Bytes > Bytes
-            ? $"its file has {result.Bytes / 1e6:0.##} MB, at most {Bytes / 1e6:0.##} MB are allowed"
+            ? $"model size is {result.Bytes / 1e6:0.##} MB, above the limit of {Bytes / 1e6:0.##} MB"
             : null;
     }
 }

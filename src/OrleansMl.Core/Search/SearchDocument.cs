@@ -24,7 +24,7 @@ public sealed record SearchDocument
         Unset = "the training configuration's dataset"
     )]
     [Text(
-        "a dataset's name, optionally with a version: churn, churn@3 or churn@latest",
+        "a dataset name, optionally with a version: churn, churn@3 or churn@latest",
         112,
         "^[a-z0-9][a-z0-9._-]{0,99}(@([1-9][0-9]{0,8}|latest))?$"
     )]
@@ -35,7 +35,7 @@ public sealed record SearchDocument
         "The columns to predict, where there is no training configuration.",
         Unset = "the training configuration's outputs"
     )]
-    [Text("a column's name", 200)]
+    [Text("a column name", 200)]
     [Count(1, 16)]
     public IReadOnlyList<string> Targets { get; init; } = [];
 
@@ -129,7 +129,7 @@ public sealed record SearchDocument
         Unset = "none"
     )]
     [Text(
-        "latency_p99 or size, <= and a number with ms or MB",
+        "a constraint such as latency_p99 <= 1ms or size <= 10MB",
         60,
         "^(latency_p99 *<= *[0-9.]+ *ms|size *<= *[0-9.]+ *(kB|MB|GB))$"
     )]

@@ -23,18 +23,18 @@ public static class SearchSubject
             && ((ask.Time ?? ask.Group) is not null || ask.Except.Count + ask.Features.Count > 0)
         )
             throw new InvalidInputException(
-                "search: time, group, except and features apply only without training. In a training configuration, use cross_validation.time, cross_validation.group, input_features.except and features."
+                "search: 'time', 'group', 'except' and 'features' cannot be combined with 'training'. In a training configuration, use cross_validation.time, cross_validation.group, input_features.except and features."
             );
         if (ask.Training is { } space)
             return ask.Dataset is null && ask.Targets.Count == 0
                 ? ConfigOf(space).Dataset.ToString()
                 : throw new InvalidInputException(
-                    "search: the training configuration says what is learnt from and predicted; leave out dataset and targets, or training."
+                    "search: 'dataset' and 'targets' cannot be combined with 'training', which already defines the dataset and outputs; remove either them or 'training'."
                 );
         return ask is { Dataset: { } dataset, Targets.Count: > 0 }
             ? dataset
             : throw new InvalidInputException(
-                "search: expected a training configuration under training, or a dataset and targets, the columns to predict."
+                "search: expected either a training configuration under 'training', or both 'dataset' and 'targets' (the columns to predict)."
             );
     }
 
@@ -54,7 +54,7 @@ public static class SearchSubject
         var known = MetricNames.For([.. config.Outputs.Select(o => (o.Name, o.Type))]);
         foreach (var metric in ask.Optimize.Where(metric => !known.Contains(metric)))
             throw new InvalidInputException(
-                $"search: optimize: '{metric}' is no metric of these outputs{NearestName.Hint(metric, known)}"
+                $"search: optimize: '{metric}' is not a metric of the model's outputs{NearestName.Hint(metric, known)}"
             );
         return new SearchState
         {

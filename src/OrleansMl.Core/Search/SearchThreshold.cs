@@ -24,14 +24,14 @@ internal static class SearchThreshold
     {
         if (search.Training is not null && search is not { Threshold: null, PositiveClass: null })
             throw new InvalidInputException(
-                "search: threshold and positive_class apply only without training. In a training configuration, set them on the output."
+                "search: 'threshold' and 'positive_class' cannot be combined with 'training'. In a training configuration, set them on the output."
             );
         if (
             search.Threshold is not null
             && model.Heads.All(head => head is { Threshold: null, ThresholdGoal: null })
         )
             throw new InvalidInputException(
-                $"search: threshold: expected a target with two classes, which '{model.Heads[0].Column}' is not; remove the threshold."
+                $"search: threshold: the target '{model.Heads[0].Column}' does not have exactly two classes; remove the threshold."
             );
         if (search.PositiveClass is not null && model.Heads.All(head => head.PositiveClass is null))
             throw new InvalidInputException(

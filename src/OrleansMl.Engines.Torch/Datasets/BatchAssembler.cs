@@ -145,7 +145,9 @@ internal sealed class BatchAssembler : IDisposable
                 TargetColumn.Binary binary => binary.Flags[rows[i]][0],
                 TargetColumn.Number number => (number.Values[rows[i]][0] - head.TargetShift)
                     / head.TargetScale,
-                _ => throw new NotSupportedException($"{target.GetType().Name} has no tensor."),
+                _ => throw new NotSupportedException(
+                    $"{target.GetType().Name} cannot be converted to a tensor."
+                ),
             };
         }
     }
@@ -184,6 +186,8 @@ internal sealed class BatchAssembler : IDisposable
             ),
             FeatureColumn.Category => torch.empty(rows, dtype: torch.ScalarType.Int64),
             FeatureColumn.Dense dense => torch.empty(rows, dense.Values.Width),
-            _ => throw new NotSupportedException($"{column.GetType().Name} has no tensor."),
+            _ => throw new NotSupportedException(
+                $"{column.GetType().Name} cannot be converted to a tensor."
+            ),
         };
 }

@@ -25,7 +25,7 @@ internal sealed class HoldoutCopies(TrainingPlan plan)
             ? []
             :
             [
-                $"Left out of training because their inputs duplicate a held-out row: {Removed:N0} rows. To train on them, remove the duplicates, or import the dataset with --group COLUMN so that they stay in one split.",
+                $"{Removed:N0} rows were excluded from training because their inputs duplicate a held-out row. To train on them, remove the duplicates, or import the dataset with --group COLUMN so that they stay in one split.",
             ];
 
     /// <summary>Rewords the warning on overlapping splits if the copies were removed, because the scores are then not inflated.</summary>

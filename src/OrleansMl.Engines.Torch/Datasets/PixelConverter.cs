@@ -60,7 +60,7 @@ internal sealed class PixelConverter
     {
         if (destination.Length < pixels.Length)
             throw new ArgumentException(
-                $"{pixels.Length} pixels don't fit {destination.Length} floats.",
+                $"{pixels.Length} pixels do not match a destination of {destination.Length} floats.",
                 nameof(destination)
             );
         ref var from = ref MemoryMarshal.GetReference(pixels);

@@ -70,7 +70,7 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows)
                 ];
             default:
                 throw new NotSupportedException(
-                    $"{input.Transform.GetType().Name} has no raw form."
+                    $"Raw inputs cannot be recorded for {input.Transform.GetType().Name}."
                 );
         }
     }

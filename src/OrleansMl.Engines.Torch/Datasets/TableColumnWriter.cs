@@ -95,7 +95,7 @@ internal static class TableColumnWriter
         return float.IsFinite(value)
             ? value
             : throw new InvalidInputException(
-                $"Column '{head.Column}' is to be predicted and has {(float.IsNaN(value) ? "no value" : "an infinite value")} in row {place} of the dataset. Import it without such rows."
+                $"The target column '{head.Column}' has {(float.IsNaN(value) ? "a missing value" : "an infinite value")} in row {place} of the dataset. Import the dataset without such rows."
             );
     }
 

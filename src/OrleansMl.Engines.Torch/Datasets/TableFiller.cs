@@ -84,7 +84,7 @@ internal sealed class TableFiller
     {
         var split = batch.Splits[row];
         if (split >= _counted.Count || _seen[split] >= _counted[split])
-            throw Mismatch($"a row of split {split} past those that its statistics count");
+            throw Mismatch($"more rows in split {split} than the dataset statistics record");
         _seen[split]++;
         _place++;
         for (var i = 0; i < _heads.Count; i++)
@@ -129,7 +129,7 @@ internal sealed class TableFiller
         {
             if (_counted[i] != _seen[i])
                 throw Mismatch(
-                    $"{_seen[i]} rows in split {_tables[i].Split}, its statistics count {_counted[i]}"
+                    $"{_seen[i]} rows in split {_tables[i].Split}, but the dataset statistics record {_counted[i]}"
                 );
         }
         return
@@ -227,7 +227,7 @@ internal sealed class TableFiller
                 var label = CategoryText.Of(_heads[head].Source, column, row) ?? "";
                 if (!_classes[head].TryGetValue(label, out var number))
                     throw new InvalidInputException(
-                        $"Column '{_heads[head].Column}' of {_dataset} has the label '{label}' in row {_place}, which its statistics don't list. Import the dataset anew."
+                        $"Column '{_heads[head].Column}' of {_dataset} has the label '{label}' in row {_place}, which is not in the dataset statistics. Import the dataset again."
                     );
                 category.Classes[index][0] = number;
                 break;
@@ -249,6 +249,6 @@ internal sealed class TableFiller
 
     private InvalidInputException Mismatch(string what) =>
         new(
-            $"The shards of {_dataset} hold {what}. They aren't the files that the manifest describes; import the dataset anew."
+            $"The shards of {_dataset} contain {what}. The files do not match the manifest; import the dataset again."
         );
 }

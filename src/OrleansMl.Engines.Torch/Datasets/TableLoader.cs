@@ -85,8 +85,8 @@ internal sealed class TableLoader(IDatasetReader reader, long memoryLimit)
         if (filled[0].Rows == 0)
             throw new InvalidInputException(
                 choice is { New: 0 }
-                    ? $"None of the rows that {dataset.Id} gained is a training row; append more of them, or leave out rows: new."
-                    : $"No training row of {dataset.Id} has a value of every output: {string.Join(", ", plan.Heads.Select(head => $"'{head.Column}'"))}."
+                    ? $"None of the rows added to {dataset.Id} is in the training split; append more rows, or remove 'rows: new'."
+                    : $"No training row of {dataset.Id} has a value for every output: {string.Join(", ", plan.Heads.Select(head => $"'{head.Column}'"))}."
             );
         var replayed = continuation?.Replay > 0 && filled[3].Rows > 0;
         return new TrainingTables(
@@ -154,7 +154,7 @@ internal sealed class TableLoader(IDatasetReader reader, long memoryLimit)
         var bytes = rowBytes * rows.Sum();
         if (bytes > memoryLimit)
             throw new InvalidInputException(
-                $"Training keeps the dataset in memory: {dataset.Id}'s {rows.Sum():N0} rows take {bytes:N0} bytes with this configuration's columns, and at most {memoryLimit:N0} are allowed here. Use fewer columns, smaller images or fewer rows, or a silo with more memory."
+                $"Training keeps the dataset in memory: the {rows.Sum():N0} rows of {dataset.Id} need {bytes:N0} bytes with this configuration's columns, but the limit on this silo is {memoryLimit:N0} bytes. Use fewer columns, smaller images or fewer rows, or a silo with more memory."
             );
         if (rows.Max() > int.MaxValue)
             throw new InvalidInputException(

@@ -38,7 +38,7 @@ internal sealed class GraphWriter(GraphProto graph)
     {
         if (!BitConverter.IsLittleEndian)
             throw new PlatformNotSupportedException(
-                "ONNX raw data is little-endian; so must this machine be."
+                "ONNX export requires a little-endian machine."
             );
         var tensor = NewTensor(name, shape, DataType.Float);
         tensor.RawData = ByteString.CopyFrom(MemoryMarshal.AsBytes(values));

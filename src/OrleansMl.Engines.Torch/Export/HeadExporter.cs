@@ -42,7 +42,9 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
                 graph.Node("Identity", [x], output: head.Name);
                 break;
             default:
-                throw new NotSupportedException($"A head of type {head.Type} has no ONNX form.");
+                throw new NotSupportedException(
+                    $"A head of type {head.Type} cannot be exported to ONNX."
+                );
         }
     }
 

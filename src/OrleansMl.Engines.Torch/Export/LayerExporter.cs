@@ -82,7 +82,9 @@ internal sealed class LayerExporter(GraphWriter graph, Func<string, NamedParamet
                 [x, graph.Integers(oneHot.Count), graph.Floats([2], 0, 1)],
                 [Integer("axis", -1)]
             ),
-            _ => throw new NotSupportedException($"{layer.GetType().Name} has no ONNX form."),
+            _ => throw new NotSupportedException(
+                $"{layer.GetType().Name} cannot be exported to ONNX."
+            ),
         };
 
     private string Write(ActivationKind kind, string x) =>
@@ -93,7 +95,9 @@ internal sealed class LayerExporter(GraphWriter graph, Func<string, NamedParamet
             ActivationKind.Sigmoid => graph.Node("Sigmoid", [x]),
             ActivationKind.Silu => graph.Node("Mul", [x, graph.Node("Sigmoid", [x])]),
             ActivationKind.Gelu => Gelu(x),
-            _ => throw new NotSupportedException($"The activation {kind} has no ONNX form."),
+            _ => throw new NotSupportedException(
+                $"The activation {kind} cannot be exported to ONNX."
+            ),
         };
 
     /// <summary>x · ½ · (1 + erf(x / √2)): the operator Gelu itself came with opset 20.</summary>

@@ -146,7 +146,7 @@ internal static class OnnxExporter
                     {
                         Name = name,
                     }
-                    : throw new KeyNotFoundException($"No parameter '{name}'.")
+                    : throw new KeyNotFoundException($"Parameter '{name}' was not found.")
         );
 
         var encoded = plan
@@ -204,6 +204,8 @@ internal static class OnnxExporter
             "INT64" => DataType.Int64,
             "BOOL" => DataType.Bool,
             "BYTES" => DataType.String,
-            _ => throw new NotSupportedException($"The exporter writes no tensors of {datatype}."),
+            _ => throw new NotSupportedException(
+                $"The exporter does not support tensors of type {datatype}."
+            ),
         };
 }

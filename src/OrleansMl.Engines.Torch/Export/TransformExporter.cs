@@ -40,7 +40,9 @@ internal sealed class TransformExporter(GraphWriter graph)
                 graph.Floats([1, vector.Length], [.. vector.Shift]),
                 graph.Floats([1, vector.Length], [.. vector.Scale])
             ),
-            _ => throw new NotSupportedException($"{transform.GetType().Name} has no ONNX form."),
+            _ => throw new NotSupportedException(
+                $"{transform.GetType().Name} cannot be exported to ONNX."
+            ),
         };
 
     private string Image(ImageTransform image, string x)

@@ -53,7 +53,7 @@ internal sealed record FitCheckpoint
             && checkpoint.Fingerprint == fingerprint
             ? (checkpoint, file)
             : throw new InvalidInputException(
-                $"The checkpoint {Path.GetFileName(path)} belongs to another configuration, dataset version or release. Start the run anew."
+                $"The checkpoint {Path.GetFileName(path)} belongs to another configuration, dataset version or release. Start a new training run."
             );
     }
 

@@ -50,7 +50,7 @@ internal sealed class FoldPlan
     {
         if (table.Rows < 2 * config.Folds)
             throw new InvalidInputException(
-                $"cross_validation: {table.Rows:N0} rows are too few for {config.Folds} folds; expected two or more a fold."
+                $"cross_validation: {table.Rows:N0} rows are too few for {config.Folds} folds; expected at least two rows per fold."
             );
 
         var order = Shuffled(table.Rows, seed);
@@ -91,8 +91,8 @@ internal sealed class FoldPlan
         if (config.Time is not null)
             notes.Add(
                 config.Group is null
-                    ? $"Cross-validated by time: each fold is later in '{config.Time}' than the rows its model was trained on."
-                    : $"Cross-validated by time and group: each fold holds values of '{config.Group}' that first appear no earlier in '{config.Time}' than those its model was trained on."
+                    ? $"Cross-validated by time: each fold is scored by a model trained on rows with an earlier '{config.Time}'."
+                    : $"Cross-validated by time and group: rows are grouped by '{config.Group}', and the groups are ordered by their first '{config.Time}', so each fold is scored by a model trained on groups that started no later."
             );
         else if (config.Group is not null)
             notes.Add(
@@ -102,7 +102,7 @@ internal sealed class FoldPlan
         var missing = Enumerable.Range(0, table.Rows).Count(row => LacksKey(table, row));
         if (missing > 0)
             notes.Add(
-                $"Rows without '{config.Time ?? config.Group}' are training rows in every fold: {missing:N0}."
+                $"Rows with a missing '{config.Time ?? config.Group}' ({missing:N0}) are used for training in every fold."
             );
         return notes;
     }

@@ -116,7 +116,9 @@ internal sealed class LayerCompiler(NetworkParameters parameters)
                 var shortcut = Compile(ParameterNames.Shortcut(name), residual.Shortcut);
                 return (x, training) => body(x, training) + shortcut(x, training);
             default:
-                throw new NotSupportedException($"{layer.GetType().Name} has no module.");
+                throw new NotSupportedException(
+                    $"The layer type {layer.GetType().Name} is not supported."
+                );
         }
     }
 

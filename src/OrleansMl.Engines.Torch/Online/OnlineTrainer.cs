@@ -101,19 +101,19 @@ internal sealed class OnlineTrainer : TrainingAttempt
     public override IReadOnlyList<string> Notes =>
         [
             Judged == _learnt
-                ? $"Learnt from {_learnt:N0} events of {_config.Topic}."
-                : $"Learnt from {Judged:N0} of {_learnt:N0} events of {_config.Topic}; the others have no {Labels} that the model knows.",
+                ? $"Trained on {_learnt:N0} events from {_config.Topic}."
+                : $"Trained on {Judged:N0} of {_learnt:N0} events from {_config.Topic}; the others have a missing or unknown value for {Labels}.",
             .. _gone == 0
                 ? []
                 : (string[])
                     [
-                        $"{_gone:N0} events were never learnt from: {_config.Topic} had deleted them before the model came to them. Have it keep events longer.",
+                        $"{_gone:N0} events were skipped because topic {_config.Topic} deleted them before training reached them. Increase the topic's retention.",
                     ],
             .. _unread == 0
                 ? []
                 : (string[])
                     [
-                        $"{_unread:N0} values of events could not be read and count as missing; the first: {_firstUnread}.",
+                        $"{_unread:N0} event values could not be parsed and were treated as missing; the first was: {_firstUnread}.",
                     ],
         ];
 
@@ -134,7 +134,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     {
         if (Judged == 0)
             throw new InvalidInputException(
-                $"Nothing could be learnt from the first {_learnt:N0} events of {_config.Topic}: none has {Labels} that the model knows. They must be JSON objects with the columns of {_job.Dataset.Id}."
+                $"None of the first {_learnt:N0} events from {_config.Topic} could be used for training: all have a missing or unknown value for {Labels}. Events must be JSON objects with the columns of {_job.Dataset.Id}."
             );
         files.Write(Network, _tables, Device);
     }

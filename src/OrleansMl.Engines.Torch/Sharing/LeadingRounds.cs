@@ -113,7 +113,7 @@ internal sealed class LeadingRounds
                 )
             )
                 throw new InvalidInputException(
-                    $"The training has diverged: round {_round} changed a weight by more than {FixedPointScale.UsualValue}. Lower trainer.optimizer.learning_rate or workers.steps."
+                    $"Training has diverged: round {_round} changed a weight by more than {FixedPointScale.UsualValue}. Lower trainer.optimizer.learning_rate or workers.steps."
                 );
             sum.Add(0, change, learnt / _mostExamples, _bits);
             updates++;

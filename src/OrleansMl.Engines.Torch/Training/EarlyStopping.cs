@@ -32,7 +32,7 @@ internal sealed class EarlyStopping(EarlyStoppingConfig config)
     {
         if (!metrics.TryGetValue(config.Metric, out var value))
             throw new InvalidInputException(
-                $"trainer.early_stopping.metric is '{config.Metric}', and the validation rows give only {string.Join(", ", metrics.Keys)}. Choose one of these."
+                $"trainer.early_stopping.metric is '{config.Metric}', but the available validation metrics are {string.Join(", ", metrics.Keys)}. Choose one of these."
             );
         if (!IsBetter(value))
         {

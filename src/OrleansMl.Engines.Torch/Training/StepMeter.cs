@@ -128,7 +128,7 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads, torch.Device devi
     {
         if (!float.IsFinite(loss))
             throw new InvalidInputException(
-                $"The loss of step {step} is {loss}: training has diverged, and another try would too. Lower trainer.optimizer.learning_rate, set trainer.clip_norm (1 is usual), add warm-up steps, or look for extreme values in the numbers that are predicted."
+                $"The loss at step {step} is {loss}: training has diverged, and a retry would diverge too. Lower trainer.optimizer.learning_rate, set trainer.clip_norm (1 is typical), add warm-up steps, or check the target for extreme values."
             );
         Interval.Loss += (double)loss * rows;
         Interval.Rows += rows;

@@ -168,7 +168,7 @@ internal sealed class Trainer : TrainingAttempt
         _workers is { Count: var wanted } && _part.Of < wanted
             ?
             [
-                $"Trained by {_part.Of} of {wanted} workers: no more slots were free when it began.",
+                $"Trained with {_part.Of} of the {wanted} requested workers, because no more slots were free when training started.",
                 .. base.Notes,
             ]
             : base.Notes;

@@ -76,11 +76,11 @@ internal sealed record TrainingCheckpoint
         var header = ReadHeader(file, path);
         if (header.Format != CheckpointHeader.CurrentFormat)
             throw new InvalidInputException(
-                $"The checkpoint {Path.GetFileName(path)} has format {header.Format}, this version reads {CheckpointHeader.CurrentFormat}. Start the run anew."
+                $"The checkpoint {Path.GetFileName(path)} has format {header.Format}, but this release reads format {CheckpointHeader.CurrentFormat}. Start a new training run."
             );
         if (header.Fingerprint != fingerprint)
             throw new InvalidInputException(
-                $"The checkpoint {Path.GetFileName(path)} belongs to another configuration or dataset version. Start the run anew."
+                $"The checkpoint {Path.GetFileName(path)} belongs to another configuration or dataset version. Start a new training run."
             );
         var specs = ParameterNames.Of(plan);
         var trained = specs.Where(spec => spec.Trained).ToList();
@@ -113,7 +113,7 @@ internal sealed record TrainingCheckpoint
                 error
             );
         }
-        throw new InvalidDataException($"{Path.GetFileName(path)} is no checkpoint.");
+        throw new InvalidDataException($"{Path.GetFileName(path)} is not a checkpoint file.");
     }
 
     private static string Prefix(string slot) => $"optimizer.{slot}.";

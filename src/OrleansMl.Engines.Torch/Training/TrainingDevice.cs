@@ -24,7 +24,7 @@ internal static class TrainingDevice
             return torch.CPU;
         if (kind != "cuda" || !torch.cuda.is_available() || index >= torch.cuda.device_count())
             throw new InvalidInputException(
-                $"The device '{name}' isn't here: {(torch.cuda.is_available() ? $"there are {torch.cuda.device_count()} CUDA devices" : "no CUDA device is usable")}. A build with -p:Accelerator=cuda on a machine with an NVIDIA driver has them."
+                $"The device '{name}' is not available: {(torch.cuda.is_available() ? $"there are {torch.cuda.device_count()} CUDA devices" : "no CUDA device is usable")}. CUDA requires a build with -p:Accelerator=cuda and a machine with an NVIDIA driver."
             );
         return torch.device(DeviceType.CUDA, index);
     }

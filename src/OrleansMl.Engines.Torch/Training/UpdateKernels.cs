@@ -145,7 +145,7 @@ internal static class UpdateKernels
         {
             if (length != expected)
                 throw new ArgumentException(
-                    $"{expected} weights, and {length} values for them.",
+                    $"Expected {expected} values (one per weight), got {length}.",
                     nameof(lengths)
                 );
         }

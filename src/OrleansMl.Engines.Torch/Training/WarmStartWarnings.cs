@@ -49,7 +49,7 @@ internal static class WarmStartWarnings
         }
 
         return regressions.Select(worse =>
-            $"Warning: the model predicts '{worse.Output}' worse than its start version {continuation.Start.Version} on the {rows} ({worse.Figures}). {Advice(plan, continuation)}"
+            $"Warning: the model predicts '{worse.Output}' worse than the start_from version {continuation.Start.Version} on the {rows} ({worse.Figures}). {Advice(plan, continuation)}"
         );
     }
 
@@ -99,7 +99,7 @@ internal static class WarmStartWarnings
                 {
                     yield return (
                         head.Name,
-                        $"{prefix}{metric} {score:0.####} against {other:0.####}"
+                        $"{prefix}{metric} {score:0.####} versus {other:0.####}"
                     );
                     break;
                 }

@@ -41,7 +41,7 @@ internal static partial class WorkerProcessControl
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            System.Console.Error.WriteLine($"{path} could not be raised: {e.Message}");
+            System.Console.Error.WriteLine($"Could not raise the value in {path}: {e.Message}");
         }
     }
 

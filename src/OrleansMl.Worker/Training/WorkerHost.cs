@@ -46,7 +46,7 @@ internal sealed class WorkerHost(
                 return Refuse("expected the silo's hello as the first message");
             if (hello.Version != WorkerProtocol.Version)
                 return Refuse(
-                    $"this worker speaks protocol version {WorkerProtocol.Version}, its silo {hello.Version}: install both from the same release"
+                    $"this worker uses protocol version {WorkerProtocol.Version}, but its silo uses version {hello.Version}; install both from the same release"
                 );
             if (channel.Receive() is not StartTraining start)
                 return Refuse("expected a job after the silo's hello");
@@ -64,7 +64,7 @@ internal sealed class WorkerHost(
         }
         catch (Exception e) when (e is SocketException or IOException or ObjectDisposedException)
         {
-            System.Console.Error.WriteLine($"The silo is gone: {e.Message}");
+            System.Console.Error.WriteLine($"Lost the connection to the silo: {e.Message}");
             return WorkerProtocol.ExitOrphaned;
         }
     }

@@ -27,7 +27,7 @@ internal sealed class ExpressionParser
         if (text.Length > MaxLength)
             throw new ExpressionException(
                 MaxLength,
-                $"a {language.What} has at most {MaxLength} characters, got {text.Length}."
+                $"a {language.What} can have at most {MaxLength} characters, got {text.Length}."
             );
         var parser = new ExpressionParser(text, language);
         var root = parser.ParseOr();
@@ -150,7 +150,7 @@ internal sealed class ExpressionParser
             ? Node(ExpressionKind.Call, start, start, name, [.. arguments])
             : throw new ExpressionException(
                 start,
-                $"there is no function '{name}'; expected one of {string.Join(", ", _language.Functions)}."
+                $"unknown function '{name}'; expected one of {string.Join(", ", _language.Functions)}."
             );
     }
 

@@ -42,7 +42,10 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
     public void Enter()
     {
         if (++_depth > maxDepth)
-            throw new ExpressionException(Position, $"a {what} nests at most {maxDepth} deep.");
+            throw new ExpressionException(
+                Position,
+                $"a {what} can be nested at most {maxDepth} levels deep."
+            );
     }
 
     /// <summary>One less deep.</summary>
@@ -154,7 +157,7 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
         if (Peek is not null)
             throw new ExpressionException(
                 Position,
-                $"expected 'and', 'or' or the end, got {Next}."
+                $"expected 'and', 'or' or the end of the expression, got {Next}."
             );
     }
 

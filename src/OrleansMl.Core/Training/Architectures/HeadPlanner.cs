@@ -87,7 +87,7 @@ internal static class HeadPlanner
         if (column.Splits.Any(s => s.ValuesTruncated))
             return column.Refuse<HeadPlan>(
                 "column",
-                $"'{column.Name}' has more distinct values than the dataset's statistics hold ({column.Train.Values.Count:N0}), too many to be classes; is it a number?"
+                $"'{column.Name}' has too many distinct values to be used as classes (more than the {column.Train.Values.Count:N0} that dataset statistics record); if it is numeric, use type: number."
             );
         var classes = Classes(column, then);
         if (head.IsOrdered && !TryOrder(classes, output, column))
@@ -95,12 +95,12 @@ internal static class HeadPlanner
         if (column.TrainCounts.Count < 2)
             return column.Refuse<HeadPlan>(
                 "column",
-                $"'{column.Name}' has the single value '{column.TrainCounts.Keys.FirstOrDefault()}' in all training rows; a classifier needs two or more classes."
+                $"'{column.Name}' has the same value '{column.TrainCounts.Keys.FirstOrDefault()}' in all training rows; a classifier needs two or more classes."
             );
         if (classes.Count > MaxClasses)
             return column.Refuse<HeadPlan>(
                 "column",
-                $"'{column.Name}' has {classes.Count:N0} classes, at most {MaxClasses:N0} are allowed; is it a number?"
+                $"'{column.Name}' has {classes.Count:N0} classes, but at most {MaxClasses:N0} are allowed; if it is numeric, use type: number."
             );
         return head with
         {
@@ -149,12 +149,12 @@ internal static class HeadPlanner
             return column.Kind is ColumnKind.Integer
                 || column.Refuse<bool>(
                     "type",
-                    $"the labels of '{column.Name}' have no order of their own: list them from the least to the most under order ({string.Join(", ", classes.Take(5).Select(label => $"'{label}'"))}{(classes.Count > 5 ? ", …" : "")})."
+                    $"the labels of '{column.Name}' have no natural order; list them from lowest to highest under 'order' ({string.Join(", ", classes.Take(5).Select(label => $"'{label}'"))}{(classes.Count > 5 ? ", …" : "")})."
                 );
         if (classes.Find(label => !order.Contains(label)) is { } missing)
             return column.Refuse<bool>(
                 "order",
-                $"'{column.Name}' has the label '{missing}', too{NearestName.Hint(missing, order)}"
+                $"the label '{missing}' occurs in '{column.Name}' but is not listed in 'order'{NearestName.Hint(missing, order)}"
             );
         classes.Sort((a, b) => order.IndexOf(a).CompareTo(order.IndexOf(b)));
         return true;
@@ -167,7 +167,7 @@ internal static class HeadPlanner
         if (counts.False == 0 || counts.True == 0)
             return column.Refuse<HeadPlan>(
                 "column",
-                $"'{column.Name}' is {(counts.True > 0 ? "true" : "false")} in all training rows; there is nothing to tell apart."
+                $"'{column.Name}' is {(counts.True > 0 ? "true" : "false")} in all training rows; a classifier needs examples of both classes."
             );
         return head with
         {
@@ -204,7 +204,7 @@ internal static class HeadPlanner
         if (!float.IsFinite((float)scaling.Shift))
             return column.Refuse<HeadPlan>(
                 "column",
-                $"'{column.Name}' has values that 32-bit floats can't hold; scale it before the import."
+                $"'{column.Name}' has values outside the range of 32-bit floats; rescale the column before importing it."
             );
         var offset = TargetPrecision.NeedsDouble(column.Train) ? column.Train.Mean : null;
         return head with
@@ -248,7 +248,7 @@ internal static class HeadPlanner
             column.Reading.ReportKey(
                 column.Path + ".loss",
                 "class_weights",
-                "every class has the weight 0: nothing would be learned."
+                "all class weights are 0, so the model cannot be trained; set at least one above 0."
             );
         }
         return weights;

@@ -148,7 +148,7 @@ internal static class InputPlanner
             return column.Reading.Refuse<CategoryTransform>(
                 column.Path + ".preprocessing",
                 "min_count",
-                $"no value of '{column.Name}' occurs in {vocabulary.MinCount:N0} training rows; every row would count as unknown."
+                $"no value of '{column.Name}' occurs in at least {vocabulary.MinCount:N0} training rows, so every value would be treated as unknown."
             );
         // That a value is missing may tell as much as a value. Networks keep the form that they always had, in which it
         // shares the place of unknown ones: their weights are resumed and federated.
@@ -184,7 +184,7 @@ internal static class InputPlanner
             : column.Reading.Refuse<TagsTransform>(
                 column.Path + ".preprocessing",
                 "min_count",
-                $"no tag of '{column.Name}' occurs in {ask.MinCount:N0} training rows, with '{separator}' between tags; every row would be the same."
+                $"no tag of '{column.Name}' occurs in at least {ask.MinCount:N0} training rows (using the separator '{separator}'), so every row would have the same encoding."
             );
     }
 
@@ -206,7 +206,7 @@ internal static class InputPlanner
         if (column.Column.Shape is not [> 0 and var height, > 0 and var width, 1 or 3])
             return column.Refuse<ImageTransform>(
                 "column",
-                $"'{column.Name}' holds images of {string.Join('×', column.Column.Shape)}; expected height × width × 1 or 3 channels."
+                $"'{column.Name}' contains images of shape {string.Join('×', column.Column.Shape)}; expected height × width × 1 or 3 channels."
             );
         if (!CheckMissing(input, column))
             return null;
@@ -226,7 +226,7 @@ internal static class InputPlanner
         if (column.Column.Shape is not [> 0 and var length])
             return column.Refuse<VectorTransform>(
                 "column",
-                $"'{column.Name}' has the shape [{string.Join(", ", column.Column.Shape)}]; expected one length of 1 or more."
+                $"'{column.Name}' has the shape [{string.Join(", ", column.Column.Shape)}]; expected a one-dimensional vector with at least 1 element."
             );
         var scaling = Scaling.Of(column.Train, input.Preprocessing.Scaling);
         if (!CheckFinite(scaling, column) || !CheckMissing(input, column))
@@ -253,7 +253,7 @@ internal static class InputPlanner
         return column.Reading.Refuse<bool>(
             canFill ? column.Path + ".preprocessing" : column.Path,
             canFill ? "missing" : "column",
-            $"'{column.Name}' lacks a value in {column.Missing:N0} rows; {(canFill ? "choose what stands in for it, or " : "")}import the dataset without them."
+            $"'{column.Name}' has missing values in {column.Missing:N0} rows; {(canFill ? "choose an imputation strategy, or " : "")}import the dataset without those rows."
         );
     }
 }

@@ -64,7 +64,7 @@ internal sealed class LayerStack
                 _reading.ReportKey(
                     _path,
                     "pool_size",
-                    $"the image is {Rows}×{Columns} before pooling {_layers.OfType<MaxPool2dLayer>().Count() + 1} and can't be pooled by {size}; use fewer channels, a larger pool_every or pooling: none."
+                    $"the image is {Rows}×{Columns} before pooling layer {_layers.OfType<MaxPool2dLayer>().Count() + 1} and can't be pooled by {size}; use fewer entries in channels, a larger pool_every or pooling: none."
                 );
             }
             _tooLarge = true;
@@ -145,7 +145,7 @@ internal sealed class LayerStack
             line,
             column,
             _path,
-            $"a layer gives {outputs:N0} numbers for one example, at most {_reading.Network.MaxLayerOutputs:N0} are allowed."
+            $"a layer outputs {outputs:N0} values per example, but at most {_reading.Network.MaxLayerOutputs:N0} are allowed."
         );
     }
 }

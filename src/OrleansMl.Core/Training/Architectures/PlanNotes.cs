@@ -18,14 +18,14 @@ internal static class PlanNotes
             var missing = columns.Peek(output.Column)?.Missing ?? 0;
             if (missing > 0)
                 notes.Add(
-                    $"{missing:N0} of {columns.Rows:N0} rows have no '{output.Column}' and were left out{(output.Type is FeatureType.Tags ? "; [] is a list without tags" : "")}."
+                    $"{missing:N0} of {columns.Rows:N0} rows have a missing value in '{output.Column}' and were excluded{(output.Type is FeatureType.Tags ? "; use [] for a row with no tags" : "")}."
                 );
             if (
                 output.Type is FeatureType.Tags
                 && columns.Peek(output.Column) is { Train.ValuesTruncated: true }
             )
                 notes.Add(
-                    $"'{output.Column}' has more different lists than the dataset's statistics hold; tags are learnt that the most frequent of them have."
+                    $"'{output.Column}' has too many distinct tag lists for the dataset statistics, so the tag vocabulary was built from the most frequent lists."
                 );
         }
         var constant = config
@@ -38,7 +38,7 @@ internal static class PlanNotes
             .ToList();
         if (constant.Count > 0)
             notes.Add(
-                $"{Join(constant)} never {(constant.Count == 1 ? "varies" : "vary")} in the training rows and {(constant.Count == 1 ? "has" : "have")} no say in predictions."
+                $"{Join(constant)} never {(constant.Count == 1 ? "varies" : "vary")} in the training rows and {(constant.Count == 1 ? "has" : "have")} no effect on predictions."
             );
         foreach (
             var input in config.Inputs.Where(input =>
@@ -47,7 +47,7 @@ internal static class PlanNotes
             )
         )
             notes.Add(
-                $"'{input.Column}' holds dates, and as a category each of them is a value of its own, of which new dates know nothing; use type: date."
+                $"'{input.Column}' contains dates but is used as a category, so the model cannot generalize to new dates; use type: date."
             );
         return notes;
     }

@@ -132,7 +132,7 @@ public static class PlanSignature
             BinaryTransform => Tensor(input.Name, "BOOL", -1, 1),
             VectorTransform vector => Tensor(input.Name, "FP32", -1, vector.Length),
             _ => throw new NotSupportedException(
-                $"{input.Transform.GetType().Name} has no signature."
+                $"{input.Transform.GetType().Name} is not supported in a model signature."
             ),
         };
 
@@ -155,7 +155,7 @@ public static class PlanSignature
             ],
             FeatureType.Representation => [Tensor(head.Name, "FP32", -1, width)],
             _ => throw new NotSupportedException(
-                $"An output of type {head.Type} has no signature."
+                $"An output of type {head.Type} is not supported in a model signature."
             ),
         };
 

@@ -45,7 +45,7 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
             return reading.Refuse<PlannedColumn>(
                 path,
                 "column",
-                $"{Dataset} has no statistics of the column '{column}' over its training rows; import it again."
+                $"{Dataset} has no training statistics for the column '{column}'; import the dataset again."
             );
         var planned = new PlannedColumn(found, train, [.. statistics.Values])
         {
@@ -56,13 +56,13 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
             return reading.Refuse<PlannedColumn>(
                 path,
                 "type",
-                $"type {Word(type)} needs a column of {string.Join(" or ", Kinds(type).Select(Describe))}, and '{column}' holds {Describe(found.Kind)}; {Advice(found.Kind)}."
+                $"type {Word(type)} requires a column of {string.Join(" or ", Kinds(type).Select(Describe))}, but '{column}' contains {Describe(found.Kind)}; {Advice(found.Kind)}."
             );
         if (train.Count == 0)
             return reading.Refuse<PlannedColumn>(
                 path,
                 "column",
-                $"'{column}' has no value in any of the {TrainRows:N0} training rows; remove the feature."
+                $"'{column}' is missing in all {TrainRows:N0} training rows; remove the feature."
             );
         _found[column] = planned;
         return planned;
@@ -97,8 +97,8 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
         kind switch
         {
             ColumnKind.Number => "numbers",
-            ColumnKind.Integer => "whole numbers",
-            ColumnKind.Boolean => "true and false",
+            ColumnKind.Integer => "integers",
+            ColumnKind.Boolean => "booleans",
             ColumnKind.Text => "text",
             ColumnKind.Image => "images",
             ColumnKind.Vector => "vectors",
@@ -113,7 +113,7 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
             ColumnKind.Integer => "use type: number or type: category",
             ColumnKind.Boolean => "use type: binary or type: category",
             ColumnKind.Text =>
-                "use type: category, type: tags or type: text, or import the column with another kind if its text is numbers",
+                "use type: category, type: tags or type: text, or import it as a numeric column if it contains numbers",
             ColumnKind.Image => "use type: image",
             ColumnKind.Date => "use type: date",
             _ => "use type: vector",

@@ -73,7 +73,7 @@ public static class TrainingPlanner
                 ? reading.Refuse<TrainingPlan>(
                     "",
                     "dataset",
-                    $"{dataset.Id} has no training rows; import it with smaller shares for validation and test."
+                    $"{dataset.Id} has no training rows; import it with smaller validation and test fractions."
                 )
             : reading.Failed ? null
             : completed.Members.Count > 0
@@ -218,7 +218,7 @@ public static class TrainingPlanner
                 reading.ReportKey(
                     "trees",
                     "early_stopping_rounds",
-                    $"{columns.Dataset} has no validation rows to judge by; import it with a share for validation, add cross_validation, or remove it."
+                    $"{columns.Dataset} has no validation rows for early stopping; import it with a validation fraction, add cross_validation, or remove this setting."
                 );
             return;
         }
@@ -228,13 +228,13 @@ public static class TrainingPlanner
                 reading.ReportKey(
                     "",
                     config.Online is null ? "workers" : "online",
-                    "newton solves a model at once, on one slot and from all rows; remove it, or use adam."
+                    "this setting cannot be combined with the newton optimizer, which fits all rows at once on one slot; remove the setting, or use adam."
                 );
             if (!OpenKeys.IsLinear(config))
                 reading.ReportKey(
                     "trainer.optimizer",
                     "type",
-                    "newton solves linear and logistic models: inputs as they are or one_hot, no hidden layers, and mean_squared or cross-entropy losses; use adam."
+                    "the newton optimizer supports only linear and logistic models (passthrough or one_hot inputs, no hidden layers, and a mean_squared or cross-entropy loss); use adam."
                 );
             return;
         }
@@ -246,7 +246,7 @@ public static class TrainingPlanner
             reading.ReportKey(
                 "trainer",
                 "batch_size",
-                $"{columns.Dataset} has {columns.TrainRows} training row, and a batch of a single row is trained only with batch_size: 1."
+                $"{columns.Dataset} has only {columns.TrainRows} training row; set batch_size: 1 to train on it."
             );
         }
         else if (trainer.Schedule.WarmupSteps >= steps && trainer.Schedule.WarmupSteps > 0)
@@ -254,7 +254,7 @@ public static class TrainingPlanner
             reading.ReportKey(
                 "trainer.schedule",
                 "warmup_steps",
-                $"expected fewer than the {steps:N0} steps that {columns.TrainRows:N0} training rows give, got {trainer.Schedule.WarmupSteps:N0}: the learning rate would never reach its peak."
+                $"expected fewer warm-up steps than the total of {steps:N0} steps for {columns.TrainRows:N0} training rows, got {trainer.Schedule.WarmupSteps:N0}: the learning rate would never reach its peak."
             );
         }
         if (trainer.EarlyStopping is not null && columns.ValidationRows == 0)
@@ -262,7 +262,7 @@ public static class TrainingPlanner
             reading.ReportKey(
                 "trainer",
                 "early_stopping",
-                $"{columns.Dataset} has no validation rows to judge by; import it with a share for validation, or remove early_stopping."
+                $"{columns.Dataset} has no validation rows for early stopping; import it with a validation fraction, or remove early_stopping."
             );
         }
     }
@@ -275,7 +275,7 @@ public static class TrainingPlanner
             reading.ReportKey(
                 "",
                 "input_features",
-                $"the network has {parameters:N0} parameters, at most {reading.Network.MaxParameters:N0} are allowed; make its layers narrower."
+                $"the network has {parameters:N0} parameters, but at most {reading.Network.MaxParameters:N0} are allowed; make its layers narrower."
             );
         }
         if (config.Trainer.BatchSize == 1 && LayersOf(model).Any(IsBatchNorm))
@@ -283,7 +283,7 @@ public static class TrainingPlanner
             reading.ReportKey(
                 "trainer",
                 "batch_size",
-                "batch normalization needs 2 or more examples a step, got 1."
+                "batch normalization requires a batch size of at least 2, got 1."
             );
         }
         if (
@@ -298,7 +298,7 @@ public static class TrainingPlanner
             reading.ReportKey(
                 "input_features[0]",
                 "encoder",
-                "nothing that learns stands before the representation, and it would be the pixels themselves; use cnn, resnet or mlp, or hidden layers."
+                "the network has no trainable layers, so the representation would be the raw pixels; use a cnn, resnet or mlp encoder, or add hidden layers."
             );
         if (config.Trainer.Augmentation is not { CropPadding: > 0 and var padding })
             return;
@@ -309,7 +309,7 @@ public static class TrainingPlanner
                 reading.ReportKey(
                     "trainer.augmentation",
                     "crop_padding",
-                    $"expected fewer than the {Math.Min(image.Height, image.Width)} pixels of the image's side, got {padding}."
+                    $"expected a padding smaller than the image's shorter side ({Math.Min(image.Height, image.Width)} pixels), got {padding}."
                 );
             }
         }

@@ -74,7 +74,7 @@ public static class ColumnChooser
     )
     {
         if (train is null || train.Count == 0)
-            return Without("has no value in any training row");
+            return Without("is missing in every training row");
         if (IsConstant(column, train))
             return Without("has the same value in every training row");
         switch (column.Kind)
@@ -82,18 +82,16 @@ public static class ColumnChooser
             case ColumnKind.Text when takesRemarks && TagTexts.IsIn(train):
                 return With(FeatureType.Tags, "lists of tags");
             case ColumnKind.Text when takesRemarks && HasOwnValues(train) && HasWords(train):
-                return With(FeatureType.Text, "words in any order");
+                return With(FeatureType.Text, "bag of words");
             case ColumnKind.Text when HasOwnValues(train):
-                return Without(
-                    "has a value of its own in nearly every row, as names and remarks do"
-                );
+                return Without("has a unique value in nearly every row, like a name or free text");
             case ColumnKind.Integer when IsIdentifier(column.Name, train):
-                return Without("has a number of its own in every row, as ids do");
+                return Without("has a unique number in every row, like an ID");
             case ColumnKind.Integer:
                 return With(
                     FeatureType.Number,
                     !train.ValuesTruncated && train.Values.Count is > 2 and <= FewValues
-                        ? $"{train.Values.Count} different values; type: category, if they are codes"
+                        ? $"{train.Values.Count} distinct values; use type: category if they are codes"
                         : ""
                 );
             case ColumnKind.Boolean:
@@ -107,13 +105,13 @@ public static class ColumnChooser
                 return With(
                     FeatureType.Category,
                     train.ValuesTruncated
-                        ? "many different values; the rare ones count as unknown"
-                        : $"{Count(train.Values.Count)} different values"
+                        ? "many distinct values; rare ones are treated as unknown"
+                        : $"{Count(train.Values.Count)} distinct values"
                 );
             default:
                 return Enum.TryParse<FeatureType>($"{column.Kind}", out var type)
                     ? With(type, "")
-                    : Without($"holds {column.Kind}, which no feature takes");
+                    : Without($"has the unsupported type {column.Kind}");
         }
 
         ColumnChoice With(FeatureType type, string remark) => new(column.Name, type, remark);

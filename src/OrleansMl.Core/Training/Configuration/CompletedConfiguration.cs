@@ -32,5 +32,5 @@ public static class CompletedConfiguration
             yaml,
             TrainingConfigLimits.Default,
             new DocumentReading(TrainingConfigLimits.Default)
-        ) ?? throw new InvalidInputException("The configuration is no YAML document.");
+        ) ?? throw new InvalidInputException("The configuration is not a valid YAML document.");
 }

@@ -13,7 +13,7 @@ public sealed record ComputeConfig
     /// <summary>Labels that the slot's silo must have.</summary>
     [Key("Labels that the slot's silo must have, with these values.")]
     [Count(1, 32, Keys = "label names")]
-    [Text("a text of 1 to 200 characters", 200)]
+    [Text("a string of 1 to 200 characters", 200)]
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 

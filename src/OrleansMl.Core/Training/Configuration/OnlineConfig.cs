@@ -14,9 +14,9 @@ public sealed record OnlineConfig
 
     /// <summary>Where the first event stands.</summary>
     [Key(
-        "The starting position: earliest, latest, a time such as 2026-01-31T08:00:00Z, or comma-separated positions, one per partition."
+        "The starting position: earliest, latest, a timestamp such as 2026-01-31T08:00:00Z, or comma-separated positions, one per partition."
     )]
-    [Text("earliest, latest, a time or positions", 1_000)]
+    [Text("earliest, latest, a timestamp or partition positions", 1_000)]
     public string From { get; init; } = "earliest";
 
     /// <summary>Events after which it ends.</summary>

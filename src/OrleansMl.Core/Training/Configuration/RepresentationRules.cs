@@ -19,13 +19,13 @@ internal static class RepresentationRules
                 reading.ReportKey(
                     path,
                     "type",
-                    "a representation is learnt alone; give the other outputs a training of their own, which may go on from this one with start_from."
+                    "a representation must be the only output; train the other outputs in a separate run, which can fine-tune this model with start_from."
                 );
             if (reading.Places.ContainsKey(path + ".column"))
                 reading.ReportKey(
                     path,
                     "column",
-                    "a representation is learnt from the inputs alone, without a column; remove it."
+                    "a representation is trained without a target column; remove this setting."
                 );
         }
         for (var i = 0; i < config.Inputs.Count; i++)
@@ -34,7 +34,7 @@ internal static class RepresentationRules
                 reading.ReportKey(
                     $"input_features[{i}]",
                     "type",
-                    "a representation is learnt from images, of which two altered ones are compared; remove the input."
+                    "representation learning supports only image inputs, because it compares two augmented views of each image; remove this input."
                 );
         }
         CheckTrainer(config.Trainer, reading);
@@ -51,7 +51,7 @@ internal static class RepresentationRules
                 reading.ReportKey(
                     "",
                     key,
-                    "a representation is learnt by comparing many rows of a dataset, and has no answers to hold on to; remove it."
+                    "this setting is not supported for outputs of type representation; remove it."
                 );
         }
     }
@@ -62,13 +62,13 @@ internal static class RepresentationRules
             reading.ReportKey(
                 "trainer",
                 "batch_size",
-                "a representation is learnt by comparing the rows of a batch: it needs 2 or more, and is better with a hundred."
+                "representation learning compares the rows within a batch, so the batch size must be at least 2; about 100 works better."
             );
         if (trainer.Augmentation == new AugmentationConfig())
             reading.ReportKey(
                 "trainer",
                 "augmentation",
-                "a representation is learnt from two altered pictures of each row, and this alters none; switch something on, or leave it out."
+                "representation learning compares two augmented views of each image, but no augmentation is enabled; enable at least one, or omit this setting."
             );
     }
 }

@@ -58,7 +58,7 @@ public static class TrainingCheck
                 Type = $"{type}".ToLowerInvariant(),
                 Values =
                     type is FeatureType.Representation
-                        ? "learnt without labels"
+                        ? "trained without labels"
                         : ColumnSummary.Of(
                             dataset.Schema.First(c => c.Name == column),
                             statistics.FirstOrDefault(s => s.Column == column)

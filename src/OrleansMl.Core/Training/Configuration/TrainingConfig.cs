@@ -15,7 +15,7 @@ public sealed record TrainingConfig
 {
     /// <summary>A name for people.</summary>
     [Key("A display name for the run.", Unset = "the model's name")]
-    [Text("a text of 1 to 200 characters", 200)]
+    [Text("a string of 1 to 200 characters", 200)]
     public string Name
     {
         get => field ?? Model;
@@ -30,7 +30,7 @@ public sealed record TrainingConfig
     /// <summary>What to train on.</summary>
     [Key("The training dataset; without a version, the latest when the run is submitted.")]
     [Text(
-        "a dataset's name, optionally with a version: fashion, fashion@3 or fashion@latest",
+        "a dataset name, optionally with a version: fashion, fashion@3 or fashion@latest",
         ResourceName.MaxLength + 12,
         "^[a-z0-9][a-z0-9._-]{0,99}(@([1-9][0-9]{0,8}|latest))?$"
     )]

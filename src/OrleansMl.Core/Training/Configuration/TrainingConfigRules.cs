@@ -41,7 +41,7 @@ internal static class TrainingConfigRules
                 reading.ReportKey(
                     path,
                     "column",
-                    $"the column '{output.Column}' is predicted by {outputs[output.Column]} already."
+                    $"the column '{output.Column}' is already the target of {outputs[output.Column]}."
                 );
             }
             var input = config.Inputs.ToList().FindIndex(f => f.Column == output.Column);
@@ -50,7 +50,7 @@ internal static class TrainingConfigRules
                 reading.ReportKey(
                     path,
                     "column",
-                    $"the column '{output.Column}' is an input too (input_features[{input}]): the model would be given what it shall predict."
+                    $"the column '{output.Column}' is also an input (input_features[{input}]), which would leak the target to the model."
                 );
             }
         }
@@ -75,7 +75,7 @@ internal static class TrainingConfigRules
                 reading.ReportKey(
                     path,
                     "name",
-                    $"the name '{name}' is taken by {names[name]} already; names of inputs and outputs must differ."
+                    $"the name '{name}' is already used by {names[name]}; input and output names must be unique."
                 );
             }
         }
@@ -116,7 +116,7 @@ internal static class TrainingConfigRules
             reading.ReportKey(
                 "trainer",
                 "augmentation",
-                "augmentation changes images, and no input feature has the type image; remove it."
+                "augmentation applies only to images, but no input feature has type image; remove this setting."
             );
         }
         if (trainer.EarlyStopping is { } early)
@@ -127,7 +127,7 @@ internal static class TrainingConfigRules
                 reading.ReportKey(
                     "trainer.early_stopping",
                     "metric",
-                    $"'{early.Metric}' is no validation metric of these outputs{NearestName.Hint(early.Metric, known)}"
+                    $"'{early.Metric}' is not a validation metric of the model's outputs{NearestName.Hint(early.Metric, known)}"
                 );
             }
         }
@@ -158,7 +158,7 @@ internal static class TrainingConfigRules
                     reading.ReportKey(
                         path,
                         key,
-                        "it is about a dataset's rows, and events are learnt from as they come; remove it, or online."
+                        "this setting does not apply to online training, which processes events as they arrive; remove either this setting or 'online'."
                     );
             }
         }
@@ -166,13 +166,13 @@ internal static class TrainingConfigRules
             reading.ReportKey(
                 "",
                 "rows",
-                "which rows are new depends on the version that learnt the others: name it under start_from."
+                "training on new rows only requires an earlier model version to determine which rows are new; set start_from."
             );
         if (config.Distillation > 0 && config.StartFrom is null)
             reading.ReportKey(
                 "",
                 "distillation",
-                "there are no answers to learn from: name a version under start_from."
+                "distillation requires a teacher model; set start_from to a model version."
             );
         if (config.Rows is LearntRows.New)
             return;
@@ -186,7 +186,7 @@ internal static class TrainingConfigRules
             reading.ReportKey(
                 "",
                 key,
-                "it keeps what earlier rows taught while only new ones are learnt, and here all are; add rows: new, or remove it."
+                "this setting prevents forgetting when training on new rows only, but this run trains on all rows; add rows: new, or remove the setting."
             );
     }
 
@@ -217,7 +217,7 @@ internal static class TrainingConfigRules
             reading.ReportKey(
                 "promotion",
                 "alias",
-                $"'{promotion.Alias}' can't be an alias: numbers and 'latest' name versions themselves."
+                $"'{promotion.Alias}' can't be an alias: numbers and 'latest' are reserved for version references."
             );
         }
     }
@@ -245,7 +245,7 @@ internal static class TrainingConfigRules
             reading.ReportKey(
                 "promotion",
                 key,
-                $"'{metric}' is no metric of these outputs{NearestName.Hint(metric, metrics)}"
+                $"'{metric}' is not a metric of the model's outputs{NearestName.Hint(metric, metrics)}"
             );
         }
     }

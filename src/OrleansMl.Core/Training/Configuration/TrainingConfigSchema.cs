@@ -23,7 +23,7 @@ public static class TrainingConfigSchema
         schema.Insert(
             2,
             "description",
-            "What to train, on what, and how. Rules between keys are checked by the parser alone."
+            "The model, dataset and settings of a training run. Constraints between keys are checked only by the parser, not by this schema."
         );
         return schema.ToJsonString(Indented) + "\n";
     }

@@ -33,16 +33,16 @@ public static class TrainingTemplate
 
         var text = new StringBuilder();
         Line(
-            $"# Learns to predict {string.Join(" and ", outputs.Select(o => $"'{o.Column}'"))} from the other columns of {dataset.Id}, which has {Count(statistics?.Rows ?? 0)} rows to train on."
+            $"# Trains a model to predict {string.Join(" and ", outputs.Select(o => $"'{o.Column}'"))} from the other columns of {dataset.Id}, which has {Count(statistics?.Rows ?? 0)} training rows."
         );
-        Line("# What it would do: oml train FILE --check. Train: oml train FILE --follow");
+        Line("# Dry run: oml train FILE --check. Train: oml train FILE --follow");
         Line($"model: {ModelName(dataset.Id.Name, outputs[0].Name)}");
         Line($"dataset: {Scalar(dataset.Id.Name)}");
         Line("input_features:");
         foreach (var choice in choices.Where(choice => choice.Type is not null))
             Feature(choice.Name, choice.Column, choice.Type!.Value, choice.Reason);
         foreach (var choice in choices.Where(choice => choice.Type is null))
-            Line($"  # left out: '{choice.Column}' {choice.Reason}");
+            Line($"  # excluded: '{choice.Column}' {choice.Reason}");
         Line("output_features:");
         foreach (var output in outputs)
             Feature(
@@ -51,12 +51,12 @@ public static class TrainingTemplate
                 output.Type,
                 output.Type is FeatureType.Category
                     && Find(output.Column).Kind is ColumnKind.Integer
-                        ? "type: number, if it is their size that matters"
+                        ? "type: number is better if the values are quantities"
                     : statistics?.Columns.FirstOrDefault(s => s.Column == output.Column)
                         is { } column
                     && Find(output.Column).Kind is ColumnKind.Text
                     && TagTexts.IsIn(column)
-                        ? "type: tags, if it is each of what they list that matters"
+                        ? "type: tags is better if each listed item is a separate label"
                     : ""
             );
         var yaml = text.ToString();
@@ -99,7 +99,7 @@ public static class TrainingTemplate
         }
         return text.Length == 0
             ? ""
-            : $"# All else is left to the data. With these rows it comes to:\n{text}";
+            : $"# All other settings are chosen automatically. For this dataset they are:\n{text}";
     }
 
     internal static string ModelName(string dataset, string target)

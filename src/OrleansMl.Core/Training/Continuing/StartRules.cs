@@ -24,7 +24,7 @@ internal static class StartRules
             reading.ReportKey(
                 "",
                 "start_from",
-                "a version can be gone on from in its cluster alone; remove it here."
+                "warm-starting is only available in the cluster that stores the model version; remove this setting."
             );
             return;
         }
@@ -32,13 +32,13 @@ internal static class StartRules
             reading.ReportKey(
                 "",
                 "start_from",
-                $"{start.Version} {(start.Plan.Trees is null ? "is a network, and trees go on from trees" : "is made of trees, and a network goes on from a network")}; name another version, or change model_type."
+                $"{start.Version} {(start.Plan.Trees is null ? "is a neural network, so it cannot warm-start boosted trees" : "is a boosted tree model, so it cannot warm-start a neural network")}; choose another version, or change model_type."
             );
         if (config.Trainer.Optimizer.Kind is OptimizerKind.Newton)
             reading.ReportKey(
                 "trainer.optimizer",
                 "type",
-                "newton finds the same weights wherever it begins; leave out start_from, or use adam."
+                "the newton optimizer converges to the same weights from any starting point, so a warm start has no effect; remove start_from, or use adam."
             );
         if (config.Rows is LearntRows.All)
             return;
@@ -47,14 +47,14 @@ internal static class StartRules
                 "",
                 "rows",
                 start.Dataset is { } other
-                    ? $"{start.Version} was trained on {other}, so that no row of {dataset.Id} is known to be new to it; leave out rows, and all are learnt from."
-                    : $"it isn't known what {start.Version} was trained on; leave out rows, and all are learnt from."
+                    ? $"{start.Version} was trained on {other}, so the new rows of {dataset.Id} cannot be determined; remove 'rows' to train on all rows."
+                    : $"the training dataset of {start.Version} is unknown; remove 'rows' to train on all rows."
             );
         else if (start.NewRowsOf(dataset) == 0)
             reading.ReportKey(
                 "",
                 "rows",
-                $"{dataset.Id} has no row that {start.Version} wasn't trained on ({start.Dataset}); append some, or leave out rows."
+                $"{dataset.Id} has no new rows since {start.Version} was trained on {start.Dataset}; append rows to the dataset, or remove 'rows'."
             );
     }
 
@@ -89,7 +89,7 @@ internal static class StartRules
                 reading.ReportKey(
                     "start_from.rates",
                     part,
-                    $"the network has no trained part '{part}'{NearestName.Hint(part, PartRates.NamesOf(model))}"
+                    $"the network has no trainable part '{part}'{NearestName.Hint(part, PartRates.NamesOf(model))}"
                 );
         }
         var rates = new PartRates(from);
@@ -106,7 +106,7 @@ internal static class StartRules
             reading.ReportKey(
                 "",
                 config.Consolidation > 0 ? "consolidation" : "distillation",
-                $"it holds on to what {start.Version} answers, and none of its outputs is taken; name one alike, or leave it out."
+                $"this setting preserves the predictions of {start.Version}, but none of that version's outputs is reused; give an output the same name as in that version, or remove the setting."
             );
         return new Continuation(start, weights, rates)
         {

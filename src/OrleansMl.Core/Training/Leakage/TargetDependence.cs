@@ -44,7 +44,7 @@ internal static class TargetDependence
             target.IsNumber
             && Reverse(input with { Values = isMissing, IsOrdered = false }, target, rows)
                 is { } skill
-            ? $"is missing only for certain ranges of the target '{target.Column.Name}': the target predicts where, with a cross-validated skill of {skill:0.###} on {rows.Length:N0} rows"
+            ? $"is missing only for certain ranges of the target '{target.Column.Name}': the target predicts which rows are missing, with a cross-validated skill of {skill:0.###} on {rows.Length:N0} rows"
             : null;
     }
 

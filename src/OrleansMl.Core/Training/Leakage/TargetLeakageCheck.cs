@@ -39,7 +39,7 @@ internal static class TargetLeakageCheck
             last with
             {
                 Message =
-                    $"{last.Message} {warnings.Count - MaxWarnings:N0} more inputs leak and are not listed.",
+                    $"{last.Message} {warnings.Count - MaxWarnings:N0} more inputs with possible leakage are not listed.",
             },
         ];
     }
@@ -94,7 +94,7 @@ internal static class TargetLeakageCheck
         return column.Kind switch
         {
             ColumnKind.Date when data.SplitTime is null =>
-                $"{remove} If it is the rows' time, import with --time so that later rows validate earlier ones.",
+                $"{remove} If it is a timestamp column, import with --time so that the model is validated on later rows.",
             ColumnKind.Text
             or ColumnKind.Integer when data.Group is null && CouldIdentifyEntities(view) =>
                 $"{remove} If it identifies an entity with several rows, import with --group.",

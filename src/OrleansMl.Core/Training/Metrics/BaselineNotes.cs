@@ -70,20 +70,20 @@ public static class BaselineNotes
             if (inputs.Count > 0 && inputs.All(IsConstant))
                 return inputs.Count == 1
                     ? $"'{inputs[0].Column}' has the same value in every training row"
-                    : "each of its inputs has the same value in every training row";
+                    : "each input has the same value in every training row";
             if (!scores.LearnedTraining && IsFalling(losses))
-                return $"the training ended after {Count(steps)} steps while its loss was still falling; give it more epochs or a higher learning rate, or leave both to be chosen";
+                return $"training ended after {Count(steps)} steps while the loss was still decreasing; increase the epochs or the learning rate, or omit both to have them chosen automatically";
             if (scores.LearnedTraining && inputs.FirstOrDefault(IsOwn) is { } own)
-                return $"'{own.Column}' is a category with a value of its own in nearly every row, and of new rows' values it knows nothing";
+                return $"'{own.Column}' is a category with a unique value in nearly every row, so it does not generalize to new rows";
             if (scores.LearnedTraining && judge.Examples < JudgingRows)
-                return $"{Count(judge.Examples)} {judge.Split} rows are too few to tell";
+                return $"{Count(judge.Examples)} {judge.Split} rows are too few for a reliable comparison";
             if (scores.LearnedTraining)
-                return $"what it learned of the {Count(train.Examples)} training rows doesn't hold for others; it needs more rows, or fewer inputs";
+                return $"it overfits the {Count(train.Examples)} training rows; add rows, or use fewer inputs";
             if (inputs.FirstOrDefault(HoldsNumbersAsText) is { } text)
                 return $"'{text.Column}' was read as text although most of its values are numbers; import it with --column {text.Column}=number";
             return train.Examples < 50
-                ? $"{Count(train.Examples)} training rows are too few to learn it from"
-                : $"{(model.Inputs.Count == 1 ? "the input tells" : "the inputs tell")} nothing about it, even in the training rows";
+                ? $"{Count(train.Examples)} training rows are too few to learn the target"
+                : $"{(model.Inputs.Count == 1 ? "the input shows" : "the inputs show")} no predictive signal for the target, even in the training rows";
         }
     }
 
@@ -130,7 +130,7 @@ public static class BaselineNotes
     }
 
     private static string Answer(HeadPlan head, IReadOnlyList<ColumnStatistics> statistics) =>
-        head.Share is { } share ? $"what {Percent(share)} of the values lie below"
+        head.Share is { } share ? $"the {Percent(share)} quantile"
         : head.Type is FeatureType.Number ? "the mean"
         : head.Tag is null
         && statistics.FirstOrDefault(s => s.Column == head.Column)?.Values is [var most, ..]
@@ -197,10 +197,10 @@ public static class BaselineNotes
             && (head.Type is FeatureType.Number ? score < baseline : score > baseline);
 
         public string Sentence(string answer) =>
-            $"The model predicts '{head.Name}' no better than always predicting {answer} does on the {Count(judge.Examples)} {judge.Split} rows ({Metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)})";
+            $"The model predicts '{head.Name}' no better than a baseline that always predicts {answer}, on the {Count(judge.Examples)} {judge.Split} rows ({Metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)})";
 
         public string Luck(string answer) =>
-            $"The model predicts '{head.Name}' better than always predicting {answer} does ({Metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)}), but {Count(judge.Examples)} {judge.Split} rows are too few for the difference to be statistically significant.";
+            $"The model predicts '{head.Name}' better than a baseline that always predicts {answer} ({Metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)}), but {Count(judge.Examples)} {judge.Split} rows are too few for the difference to be statistically significant.";
 
         private string Figure(IReadOnlyDictionary<string, double> metrics) =>
             metrics.TryGetValue(Metric, out var value) ? value.ToString("0.####") : "unknown";

@@ -35,7 +35,7 @@ public static class ClassImbalance
             .Zip(counts)
             .Where(pair => pair.Second > 0)
             .MinBy(pair => pair.Second);
-        return $"The classes of '{output}' are imbalanced: '{rarest}' is {100.0 * rows / counts.Sum():0.##}% of the {kind} rows ({rows:N0} of {counts.Sum():N0}). Judge the model by log_loss, roc_auc and pr_auc, not by accuracy.";
+        return $"The classes of '{output}' are imbalanced: '{rarest}' is {100.0 * rows / counts.Sum():0.##}% of the {kind} rows ({rows:N0} of {counts.Sum():N0}). Evaluate the model with log_loss, roc_auc and pr_auc rather than accuracy.";
     }
 
     private static double Ratio(IReadOnlyList<long> counts) =>

@@ -140,7 +140,7 @@ public static class ThresholdTuning
             return tuned with
             {
                 Warning =
-                    $"The tuned threshold of '{head.Name}' predicts the same class for all {rows}, so the model decides nothing. Check the target or the costs.",
+                    $"The tuned threshold of '{head.Name}' predicts the same class for all {rows}, so the predicted class is uninformative. Check the target or the costs.",
             };
 
         var support = Math.Min(ranked.Positives, ranked.Negatives);
@@ -151,7 +151,7 @@ public static class ThresholdTuning
             : tuned with
             {
                 Warning =
-                    $"The tuned threshold of '{head.Name}' rests on only {support} of the {rows} and may miss its goal on new rows. Use more validation rows or cross_validation, or a less extreme target.",
+                    $"The tuned threshold of '{head.Name}' is based on only {support} of the {rows} and may miss its goal on new rows. Use more validation rows or cross_validation, or a less extreme target.",
             };
     }
 

@@ -93,13 +93,13 @@ public sealed class WorkerChannel(Stream stream) : IDisposable
     {
         if (read < HeaderBytes)
             throw new WorkerProtocolException(
-                $"The frame's header was cut short: expected {HeaderBytes} bytes, got {read}."
+                $"The frame's header is truncated: expected {HeaderBytes} bytes, got {read}."
             );
         var length = BinaryPrimitives.ReadInt32LittleEndian(_header);
         return length is > 0 and <= WorkerProtocol.MaxFrameBytes
             ? length
             : throw new WorkerProtocolException(
-                $"A frame has 1 to {WorkerProtocol.MaxFrameBytes} bytes, its header says {length}."
+                $"A frame must have 1 to {WorkerProtocol.MaxFrameBytes} bytes, but its header declares {length}."
             );
     }
 
@@ -111,7 +111,7 @@ public sealed class WorkerChannel(Stream stream) : IDisposable
         );
         if (body.Length > WorkerProtocol.MaxFrameBytes)
             throw new WorkerProtocolException(
-                $"A frame has at most {WorkerProtocol.MaxFrameBytes} bytes, {message.GetType().Name} needs {body.Length}."
+                $"A frame can have at most {WorkerProtocol.MaxFrameBytes} bytes, but {message.GetType().Name} needs {body.Length}."
             );
         var frame = new byte[HeaderBytes + body.Length];
         BinaryPrimitives.WriteInt32LittleEndian(frame, body.Length);
@@ -123,19 +123,19 @@ public sealed class WorkerChannel(Stream stream) : IDisposable
     {
         if (read < body.Length)
             throw new WorkerProtocolException(
-                $"The frame was cut short: expected {body.Length} bytes, got {read}."
+                $"The frame is truncated: expected {body.Length} bytes, got {read}."
             );
         try
         {
             return JsonSerializer.Deserialize(body, WorkerJsonContext.Default.WorkerMessage)
                 ?? throw new WorkerProtocolException(
-                    "The frame holds null: expected a JSON object with a type."
+                    "The frame contains null: expected a JSON object with a type."
                 );
         }
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {
             throw new WorkerProtocolException(
-                $"The frame is no message of protocol version {WorkerProtocol.Version}: {e.Message}",
+                $"The frame is not a valid message of protocol version {WorkerProtocol.Version}: {e.Message}",
                 e
             );
         }

@@ -22,7 +22,7 @@ internal static unsafe partial class LightGbm
     {
         if (!NativeLibrary.TryLoad(Library, typeof(LightGbm).Assembly, null, out _))
             throw new InvalidOperationException(
-                "Boosted trees need OpenMP's runtime: install the package libgomp1 on each machine that trains."
+                "Boosted trees require the OpenMP runtime: install the package libgomp1 on each training machine."
             );
     }
 

@@ -75,7 +75,9 @@ internal static class TreeParameters
                 CultureInfo.InvariantCulture,
                 $"objective=quantile metric=quantile alpha={head.Share}"
             ),
-            _ => throw new NotSupportedException($"Trees know no loss {head.Loss}."),
+            _ => throw new NotSupportedException(
+                $"Boosted trees do not support the loss {head.Loss}."
+            ),
         };
 
     /// <summary>

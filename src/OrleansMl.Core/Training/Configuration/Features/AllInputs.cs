@@ -50,7 +50,7 @@ internal static class AllInputs
                         : new ColumnChoice(
                             choice.Column,
                             null,
-                            "has no images, from which alone a representation is learnt"
+                            "is not an image column (representation learning supports only images)"
                         )
                 ),
             ];
@@ -60,7 +60,7 @@ internal static class AllInputs
             reading.ReportKey(
                 "",
                 Key,
-                $"no column of {dataset.Id} is left to learn from{(left.Count == 0 ? "." : $": {Named(left)}.")}"
+                $"no column of {dataset.Id} can be used as an input{(left.Count == 0 ? "." : $": {Named(left)}.")}"
             );
             return (config, [], []);
         }
@@ -69,7 +69,7 @@ internal static class AllInputs
             reading.ReportKey(
                 "",
                 Key,
-                $"{dataset.Id} has {choices.Count - left.Count:N0} columns that are good for an input, at most {InputsRule.MaxInputs:N0} are taken; list those that matter, or name others under except."
+                $"{dataset.Id} has {choices.Count - left.Count:N0} usable input columns, but at most {InputsRule.MaxInputs:N0} are allowed; list the inputs explicitly, or exclude columns with 'except'."
             );
             return (config, [], []);
         }
@@ -93,7 +93,7 @@ internal static class AllInputs
                 InputFeatures = inputs,
             },
             [new ChosenKey(Key, DocumentWriter.Flow(list))],
-            left.Count == 0 ? [] : [$"Left out of the inputs: {Named(left)}."]
+            left.Count == 0 ? [] : [$"Excluded from the inputs: {Named(left)}."]
         );
 
         DocumentNode Feature(ColumnChoice choice)
@@ -118,7 +118,7 @@ internal static class AllInputs
             left.Take(MostNamed)
                 .GroupBy(choice => choice.Reason)
                 .Select(reason =>
-                    $"{string.Join(", ", reason.Select(choice => $"'{choice.Column}'"))}, which {reason.Key}"
+                    $"{string.Join(", ", reason.Select(choice => $"'{choice.Column}'"))}{(reason.Count() == 1 ? ", which" : ", each of which")} {reason.Key}"
                 )
         ) + (left.Count > MostNamed ? $"; and {left.Count - MostNamed} more" : "");
 }

@@ -21,7 +21,7 @@ internal sealed class InputsRule : ValueRule
     private static readonly MappingRule All = Declarations.Of(typeof(InputsConfig));
 
     public override string Expected =>
-        $"{AllColumns}, {{ except: [columns], text: true }} for all but some and with remarks, or a list such as [{{ name: age, type: number }}]";
+        $"{AllColumns}, {{ except: [columns], text: true }} to exclude columns and include free text, or a list such as [{{ name: age, type: number }}]";
 
     public override string Summary =>
         "`all`, `{ except: [columns], text: true }`, or a list of mappings, see below";

@@ -28,11 +28,11 @@ internal static class TargetChooser
         string[] columns = [.. dataset.Schema.Select(column => column.Name)];
         if (targets.Count == 0 || targets.Contains(null!))
             throw new InvalidInputException(
-                $"Name what the model is to predict: a column of {dataset.Id}, which has {Listed(columns)}."
+                $"Specify the target column to predict. The columns of {dataset.Id} are {Listed(columns)}."
             );
         if (targets.FirstOrDefault(target => !columns.Contains(target)) is { } unknown)
             throw new InvalidInputException(
-                $"{dataset.Id} has no column '{unknown}'{(NearestName.Find(unknown, columns) is { } nearest ? $"; did you mean '{nearest}'?" : $"; it has {Listed(columns)}.")}"
+                $"{dataset.Id} has no column '{unknown}'{(NearestName.Find(unknown, columns) is { } nearest ? $"; did you mean '{nearest}'?" : $"; its columns are {Listed(columns)}.")}"
             );
         var names = new FeatureNames([]).Of([.. targets.Distinct()]);
         return
@@ -63,7 +63,7 @@ internal static class TargetChooser
                 _ => FeatureType.Number,
             },
             var kind => throw new InvalidInputException(
-                $"'{target}' holds {$"{kind}".ToLowerInvariant()}s, which can't be predicted; expected a column of numbers, of text, or of true and false."
+                $"'{target}' contains {$"{kind}".ToLowerInvariant()}s, which can't be predicted; expected a numeric, text or boolean column."
             ),
         };
     }

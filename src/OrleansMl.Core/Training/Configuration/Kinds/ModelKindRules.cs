@@ -22,18 +22,22 @@ internal static class ModelKindRules
     public static void Check(TrainingConfig config, DocumentReading reading)
     {
         if (config.ModelType is not ModelKind.Trees && config.Says("trees"))
-            reading.ReportKey("", "trees", "it is about boosted trees; add model_type: trees.");
+            reading.ReportKey(
+                "",
+                "trees",
+                "this setting applies only to boosted trees; add model_type: trees."
+            );
         if (config.ModelType is ModelKind.Ensemble && config.Members.Count == 0)
             reading.ReportKey(
                 "",
                 "model_type",
-                "an ensemble has members: list them under members, each with what it learns by."
+                "an ensemble requires members; list the models and their training settings under 'members'."
             );
         if (config.ModelType is not ModelKind.Ensemble && config.Members.Count > 0)
             reading.ReportKey(
                 "",
                 "members",
-                "only an ensemble has members; add model_type: ensemble."
+                "this setting applies only to ensembles; add model_type: ensemble."
             );
         if (config.CrossValidation is { } parts)
             CheckParts(parts, reading);
@@ -64,7 +68,11 @@ internal static class ModelKindRules
         )
         {
             if (isThere)
-                reading.ReportKey("", key, $"it doesn't go with {what}; leave out one of the two.");
+                reading.ReportKey(
+                    "",
+                    key,
+                    $"this setting cannot be combined with {what}; remove one of them."
+                );
         }
         if (config.ModelType is ModelKind.Ensemble)
             CheckMembers(config, reading);
@@ -78,13 +86,18 @@ internal static class ModelKindRules
             reading.ReportKey(
                 "cross_validation",
                 "tried",
-                $"expected at most the {parts.Folds} folds, got {parts.Tried}."
+                $"expected at most {parts.Folds} (the number of folds), got {parts.Tried}."
             );
     }
 
     private static void CheckMembers(TrainingConfig config, DocumentReading reading)
     {
-        Refuse(config, ["trainer", "combiner"], "each member has its own; write it there", reading);
+        Refuse(
+            config,
+            ["trainer", "combiner"],
+            "an ensemble configures this per member; move it to the entries of 'members'",
+            reading
+        );
         for (var i = 0; i < config.Members.Count; i++)
         {
             var member = config.Members[i];
@@ -95,7 +108,7 @@ internal static class ModelKindRules
                 reading.ReportKey(
                     path,
                     "trees",
-                    "it is about boosted trees; add model_type: trees."
+                    "this setting applies only to boosted trees; add model_type: trees."
                 );
         }
     }
@@ -111,7 +124,7 @@ internal static class ModelKindRules
             reading.ReportKey(
                 path,
                 "combiner",
-                "trees have no layers; remove it, or model_type: trees."
+                "this setting applies only to neural networks; remove it, or remove model_type: trees."
             );
         foreach (
             var key in config.Places.Keys.Where(key =>
@@ -123,13 +136,13 @@ internal static class ModelKindRules
             reading.ReportKey(
                 path.Length == 0 ? "trainer" : $"{path}.trainer",
                 key["trainer.".Length..],
-                "trees are not learnt by steps; what they have stands under trees."
+                "this setting does not apply to model_type: trees; configure tree models under 'trees'."
             );
         foreach (var key in WeightKeys.Where(config.Says))
             reading.ReportKey(
                 "",
                 key,
-                "it is about a network's weights, and trees that are there stay as they are; remove it."
+                "this setting applies only to a neural network's weights, and a warm start leaves existing trees unchanged; remove it."
             );
         for (var i = 0; i < config.Inputs.Count; i++)
         {
@@ -137,13 +150,13 @@ internal static class ModelKindRules
                 reading.ReportKey(
                     $"input_features[{i}]",
                     "type",
-                    "trees learn from tables, not from images; leave the input out, or use a network."
+                    "boosted trees do not support image inputs; remove the input, or use model_type: network."
                 );
             else if (config.Says($"input_features[{i}].encoder") && path.Length == 0)
                 reading.ReportKey(
                     $"input_features[{i}]",
                     "encoder",
-                    "trees take inputs as they are; remove it."
+                    "boosted trees do not use encoders; remove this setting."
                 );
         }
         for (var i = 0; i < config.Outputs.Count; i++)
@@ -152,7 +165,7 @@ internal static class ModelKindRules
                 reading.ReportKey(
                     $"output_features[{i}].loss",
                     "label_smoothing",
-                    "trees know no smoothed labels; remove it."
+                    "boosted trees do not support label smoothing; remove this setting."
                 );
         }
         // Which inputs there are, only the dataset says where all columns are some.
@@ -182,7 +195,7 @@ internal static class ModelKindRules
                         ? "trees.monotone_constraints"
                         : $"{path}.trees.monotone_constraints",
                     name,
-                    $"there is no input '{name}'{NearestName.Hint(name, names)}"
+                    $"unknown input '{name}'{NearestName.Hint(name, names)}"
                 );
         }
     }

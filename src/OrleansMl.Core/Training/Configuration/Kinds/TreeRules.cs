@@ -43,7 +43,7 @@ internal static class TreeRules
             reading.ReportKey(
                 "trees",
                 Constraints,
-                $"'{input.Column}' is a category, and LightGBM allows no monotone constraint on categories, which have no order; remove the constraint, or make the input a number."
+                $"'{input.Column}' is a category, and LightGBM does not support monotone constraints on categories, which have no order; remove the constraint, or make the input a number."
             );
 
         // These objectives refit each leaf after the tree is grown, which could break the constraint.
@@ -53,7 +53,7 @@ internal static class TreeRules
                 reading.ReportKey(
                     "trees",
                     Constraints,
-                    $"LightGBM allows no monotone constraints with the {(output.Loss.Kind is LossKind.Quantile ? "quantile" : "mean_absolute")} loss of '{output.Name}'; remove the constraints, or use mean_squared or huber."
+                    $"LightGBM does not support monotone constraints with the {(output.Loss.Kind is LossKind.Quantile ? "quantile" : "mean_absolute")} loss of '{output.Name}'; remove the constraints, or use mean_squared or huber."
                 );
         }
     }
