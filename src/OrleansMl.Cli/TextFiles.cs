@@ -28,7 +28,7 @@ internal static class TextFiles
     {
         try
         {
-            return read() ?? throw new JsonException("it is null");
+            return read() ?? throw new JsonException("the JSON value is null");
         }
         catch (JsonException e)
         {

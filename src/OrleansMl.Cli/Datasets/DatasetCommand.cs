@@ -101,8 +101,8 @@ internal static class DatasetCommand
                 return;
             result.AddError(
                 whole
-                    ? "--all-versions takes a dataset's name without a version."
-                    : $"'{reference}' names no version: give {reference}@VERSION, or --all-versions to delete them all."
+                    ? "--all-versions requires a dataset name without a version."
+                    : $"'{reference}' does not specify a version. Use {reference}@VERSION, or --all-versions to delete all versions."
             );
         });
         return command.Runs(async session =>

@@ -81,7 +81,7 @@ internal static class DatasetExportCommand
             "parquet" or "pq" => DatasetExportFormat.Parquet,
             "csv" => DatasetExportFormat.Csv,
             _ => throw new InvalidInputException(
-                $"FILE: expected a name that ends in .parquet or .csv, got '{path}'. Rename it, or give --format."
+                $"FILE: expected a name that ends in .parquet or .csv, got '{path}'. Rename the file, or specify --format."
             ),
         };
 

@@ -23,7 +23,7 @@ internal static class DatasetImportCommand
             );
         var name = command.Argument<string>(
             "NAME",
-            append ? "The dataset." : "The dataset's name; it may be new."
+            append ? "The dataset." : "The name of a new or existing dataset."
         );
         var files = command.Argument<string[]>(
             "FILES",
@@ -111,7 +111,7 @@ internal static class DatasetImportCommand
         if (!manifest.Anomalies.Any(anomaly => anomaly.Blocks))
             return ExitCodes.Done;
         session.Note(
-            $"{manifest.Id} is blocked: it is stored, but its rows are not used. If they are correct: oml dataset unblock {manifest.Id} --reason WHY"
+            $"{manifest.Id} is blocked: it is stored, but its rows are not used. If the rows are correct, run: oml dataset unblock {manifest.Id} --reason WHY"
         );
         return ExitCodes.Failed;
     }
@@ -130,7 +130,7 @@ internal static class DatasetImportCommand
                 || !Enum.IsDefined(kind)
             )
                 throw new InvalidInputException(
-                    $"--column: expected NAME=KIND with one of {string.Join(", ", Enum.GetNames<ColumnKind>().Select(k => k.ToLowerInvariant()))}, got '{column}'."
+                    $"--column: expected NAME=KIND, where KIND is one of {string.Join(", ", Enum.GetNames<ColumnKind>().Select(k => k.ToLowerInvariant()))}, got '{column}'."
                 );
             kinds[column[..equals]] = kind;
         }

@@ -14,7 +14,7 @@ internal sealed record DatasetReference(string Name, int? Version)
         return ResourceName.IsValid(text)
             ? new DatasetReference(text, null)
             : throw new InvalidInputException(
-                $"'{text}' is not a dataset: expected a name or name@version, for example fashion or fashion@2."
+                $"'{text}' is not a valid dataset reference: expected a name or name@version, for example fashion or fashion@2."
             );
     }
 }

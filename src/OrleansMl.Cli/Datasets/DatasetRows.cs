@@ -47,6 +47,6 @@ internal static class DatasetRows
         || row.Values.TryGetValue(other ?? column, out value)
             ? value
             : throw new InvalidInputException(
-                $"the dataset has no column '{column}', it has {string.Join(", ", row.Values.Keys)}."
+                $"the dataset has no column '{column}'. Available columns: {string.Join(", ", row.Values.Keys)}."
             );
 }

@@ -17,7 +17,7 @@ internal static class DatasetText
         );
         if (manifest.Parent is { } parent)
             session.Line($"appended to {manifest.Id.Name}@{parent}");
-        session.Line($"made {TextFormat.Time(manifest.CreatedAt)} of {manifest.Source}");
+        session.Line($"created {TextFormat.Time(manifest.CreatedAt)} from {manifest.Source}");
         session.Line(
             $"splits: {string.Join(", ", manifest.Statistics.Select(s => $"{s.Split} {TextFormat.Count(s.Rows)}"))} ({SplitColumns.Describe(manifest.Splits)})"
         );
@@ -25,7 +25,7 @@ internal static class DatasetText
             session.Line(sentence);
         var reference = manifest.Statistics.Count > 0 ? manifest.Statistics[0] : null;
         session.Table(
-            ["column", "kind", "shape", "missing", "min", "max", "mean", "deviation", "values"],
+            ["column", "kind", "shape", "missing", "min", "max", "mean", "std dev", "values"],
             manifest.Schema.Select(
                 IReadOnlyList<string> (column) =>
                 {
@@ -48,7 +48,7 @@ internal static class DatasetText
             )
         );
         if (reference is not null)
-            session.Line($"statistics of the split {reference.Split}");
+            session.Line($"statistics are computed on the {reference.Split} split");
     }
 
     /// <summary>What a check found.</summary>

@@ -49,8 +49,8 @@ internal static class ValidationCommands
             session.Result(
                 kept,
                 kept.Expectations is null
-                    ? $"new rows of {kept.Name} come in unchecked"
-                    : $"new rows of {kept.Name} are checked from now on"
+                    ? $"new rows of {kept.Name} are no longer validated"
+                    : $"new rows of {kept.Name} are validated from now on"
             );
         });
     }
@@ -90,7 +90,7 @@ internal static class ValidationCommands
             await foreach (var next in session.Client.Work.WatchAsync(work.Id, session.Stopping))
                 work = next;
             if (work.Phase is not WorkPhase.Succeeded)
-                throw new InvalidInputException(work.Error ?? "the check was cancelled");
+                throw new InvalidInputException(work.Error ?? "the validation was cancelled");
             var report = JsonSerializer.Deserialize<DataReport>(
                 work.Result!,
                 ContractsJson.Options
@@ -137,7 +137,7 @@ internal static class ValidationCommands
                 reference.Name,
                 reference.Version
                     ?? throw new InvalidInputException(
-                        $"'{reference.Name}' names no version: give {reference.Name}@VERSION."
+                        $"'{reference.Name}' does not specify a version. Use {reference.Name}@VERSION."
                     ),
                 isBlocked,
                 session.Get(reason),

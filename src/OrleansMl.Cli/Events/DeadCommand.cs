@@ -29,7 +29,7 @@ internal static class DeadCommand
         command.Validators.Add(result =>
         {
             if (result.GetValue(retry) && result.GetValue(discard))
-                result.AddError("give either --retry or --discard.");
+                result.AddError("specify either --retry or --discard.");
         });
         return command.Runs(async session =>
         {
@@ -46,11 +46,11 @@ internal static class DeadCommand
                 : await client.DiscardDeadAsync(ids, session.Stopping);
             if (ids.Length > 0 && count == 0)
                 throw new NotFoundException(
-                    $"none of the letters {string.Join(", ", ids)} is there."
+                    $"none of these dead letters was found: {string.Join(", ", ids)}."
                 );
             session.Result(
                 new DeadLetterCount { Letters = count },
-                $"{count} {(session.Get(retry) ? "are tried again" : "were removed")}"
+                $"{count} dead {(count == 1 ? "letter" : "letters")} {(session.Get(retry) ? "queued for retry" : "discarded")}"
             );
             return ExitCodes.Done;
         });
@@ -61,8 +61,8 @@ internal static class DeadCommand
             letters,
             ("id", l => l.Id),
             ("event", l => l.Event.Id),
-            ("tries", l => $"{l.Tries}"),
-            ("dead since", l => TextFormat.Time(l.DeadAt)),
+            ("attempts", l => $"{l.Tries}"),
+            ("failed at", l => TextFormat.Time(l.DeadAt)),
             ("retrying", l => l.Retrying ? "yes" : ""),
             ("error", l => l.Error)
         );

@@ -12,7 +12,7 @@ internal static class GroupText
             ("kind", g => $"{g.Kind}".ToLowerInvariant()),
             ("state", g => g.Paused ? "paused" : "active"),
             ("lag", g => TextFormat.Count(g.Lag)),
-            ("dead", g => TextFormat.Count(g.Dead)),
+            ("dead letters", g => TextFormat.Count(g.Dead)),
             ("position", g => g.Position),
             ("model", g => g.Subscription?.Model ?? "")
         );
@@ -28,7 +28,7 @@ internal static class GroupText
             ("position", p => $"{p.Position}"),
             ("lag", p => $"{p.Lag}"),
             ("owner", p => p.Owner ?? ""),
-            ("tries", p => $"{p.Tries}"),
+            ("attempts", p => $"{p.Tries}"),
             ("last error", p => p.LastError ?? "")
         );
     }

@@ -74,7 +74,7 @@ internal static class SubscriptionCommand
         );
         var position = command.Argument<string>(
             "POSITION",
-            "earliest, latest, a time (ISO 8601), or positions."
+            "The new read position: earliest, latest, a time (ISO 8601), or partition positions."
         );
         var recompute = command.Option<bool>(
             "--recompute",
@@ -103,9 +103,9 @@ internal static class SubscriptionCommand
         var (command, client) = Named("rm", "Delete a subscription and its dead letters.");
         return command.Runs(async session =>
         {
-            _ = await client(session).GetAsync(session.Stopping);
+            var subscription = await client(session).GetAsync(session.Stopping);
             await client(session).DeleteAsync(session.Stopping);
-            session.Result(new { deleted = true }, "it is gone");
+            session.Result(new { deleted = true }, $"deleted subscription {subscription.Group}");
         });
     }
 

@@ -53,7 +53,7 @@ internal static class TopicCommand
         var topic = Topic(command);
         var partitions = command.Option(
             "--partitions",
-            "1 to 64; fixed from then on.",
+            "Number of partitions, 1 to 64; cannot be changed later.",
             otherwise: TopicSpec.Default.Partitions
         );
         var backlog = command.Option(
@@ -94,7 +94,7 @@ internal static class TopicCommand
             // Deleting what isn't there is no error for the cluster, which may be asked again; a wrong name is one for a person.
             _ = await session.Client.Topics.GetAsync(name, session.Stopping);
             await session.Client.Topics.DeleteAsync(name, session.Stopping);
-            session.Result(new { topic = name }, $"topic {name} is gone");
+            session.Result(new { topic = name }, $"deleted topic {name}");
         });
     }
 
@@ -122,7 +122,7 @@ internal static class TopicCommand
         command.Validators.Add(result =>
         {
             if (result.GetValue(data) is null == result.GetValue(file) is null)
-                result.AddError("give either --data or --file.");
+                result.AddError("specify either --data or --file.");
         });
         return command.Runs(async session =>
         {
@@ -148,7 +148,7 @@ internal static class TopicCommand
                 );
             session.Result(
                 receipts,
-                $"{receipts.Count(r => !r.Duplicate)} published, {receipts.Count(r => r.Duplicate)} were there already"
+                $"{receipts.Count(r => !r.Duplicate)} published, {receipts.Count(r => r.Duplicate)} skipped as duplicates"
             );
         });
     }
@@ -186,7 +186,7 @@ internal static class TopicCommand
         var topic = Topic(command);
         var from = command.Option(
             "--from",
-            "earliest, latest, a time (ISO 8601), or positions.",
+            "Where to start reading: earliest, latest, a time (ISO 8601), or partition positions.",
             otherwise: "earliest"
         );
         var limit = command.Option("--limit", "Maximum number of events.", otherwise: 100);

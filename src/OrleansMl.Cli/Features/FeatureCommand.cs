@@ -76,7 +76,7 @@ internal static class FeatureCommand
             ("view", v => $"{v.Name}@{v.Version}"),
             ("keys", v => string.Join(", ", v.Keys)),
             ("features", v => FeatureText.Names(v.Features)),
-            ("of", v => v.Source),
+            ("source", v => v.Source),
             ("owner", v => v.Owner),
             ("description", v => v.Description)
         );
@@ -168,7 +168,7 @@ internal static class FeatureCommand
             var view = session.Get(name);
             _ = await session.Client.Features.GetAsync(view, cancellationToken: session.Stopping);
             await session.Client.Features.DeleteAsync(view, session.Stopping);
-            session.Result(new { deleted = true }, "it is gone");
+            session.Result(new { deleted = true }, $"deleted feature view {view}");
         });
     }
 

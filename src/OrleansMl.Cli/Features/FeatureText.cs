@@ -10,7 +10,7 @@ internal static class FeatureText
     public static void Show(CliSession session, FeatureViewSnapshot view)
     {
         session.Line(
-            $"{view.Name}@{view.Version} of {view.Source}, by {(view.Keys.Count == 0 ? "the row itself" : string.Join(", ", view.Keys))}"
+            $"{view.Name}@{view.Version}: source {view.Source}, keys: {(view.Keys.Count == 0 ? "none (computed from each row)" : string.Join(", ", view.Keys))}"
         );
         if (view.Description.Length > 0)
             session.Line(view.Description);
@@ -28,8 +28,8 @@ internal static class FeatureText
         {
             session.Line(
                 view.Of is null
-                    ? "it is being published; answers can be given from it in a moment"
-                    : "it is computed when it is asked for"
+                    ? "the view is being published and will be available for serving shortly"
+                    : "the view is computed on demand"
             );
             return;
         }
@@ -43,7 +43,7 @@ internal static class FeatureText
         foreach (var note in published.Notes ?? [])
             session.Line($"note: {note.Text}");
         if (published.StaleSince is { } since)
-            session.Line($"stale since {TextFormat.Time(since)}: nothing new came");
+            session.Line($"stale since {TextFormat.Time(since)}: no new data has arrived");
         if (published.Error is { } error)
             session.Line($"newer data could not be published: {error}");
     }

@@ -50,7 +50,7 @@ internal static class FlCommand
                     return told.Phase is FederatedJobPhase.Cancelled
                         ? told
                         : throw new ConflictException(
-                            $"job {job} is {FlText.Phase(told)}: there was nothing to cancel."
+                            $"job {job} cannot be cancelled: its phase is {FlText.Phase(told)}."
                         );
                 },
                 Told

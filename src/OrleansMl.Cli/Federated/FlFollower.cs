@@ -43,7 +43,7 @@ internal static class FlFollower
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             session.Note(
-                $"the job goes on; watch it with 'oml fl watch {job}', stop it with 'oml fl cancel {job}'"
+                $"the job continues; watch it with 'oml fl watch {job}' or stop it with 'oml fl cancel {job}'"
             );
             return ExitCodes.Interrupted;
         }

@@ -10,7 +10,7 @@ internal static class FlText
 
     public static string Phase(FederatedJobSnapshot job) =>
         job.PauseRequested && job.Phase == FederatedJobPhase.Running
-            ? "running, pause asked for"
+            ? "running, pause requested"
             : Phase(job.Phase);
 
     public static void Show(CliSession session, FederatedJobSnapshot job)
@@ -18,14 +18,14 @@ internal static class FlText
         var spec = job.Spec;
         session.Line($"job {spec.Name}: {Phase(job)}");
         session.Line(
-            $"model {job.Version?.ToString() ?? spec.Model.RegisterAs}, from {spec.Model.Start?.ToString() ?? "a configuration"}, {spec.Strategy.Type} with {spec.Cohort.Size} updates a round"
+            $"model {job.Version?.ToString() ?? spec.Model.RegisterAs}, initialized from {spec.Model.Start?.ToString() ?? "a configuration"}, {spec.Strategy.Type} with {spec.Cohort.Size} updates per round"
         );
         session.Line(
             $"submitted {TextFormat.Time(job.SubmittedAt)}, ended {TextFormat.Time(job.EndedAt)}"
         );
         if (job.Round > 0)
             session.Line(
-                $"round {job.Round}/{spec.Stop.Rounds} {job.RoundPhase?.ToString().ToLowerInvariant()}: {job.Accepted} of {spec.Cohort.Size} updates, until {TextFormat.Time(job.RoundDeadline)}"
+                $"round {job.Round}/{spec.Stop.Rounds} {job.RoundPhase?.ToString().ToLowerInvariant()}: {job.Accepted} of {spec.Cohort.Size} updates, deadline {TextFormat.Time(job.RoundDeadline)}"
             );
         if (job.Steps.Count > 0)
             session.Line($"devices: {Steps(job.Steps)}");
@@ -39,7 +39,7 @@ internal static class FlText
             session.Line(
                 job.Phase switch
                 {
-                    FederatedJobPhase.Succeeded => $"ended by: {job.Error}",
+                    FederatedJobPhase.Succeeded => $"stop reason: {job.Error}",
                     FederatedJobPhase.Failed or FederatedJobPhase.Cancelled =>
                         $"error: {job.Error}",
                     _ => job.Error,
@@ -57,11 +57,11 @@ internal static class FlText
             rounds,
             ("round", r => $"{r.Round}"),
             ("updates", r => $"{r.Accepted}"),
-            ("refused", r => Refused(r)),
+            ("rejected", r => Refused(r)),
             ("steps", r => Steps(r.Steps)),
             ("seconds", r => $"{Seconds(r):0.0}"),
             ("scores", r => Scores(r)),
-            ("devices", r => Devices(r)),
+            ("device metrics", r => Devices(r)),
             ("traffic", r => Traffic(r.BytesDown, r.BytesUp)),
             ("version", r => Versions(r)),
             ("error", r => r.Error ?? "")

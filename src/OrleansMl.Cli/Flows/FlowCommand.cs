@@ -168,7 +168,7 @@ internal static class FlowCommand
             && data.Statistics.All(split => split.Split != "test" || split.Rows == 0)
         )
             throw new InvalidInputException(
-                $"{data.Id} sets no rows aside, so that a flow could not tell whether a new version is better: import its file again ('oml dataset import {dataset} FILE'), and train on that."
+                $"{data.Id} has no test split, so a flow cannot determine whether a new model version is better. Import the file again ('oml dataset import {dataset} FILE') and train on the new dataset version."
             );
     }
 
@@ -181,7 +181,7 @@ internal static class FlowCommand
             session => session.Client.Flows.ListAsync(session.Get(limit), session.Stopping),
             ("flow", f => f.Name),
             ("next", f => f.IsPaused ? "paused" : TextFormat.Time(f.Next)),
-            ("waits for", f => string.Join(", ", f.Awaited)),
+            ("triggers", f => string.Join(", ", f.Awaited)),
             ("last", f => f.LastFiring is null ? "" : FlowText.Firing(f.LastFiring))
         );
     }
@@ -192,7 +192,7 @@ internal static class FlowCommand
         var name = Name(command);
         var values = command.Option<string[]>(
             "--value NAME=VALUE",
-            "Override one of the flow's values; repeatable."
+            "Override one of the flow's parameters; repeatable."
         );
         var from = command.Option<string?>(
             "--from STEP",
@@ -304,7 +304,7 @@ internal static class FlowCommand
             && last >= first
             ? (first, last)
             : throw new InvalidInputException(
-                $"--versions: expected a version such as 3, or the first and the last such as 3-9, got '{text}'."
+                $"--versions: expected a version such as 3, or a range such as 3-9, got '{text}'."
             );
     }
 
@@ -335,7 +335,7 @@ internal static class FlowCommand
             var flow = session.Get(name);
             _ = await session.Client.Flows.GetAsync(flow, session.Stopping);
             await session.Client.Flows.DeleteAsync(flow, session.Stopping);
-            session.Result(new { deleted = true }, "it is gone");
+            session.Result(new { deleted = true }, $"deleted flow {flow}");
         });
     }
 

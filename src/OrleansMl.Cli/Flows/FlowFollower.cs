@@ -23,7 +23,7 @@ internal static class FlowFollower
     )
     {
         if (firing.Outcome is FiringOutcome.Waiting && !session.Json)
-            session.Line("it waits for the run before it to end");
+            session.Line("waiting for the previous run to finish");
         while (firing.Outcome is FiringOutcome.Waiting or FiringOutcome.Starting)
         {
             await Task.Delay(Pause, session.Environment.TimeProvider, session.Stopping);
@@ -35,7 +35,7 @@ internal static class FlowFollower
                 ?? (
                     flow.Pending is null
                         ? throw new NotFoundException(
-                            $"The flow '{name}' knows the run {run} no more."
+                            $"Run {run} is no longer in the history of flow '{name}'."
                         )
                         : firing
                 );

@@ -15,8 +15,8 @@ internal static class FlowText
         if (flow.Firings.Count > 0)
             session.Table(
                 flow.Firings.Take(Shown),
-                ("when", f => TextFormat.Time(f.Due)),
-                ("why", Why),
+                ("time", f => TextFormat.Time(f.Due)),
+                ("trigger", Why),
                 (
                     "outcome",
                     f => f.Count == 1 ? Word(f) : $"{Word(f)} ({TextFormat.Count(f.Count)})"
@@ -30,16 +30,16 @@ internal static class FlowText
     public static void Next(CliSession session, FlowSnapshot flow)
     {
         session.Line(
-            $"flow {flow.Name}, revision {flow.Revision}{(flow.IsPaused ? ", paused: nothing begins by itself" : "")}"
+            $"flow {flow.Name}, revision {flow.Revision}{(flow.IsPaused ? ", paused: no runs start automatically" : "")}"
         );
         if (flow.Pending is { } pending)
-            session.Line($"now: {Firing(pending)}");
+            session.Line($"pending: {Firing(pending)}");
         if (flow.Next.Count > 0)
             Times(session, flow);
         foreach (var awaited in flow.Awaited)
-            session.Line($"as soon as there is {awaited}");
+            session.Line($"triggered by {awaited}");
         if (flow is { Next.Count: 0, Awaited.Count: 0 })
-            session.Line($"by hand: oml flow run {flow.Name}");
+            session.Line($"to run it manually: oml flow run {flow.Name}");
     }
 
     public static void Check(CliSession session, FlowCheck check)
@@ -47,7 +47,7 @@ internal static class FlowText
         foreach (var (step, needs) in check.Steps)
             session.Line(needs.Count == 0 ? step : $"{step}, after {string.Join(", ", needs)}");
         foreach (var time in check.Next)
-            session.Line($"{TextFormat.Time(time)}  by its schedule");
+            session.Line($"{TextFormat.Time(time)}  scheduled run");
     }
 
     public static string Step(FlowStep step) =>
@@ -57,11 +57,11 @@ internal static class FlowText
                 ? $" in {TextFormat.Seconds((to - from).TotalSeconds)}"
                 : ""
         )
-        + (step.WasThere ? ", as the same was done before" : "")
+        + (step.WasThere ? " (cached result)" : "")
         + (step.Reason is null ? "" : $": {step.Reason}");
 
     public static string Firing(ScheduleFiring firing) =>
-        $"{Why(firing)} is {Word(firing)}"
+        $"{Word(firing)} (trigger: {Why(firing)})"
         + (firing.Job is null ? "" : $", run {firing.Job}")
         + (firing.Error is null ? "" : $": {firing.Error}");
 
@@ -78,25 +78,25 @@ internal static class FlowText
                 : null;
         foreach (var time in flow.Next)
             session.Line(
-                $"{TextFormat.Time(time)}  by its schedule{(zone is null ? "" : $" ({TimeZoneInfo.ConvertTime(time, zone):ddd HH:mm} in {zone.Id})")}"
+                $"{TextFormat.Time(time)}  scheduled run{(zone is null ? "" : $" ({TimeZoneInfo.ConvertTime(time, zone):ddd HH:mm} in {zone.Id})")}"
             );
         if (schedule is null)
             return;
         var late = $"{schedule.MisfireAfter.TotalSeconds:0} s";
         session.Line(
-            "of times that pass while no silo is there, "
+            "if scheduled runs are missed during an outage, "
                 + schedule.Misfire switch
                 {
                     MisfirePolicy.FireAll =>
-                        $"all run that are at most {late} late, or else the newest",
-                    MisfirePolicy.Skip => $"the newest runs if it is at most {late} late",
-                    _ => "the newest runs",
+                        $"all that are at most {late} late are started; if none qualifies, only the latest is started",
+                    MisfirePolicy.Skip => $"only the latest is started, and only if it is at most {late} late",
+                    _ => "only the latest is started",
                 }
         );
     }
 
     private static string Why(ScheduleFiring firing) =>
-        firing.Cause ?? (firing.ByHand ? "by hand" : TextFormat.Time(firing.Due));
+        firing.Cause ?? (firing.ByHand ? "manual" : TextFormat.Time(firing.Due));
 
     private static string Word(ScheduleFiring firing) =>
         firing.Succeeded is { } succeeded

@@ -11,7 +11,7 @@ internal static class LineageCommand
         var command = new Command("lineage", "Show a version's upstream or downstream lineage.");
         var thing = command.Argument<string[]>(
             "THING",
-            "fashion@7 or fashion@champion: a model version; data fashion@3: a data set's; feature carriers; work ID.",
+            "A model version (fashion@7 or fashion@champion), a dataset version (data fashion@3), a feature view (feature carriers) or a task (work ID).",
             arity: new ArgumentArity(1, 2)
         );
         var from = command.Option<bool>(
@@ -39,7 +39,7 @@ internal static class LineageCommand
                 {
                     Show(session, lineage, lineage.Thing, forwards, "", []);
                     if (lineage.More)
-                        session.Line($"and more than the {lineage.Steps.Count} steps above");
+                        session.Line($"the lineage is truncated: only {lineage.Steps.Count} steps are shown");
                 }
             );
         });

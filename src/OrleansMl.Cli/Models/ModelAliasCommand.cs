@@ -37,14 +37,14 @@ internal static class ModelAliasCommand
         command.Validators.Add(result =>
         {
             if (result.GetValue(version) is null == !result.GetValue(remove))
-                result.AddError("give either a version or --remove.");
+                result.AddError("specify either a version or --remove.");
         });
         return command.Runs(async session =>
         {
             var (name, reference) = ModelReference.Parse(session.Get(model));
             if (reference is not null)
                 throw new InvalidInputException(
-                    $"'{session.Get(model)}': give the model's name alone and the version as the third argument."
+                    $"'{session.Get(model)}': specify the model name without a version, and pass the version as the third argument."
                 );
             var moved = session.Get(version) is { } number
                 ? await session.Client.Models.MoveAliasAsync(

@@ -62,7 +62,7 @@ internal static class ModelCommand
                     ("run", v => v.Run?.Value ?? v.Source ?? ""),
                     ("split", v => v.Split ?? ""),
                     ("metrics", v => TextFormat.Metrics(v.Metrics, 3)),
-                    ("made", v => TextFormat.Time(v.CreatedAt))
+                    ("created", v => TextFormat.Time(v.CreatedAt))
                 )
                 : session.ListAsync(
                     session.Client.Models.ListAsync(session.Get(limit), session.Stopping),

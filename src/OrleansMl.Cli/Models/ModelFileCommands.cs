@@ -9,7 +9,7 @@ internal static class ModelFileCommands
     public static Command Import()
     {
         var command = new Command("import", "Register an external ONNX file as the next version.");
-        var model = command.Argument<string>("MODEL", "The model's name; it may be new.");
+        var model = command.Argument<string>("MODEL", "The name of a new or existing model.");
         var files = command.Argument<string[]>(
             "FILE",
             "The ONNX file and its external weight files, if any (model.onnx.data).",

@@ -36,7 +36,7 @@ internal static class ModelHistoryCommand
     private static void Show(CliSession session, ModelHistory history)
     {
         session.Line(
-            $"{history.Metric} of {history.Model}'s versions, in all and by dataset version"
+            $"{history.Metric} of {history.Model}'s versions, overall and by dataset version"
         );
         // A part of several versions stands for those that are too old to have parts of their own.
         int[] brought =
@@ -51,9 +51,9 @@ internal static class ModelHistoryCommand
         session.Table(
             [
                 "version",
-                "went on from",
+                "parent",
                 "dataset",
-                "all",
+                "overall",
                 "forgetting",
                 .. brought.Select(version => $"@{version}"),
             ],

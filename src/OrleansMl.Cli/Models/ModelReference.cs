@@ -14,7 +14,7 @@ internal sealed record ModelReference(string Name, string? Reference)
         return ResourceName.IsValid(name) && (reference is null || ResourceName.IsValid(reference))
             ? new ModelReference(name, reference)
             : throw new InvalidInputException(
-                $"'{text}' is not a model: expected a name, name@version or name@alias, for example fashion, fashion@3 or fashion@champion."
+                $"'{text}' is not a valid model reference: expected a name, name@version or name@alias, for example fashion, fashion@3 or fashion@champion."
             );
     }
 }

@@ -12,7 +12,7 @@ internal static class ModelText
 
     public static void Show(CliSession session, ModelSnapshot model)
     {
-        session.Line($"model {model.Name}: {model.LatestVersion} is the newest version");
+        session.Line($"model {model.Name}: the latest version is {model.LatestVersion}");
         if (model.Aliases.Count > 0)
             session.Table(
                 model.Aliases.OrderBy(a => a.Key, StringComparer.Ordinal),
@@ -29,13 +29,13 @@ internal static class ModelText
                 ("version", p => $"{p.Version}"),
                 ("stage", p => model.StageOf(p.Version).ToString().ToLowerInvariant()),
                 ("proposed by", p => p.By),
-                ("because", p => p.Reason),
+                ("reason", p => p.Reason),
                 ("decision", Decision)
             );
         if (model.History.Count > 0)
             session.Table(
                 model.History.Take(ShownMoves),
-                ("when", h => TextFormat.Time(h.At)),
+                ("time", h => TextFormat.Time(h.At)),
                 ("alias", h => h.Alias),
                 ("from", h => $"{h.From}"),
                 ("to", h => $"{h.To}"),
@@ -47,20 +47,20 @@ internal static class ModelText
     public static void Show(CliSession session, ModelVersionSnapshot version)
     {
         session.Line(
-            $"{version.Id}: {version.Signature.Task}, made {TextFormat.Time(version.CreatedAt)}"
+            $"{version.Id}: {version.Signature.Task}, created {TextFormat.Time(version.CreatedAt)}"
         );
         var lineage = version.Lineage;
         if (lineage.Run is { } run)
             session.Line($"trained by run {run} (attempt {lineage.Attempt}) on {lineage.Dataset}");
         if (lineage.Parent is { } parent)
-            session.Line($"went on from {parent}");
+            session.Line($"warm-started from {parent}");
         if (lineage.Source is { } source)
             session.Line($"imported from {source}");
         Tensors(session, version.Signature);
         if (version.Signature.ClassLabels.Count > 0)
             session.Line($"classes: {Classes(version.Signature.ClassLabels)}");
         if (version.Unbatched is { Length: > 0 } unbatched)
-            session.Line($"calls run one by one: {unbatched}{OwnersWord(version.Signature)}");
+            session.Line($"requests are not batched: {unbatched}{OwnersWord(version.Signature)}");
         RunText.Evaluations(session, version.Evaluations);
         RunText.Effect(session, version.Evaluations);
         RunText.Notes(session, version.Notes);
@@ -73,7 +73,7 @@ internal static class ModelText
 
     private static string Decision(VersionProposal proposal) =>
         proposal.IsApproved is not { } approved
-            ? "waits"
+            ? "pending"
             : $"{(approved ? "approved" : "declined")} by {proposal.DecidedBy}{(proposal.DecisionReason.Length > 0 ? $": {proposal.DecisionReason}" : "")}";
 
     private static string Classes(IReadOnlyList<string> labels)
@@ -88,7 +88,7 @@ internal static class ModelText
 
     private static string OwnersWord(ModelSignature signature) =>
         BatchShapes.Obstacle(signature) is null
-            ? ". If you know that every row's answer depends on that row alone, set batching.assumeIndependentRows in its serving policy"
+            ? ". If each row's prediction depends only on that row, set batching.assumeIndependentRows in the model's serving policy"
             : "";
 
     public static void Tensors(CliSession session, ModelSignature signature) =>

@@ -43,7 +43,7 @@ internal static class ModelWatchCommands
         {
             var total = version.Total;
             session.Line(
-                $"{watch.Model}@{version.Version}{(version.Aliases.Count == 0 ? "" : $" ({string.Join(", ", version.Aliases)})")}: {total.Rows} rows of {total.Calls} calls since {TextFormat.Time(total.From)}, beside {version.Reference?.ToString() ?? "nothing"}"
+                $"{watch.Model}@{version.Version}{(version.Aliases.Count == 0 ? "" : $" ({string.Join(", ", version.Aliases)})")}: {total.Rows} rows in {total.Calls} requests since {TextFormat.Time(total.From)}, reference data: {version.Reference?.ToString() ?? "none"}"
             );
             session.Table(
                 total.Features,
@@ -59,7 +59,7 @@ internal static class ModelWatchCommands
                 session.Line(problem);
         }
         if (watch.Versions.Count == 0)
-            session.Line("No call was counted yet.");
+            session.Line("No requests have been recorded yet.");
         if (watch.Quality.Count > 0)
             Quality(session, watch);
         if (watch.Alerts.Count > 0)
@@ -70,16 +70,16 @@ internal static class ModelWatchCommands
         session.Table(
             watch.Quality,
             (
-                "quality of",
+                "quality for",
                 q =>
                     q.Version is { } version
                         ? $"{watch.Model}@{version}{(q.Aliases.Count == 0 ? "" : $" ({string.Join(", ", q.Aliases)})")}"
-                    : q.Reference is { Length: > 0 } named ? $"asked for as {named}"
-                    : "asked for by name alone"
+                    : q.Reference is { Length: > 0 } named ? $"requested as {named}"
+                    : "requested by model name only"
             ),
             ("outcomes", q => $"{q.Total.Outcomes}"),
             (
-                "measures, with intervals of 95 %",
+                "metrics (95% confidence intervals)",
                 q => string.Join(", ", q.Total.Metrics.Select(Metric))
             )
         );
@@ -93,10 +93,10 @@ internal static class ModelWatchCommands
             alerts,
             ("alert", a => a.Rule),
             ("version", a => $"{a.Version}"),
-            ("measure", a => $"{a.Measure}"),
+            ("metric", a => $"{a.Measure}"),
             ("feature", a => a.Feature ?? ""),
             ("value", a => $"{a.Value:0.####}"),
-            ("bound", a => $"{a.Bound:0.####}"),
+            ("threshold", a => $"{a.Bound:0.####}"),
             ("raised", a => TextFormat.Time(a.RaisedAt)),
             ("cleared", a => a.ClearedAt is { } cleared ? TextFormat.Time(cleared) : "")
         );

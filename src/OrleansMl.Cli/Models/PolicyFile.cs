@@ -15,7 +15,7 @@ internal static class PolicyFile
         var text = await TextFiles.ReadAsync(session, path);
         return TextFiles.ReadJson(
             () => DocumentJson.Read<ServingPolicy>(Policy(text)),
-            $"'{path}' is not a serving policy, as examples/serving-canary.json is one"
+            $"'{path}' is not a valid serving policy (see examples/serving-canary.json)"
         );
     }
 

@@ -83,12 +83,12 @@ internal static class RepositoryCommands
         session.Table(
             statistics,
             ("version", s => $"{s.Version}"),
-            ("calls", s => TextFormat.Count(s.Success.Count)),
+            ("requests", s => TextFormat.Count(s.Success.Count)),
             ("failed", s => TextFormat.Count(s.Fail.Count)),
             ("rows", s => TextFormat.Count(s.InferenceCount)),
-            ("runs", s => TextFormat.Count(s.ExecutionCount)),
+            ("batches", s => TextFormat.Count(s.ExecutionCount)),
             (
-                "rows/run",
+                "rows/batch",
                 s =>
                     s.ExecutionCount == 0
                         ? ""

@@ -82,7 +82,7 @@ internal static class TrafficCommand
                 + (result.GetValue(file) is null ? 0 : 1)
                 + (result.GetValue(none) ? 1 : 0);
             if (given != 1)
-                result.AddError("give one of --split, --file and --none.");
+                result.AddError("specify exactly one of --split, --file or --none.");
         });
         return command.Runs(async session =>
         {
@@ -115,7 +115,7 @@ internal static class TrafficCommand
         var model = Model(command);
         var baseline = command.Option<int?>("--baseline VERSION", "The baseline version.");
         var candidate = command.Option<int?>("--candidate VERSION", "The candidate version.");
-        var confidence = command.Option("--confidence", "0.5 to 0.9999.", otherwise: 0.95);
+        var confidence = command.Option("--confidence", "Confidence level, 0.5 to 0.9999.", otherwise: 0.95);
         command.Examples("oml model traffic compare fashion --baseline 6 --candidate 7");
         return command.Shows(
             session =>
@@ -167,7 +167,7 @@ internal static class TrafficCommand
             )
             ? new TrafficShare { Version = text[..at], Weight = weight }
             : throw new InvalidInputException(
-                $"'{text}' is not a share: expected a version or alias and its weight, for example champion=9."
+                $"'{text}' is not a valid --split value: expected a version or alias and its weight, for example champion=9."
             );
     }
 }

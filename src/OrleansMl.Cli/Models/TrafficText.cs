@@ -13,7 +13,7 @@ internal static class TrafficText
         if (traffic.Policy is null)
         {
             session.Line(
-                $"{traffic.Model}: no traffic section; the alias champion, else the newest version answers."
+                $"{traffic.Model}: no traffic policy; requests go to the champion alias, or to the latest version if that alias is not set."
             );
             return;
         }
@@ -23,13 +23,13 @@ internal static class TrafficText
         session.Table(
             traffic.Arms,
             ("version", a => $"{a.Version}"),
-            ("calls", a => TextFormat.Count(a.Requests)),
+            ("requests", a => TextFormat.Count(a.Requests)),
             ("errors", a => TextFormat.Count(a.Errors)),
-            ("mean", a => Milliseconds(a.MeanSeconds)),
+            ("mean latency", a => Milliseconds(a.MeanSeconds)),
             ("p95", a => Milliseconds(a.P95Seconds)),
             ("outcomes", a => TextFormat.Count(a.Outcomes)),
             ("mean outcome", a => Number(a.MeanOutcome)),
-            ("best", a => Number(a.BestProbability))
+            ("P(best)", a => Number(a.BestProbability))
         );
         foreach (var shadow in traffic.Shadows)
             session.Line(
@@ -37,7 +37,7 @@ internal static class TrafficText
             );
         if (traffic.Canary is { } canary)
             session.Line(
-                $"canary {canary.Candidate} beside {canary.Stable}: {canary.Phase}, step {canary.Step}, share {TextFormat.Number(canary.Share)} since {TextFormat.Time(canary.Since)}{(canary.Reason.Length > 0 ? $": {canary.Reason}" : "")}"
+                $"canary {canary.Candidate} against stable version {canary.Stable}: {canary.Phase}, step {canary.Step}, traffic fraction {TextFormat.Number(canary.Share)} since {TextFormat.Time(canary.Since)}{(canary.Reason.Length > 0 ? $": {canary.Reason}" : "")}"
             );
         if (traffic is { Canary.Phase: CanaryPhase.Running, Policy.Canary: { } policy })
             session.Line(CanaryWait.Describe(policy, traffic.Canary));
@@ -61,7 +61,7 @@ internal static class TrafficText
             ("candidate", m => TextFormat.Number(m.Candidate)),
             ("difference", m => TextFormat.Number(m.Difference)),
             ("interval", m => $"{TextFormat.Number(m.Low)} to {TextFormat.Number(m.High)}"),
-            ("p", m => TextFormat.Number(m.AlwaysValidPValue)),
+            ("p-value", m => TextFormat.Number(m.AlwaysValidPValue)),
             ("significant", m => m.Significant ? "yes" : "no")
         );
     }

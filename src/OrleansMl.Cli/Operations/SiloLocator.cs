@@ -21,7 +21,7 @@ internal static class SiloLocator
                 : [candidate];
         }
         throw new InvalidInputException(
-            $"no silo program found: install the .NET tool OrleansMl or the package orleansml, build it (dotnet build -c Release src/{Name}), or name it in OML_SILO. Sought: {string.Join(", ", candidates)}"
+            $"no silo program found: install the .NET tool OrleansMl or the package orleansml, build it (dotnet build -c Release src/{Name}), or set OML_SILO to its path. Searched: {string.Join(", ", candidates)}"
         );
     }
 

@@ -44,6 +44,6 @@ internal static class SiloProcess
         foreach (var argument in arguments)
             start.ArgumentList.Add(argument);
         return Process.Start(start)
-            ?? throw new InvalidOperationException($"'{program}' was not started.");
+            ?? throw new InvalidOperationException($"'{program}' could not be started.");
     }
 }

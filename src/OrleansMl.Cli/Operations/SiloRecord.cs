@@ -21,7 +21,7 @@ internal sealed record SiloRecord
         var path = Path.Combine(dataDirectory, FileName);
         if (!File.Exists(path))
             throw new InvalidInputException(
-                $"no silo has run in '{dataDirectory}': there is no {FileName}."
+                $"no silo has run in '{dataDirectory}': {FileName} was not found."
             );
         return TextFiles.ReadJson(
             () =>

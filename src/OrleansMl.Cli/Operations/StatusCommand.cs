@@ -22,7 +22,7 @@ internal static class StatusCommand
                 session.Line($"cluster {status.ClusterId}, version {status.Version}");
                 if (status.Upgrading)
                     session.Line(
-                        "An upgrade is open: silos of the last release may run and come back, and nothing is written that they can't read. When all is well: oml upgrade finish"
+                        "An upgrade is in progress: silos of the previous release can still run and rejoin, and stored data stays readable by them. When you no longer need to roll back, run: oml upgrade finish"
                     );
                 session.Table(
                     status.Silos,
@@ -46,7 +46,7 @@ internal static class StatusCommand
                                 ?? (
                                     s.Attempt > 0 ? "in use"
                                     : s.Draining ? "draining"
-                                    : s.Problem is not null ? "takes no runs"
+                                    : s.Problem is not null ? "unavailable"
                                     : "idle"
                                 )
                         ),
@@ -58,7 +58,7 @@ internal static class StatusCommand
                         .DistinctBy(s => s.Slot.Split('/')[0])
                 )
                     session.Line(
-                        $"{silo.Slot.Split('/')[0]} takes no runs for now: {silo.Problem}"
+                        $"{silo.Slot.Split('/')[0]} is not accepting training runs at present: {silo.Problem}"
                     );
                 var runs = string.Join(", ", status.Runs.Select(r => $"{r.Value} {r.Key}"));
                 session.Line(

@@ -134,9 +134,9 @@ internal static class UpCommand
                 // Of a silo that refused to start nothing is left but what was said.
                 var isGone = isNew && silo.ExitCode == ExitCodes.BadInput && TryRemove(log);
                 session.Note(
-                    isGone ? "error: the silo ended before it was ready."
-                    : plan.Detach ? $"error: the silo ended before it was ready; its log is {log}"
-                    : "error: the silo ended before it was ready; see its messages above."
+                    isGone ? "error: the silo exited before it was ready."
+                    : plan.Detach ? $"error: the silo exited before it was ready; its log is {log}"
+                    : "error: the silo exited before it was ready; see its messages above."
                 );
                 return silo.ExitCode == ExitCodes.BadInput ? ExitCodes.BadInput : ExitCodes.Failed;
             }

@@ -132,22 +132,22 @@ internal static class AutoCommand
         if (saved is null)
         {
             session.Line("");
-            session.Line("It was trained by this configuration, which oml train takes as it is:");
+            session.Line("The model was trained with this configuration, which you can pass to oml train unchanged:");
             foreach (var line in state.Configuration.TrimEnd().Split('\n'))
                 session.Line($"  {line}");
         }
         else
         {
-            session.Line($"{saved} has its configuration, which oml train takes as it is.");
+            session.Line($"The configuration was saved to {saved}; you can pass it to oml train unchanged.");
         }
         session.Line("");
-        session.Line($"{version} is served. Ask it: oml predict {state.Model} --file rows.csv");
+        session.Line($"{version} is being served. Get predictions with: oml predict {state.Model} --file rows.csv");
     }
 
     private static long SecondsOf(string budget) =>
         SpanText.SecondsOf(budget) is not { } seconds
             ? throw new InvalidInputException(
-                $"--budget: expected a time such as 90s, 15m or 12h, got '{budget}'."
+                $"--budget: expected a duration such as 90s, 15m or 12h, got '{budget}'."
             )
         : seconds >= LeastSeconds ? seconds
         : throw new InvalidInputException(

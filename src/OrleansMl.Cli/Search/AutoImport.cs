@@ -33,7 +33,7 @@ internal sealed class AutoImport(
 
         if (!ResourceName.IsValid(source.Split('@')[0]))
             throw new FileNotFoundException(
-                $"'{source}' is no file, and no dataset can be called so."
+                $"'{source}' is neither an existing file nor a valid dataset name."
             );
         var reference = Core.Datasets.DatasetReference.Parse(source);
         return await session.Client.Datasets.GetVersionAsync(
@@ -63,12 +63,12 @@ internal sealed class AutoImport(
             Print(decision);
         if (manifest.Anomalies.Any(anomaly => anomaly.Blocks))
             throw new InvalidInputException(
-                $"{manifest.Id} is blocked by the dataset's expectations. If its rows are correct, run 'oml dataset bless {manifest.Id} --reason WHY' and then 'oml auto {dataset}'."
+                $"{manifest.Id} is blocked by the dataset's expectations. If its rows are correct, run 'oml dataset unblock {manifest.Id} --reason WHY' and then 'oml auto {dataset}'."
             );
 
         if (latest is not null)
             session.Note(
-                $"{manifest.Id} replaces {latest.Id} ({TextFormat.Count(latest.Rows)} rows) as the latest version and keeps its split fractions. To keep the two apart, pass another --name."
+                $"{manifest.Id} replaces {latest.Id} ({TextFormat.Count(latest.Rows)} rows) as the latest version and keeps its split fractions. To import it as a separate dataset, pass a different --name."
             );
         return manifest;
     }

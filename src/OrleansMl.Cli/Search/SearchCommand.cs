@@ -40,7 +40,7 @@ internal static class SearchCommand
                 },
                 (session, work) =>
                     session.Line(
-                        $"{work.Id} has stopped; it goes on with: oml search resume {work.Id}"
+                        $"{work.Id} has stopped; resume it with: oml search resume {work.Id}"
                     )
             ),
             One.Runs(
@@ -115,7 +115,7 @@ internal static class SearchCommand
             var found = Leaderboard.Of(work)?.State.Configuration;
             if (string.IsNullOrEmpty(found))
                 throw new ConflictException(
-                    $"search {work.Id} has not chosen yet: oml search show {work.Id}"
+                    $"search {work.Id} has not chosen a configuration yet. Check its progress with: oml search show {work.Id}"
                 );
             session.Result(new { configuration = found }, found.TrimEnd());
         });

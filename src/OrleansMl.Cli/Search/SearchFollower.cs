@@ -27,7 +27,7 @@ internal static class SearchFollower
                 session.Environment.TimeProvider
             );
             await session.Client.Work.CancelAsync(id, patience.Token);
-            session.Note($"Stopped. It goes on with: oml search resume {id}");
+            session.Note($"Stopped. Resume the search with: oml search resume {id}");
             throw;
         }
 

@@ -65,7 +65,7 @@ internal static class SearchText
                 "constant baseline",
                 metric => EvaluationText.Score(first.Baseline, null, metric)
             );
-        session.Table(["trial", "what", .. board.Metrics, "took", "in the model"], rows);
+        session.Table(["trial", "model", .. board.Metrics, "duration", "notes"], rows);
 
         if (board.Level is { } level)
             session.Line(level);

@@ -58,7 +58,7 @@ internal static class EvaluateCommand
         batch.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int>() is < 1 or > 1000)
-                result.AddError("--batch-size must be 1 to 1000.");
+                result.AddError("--batch-size must be between 1 and 1000.");
         });
         var check = command.Option<bool>(
             "--check",
@@ -80,7 +80,7 @@ internal static class EvaluateCommand
                 result.GetValue(images) is not null && result.GetValue(labels) is not null,
             };
             if (sources.Count(given => given) != 1)
-                result.AddError("give one of FILE, --dataset, or --images and --labels.");
+                result.AddError("specify exactly one of FILE, --dataset, or --images with --labels.");
         });
         return command.Runs(async session =>
         {

@@ -76,7 +76,7 @@ internal sealed class EvaluationReport
             tally.Add(example);
         if (tally.Examples == 0)
             throw new InvalidInputException(
-                $"there are no examples to score in {source}{(source.FirstReason is { } reason ? $": {reason}" : tally.WithoutTruth > 0 ? $": none has a value of '{target ?? output.Column}' that the model could predict" : "")}."
+                $"there are no examples to score in {source}{(source.FirstReason is { } reason ? $": {reason}" : tally.WithoutTruth > 0 ? $": no row has a valid ground-truth value in '{target ?? output.Column}'" : "")}."
             );
         return new EvaluationReport(
             version.Id,
@@ -134,7 +134,7 @@ internal sealed class EvaluationReport
             session.Note(
                 _reported.Count == 0
                     ? "error: training reported no scores on this split to compare with."
-                    : $"error: {string.Join("; ", _reported.Where(m => !Matches(m.Key, m.Value)).Select(m => $"the served {m.Key} {_metrics[m.Key]:0.######} is not the reported {m.Value:0.######}"))}."
+                    : $"error: {string.Join("; ", _reported.Where(m => !Matches(m.Key, m.Value)).Select(m => $"the served {m.Key} {_metrics[m.Key]:0.######} differs from the reported {m.Value:0.######}"))}."
             );
             code = ExitCodes.Failed;
         }
@@ -143,7 +143,7 @@ internal sealed class EvaluationReport
         if (Metric(_metrics, MetricNames.Accuracy) is not { } accuracy)
         {
             session.Note(
-                "error: --min-accuracy: the model predicts numbers, which have no accuracy."
+                "error: --min-accuracy: accuracy is not defined for a regression model."
             );
             return ExitCodes.Failed;
         }
@@ -181,11 +181,11 @@ internal sealed class EvaluationReport
             session.Line($"note: {imputed}");
         if (_source.Unanswered > 0)
             session.Line(
-                $"note: {_source.Unanswered} rows have no answer, the first: {_source.FirstReason}"
+                $"note: {_source.Unanswered} rows have no prediction; first error: {_source.FirstReason}"
             );
         if (_tally.WithoutTruth > 0)
             session.Line(
-                $"note: {_tally.WithoutTruth} rows were left out: they don't say what is true"
+                $"note: {_tally.WithoutTruth} rows were skipped because they have no ground truth"
             );
     }
 

@@ -150,7 +150,7 @@ internal sealed class EvaluationTally(ScoredOutput output, OutputSummary? traine
                 var predicted =
                     example.Label
                     ?? throw new InvalidInputException(
-                        $"the model gives no label for '{output.Output.Name}' to compare with."
+                        $"the model returned no label for '{output.Output.Name}' to compare with the ground truth."
                     );
                 Confusion!.Add(label, predicted);
                 _hits.Add(1, label == predicted, target: true);

@@ -17,12 +17,12 @@ internal static class ExplanationText
             var prediction = response.Predictions[i];
             var outputs = prediction.Outputs;
             session.Line(
-                $"example {i}: {prediction.Label ?? ""} {outputs[$"{Prefix}value"].GetDouble():0.####}, of the baseline {outputs[$"{Prefix}base"].GetDouble():0.####}"
+                $"example {i}: {prediction.Label ?? ""} {outputs[$"{Prefix}value"].GetDouble():0.####}, baseline {outputs[$"{Prefix}base"].GetDouble():0.####}"
             );
             session.Table(
                 Contributions(outputs).OrderByDescending(c => Math.Abs(c.Value)).Take(MaxShown),
                 ("feature", c => c.Feature),
-                ("contributes", c => $"{c.Value:+0.####;-0.####;0}")
+                ("contribution", c => $"{c.Value:+0.####;-0.####;0}")
             );
         }
     }

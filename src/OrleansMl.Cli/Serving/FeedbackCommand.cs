@@ -40,7 +40,7 @@ internal static class FeedbackCommand
                 one == (result.GetValue(file) is not null)
                 || one != (result.GetValue(value) is not null)
             )
-                result.AddError("give either --prediction with --value, or --file.");
+                result.AddError("specify either --prediction with --value, or --file.");
         });
         return command.Runs(async session =>
         {
@@ -71,7 +71,7 @@ internal static class FeedbackCommand
             }
             session.Result(
                 total,
-                $"{total.Counted} counted, {total.Repeated} told before, {total.Late} late"
+                $"{total.Counted} counted, {total.Repeated} already reported, {total.Late} too late"
             );
         });
     }

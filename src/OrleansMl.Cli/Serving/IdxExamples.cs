@@ -28,11 +28,11 @@ internal sealed class IdxExamples(
         var labels = await IdxFile.ReadAsync(labelsPath, cancellationToken);
         if (labels.ItemSize != 1)
             throw new InvalidInputException(
-                $"'{labelsPath}' holds [{string.Join(',', labels.Shape)}], expected one label an image."
+                $"'{labelsPath}' has shape [{string.Join(',', labels.Shape)}]; expected one label per image."
             );
         if (images.Count != labels.Count)
             throw new InvalidInputException(
-                $"'{imagesPath}' holds {images.Count} images, '{labelsPath}' {labels.Count} labels."
+                $"'{imagesPath}' contains {images.Count} images, but '{labelsPath}' contains {labels.Count} labels."
             );
         return new IdxExamples(images, labels, classNames, batchSize, Path.GetFileName(imagesPath));
     }
@@ -46,7 +46,7 @@ internal sealed class IdxExamples(
     {
         if (classNames is null && signature.ClassLabels.Any(l => !int.TryParse(l, out _)))
             throw new InvalidInputException(
-                $"the model's classes have names ({string.Join(", ", signature.ClassLabels)}), the file's labels are numbers: give their names in order with --class-names."
+                $"the model's classes have names ({string.Join(", ", signature.ClassLabels)}), but the file's labels are numbers. List the class names in label order with --class-names."
             );
         for (var first = 0; first < images.Count; first += batchSize)
         {
@@ -72,6 +72,6 @@ internal sealed class IdxExamples(
         classNames is null ? $"{label}"
         : label < classNames.Count ? classNames[label]
         : throw new InvalidInputException(
-            $"a label is {label}, but --class-names has {classNames.Count} names."
+            $"label {label} is out of range: --class-names has only {classNames.Count} names."
         );
 }

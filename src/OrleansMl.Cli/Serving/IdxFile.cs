@@ -54,12 +54,12 @@ internal sealed class IdxFile(byte[] data, int start, IReadOnlyList<int> shape)
             );
         if (data[2] != UnsignedByte)
             throw new InvalidInputException(
-                $"'{path}' holds elements of type 0x{data[2]:x2}, expected unsigned bytes (0x08)."
+                $"'{path}' contains elements of type 0x{data[2]:x2}; expected unsigned bytes (0x08)."
             );
         int rank = data[3];
         var start = 4 + 4 * rank;
         if (rank is 0 or > 8 || data.Length < start)
-            throw new InvalidInputException($"'{path}' is cut off in its IDX header.");
+            throw new InvalidInputException($"'{path}' has a truncated or invalid IDX header.");
         var shape = new int[rank];
         var expected = (long)start;
         var elements = 1L;
@@ -73,7 +73,7 @@ internal sealed class IdxFile(byte[] data, int start, IReadOnlyList<int> shape)
         expected += elements;
         if (Array.Exists(shape, d => d < 0) || expected != data.Length)
             throw new InvalidInputException(
-                $"'{path}' has {data.Length} bytes, but its IDX header says [{string.Join(',', shape)}]: it is cut off or damaged."
+                $"'{path}' has {data.Length} bytes, but its IDX header declares shape [{string.Join(',', shape)}]: the file is truncated or damaged."
             );
         return new IdxFile(data, start, shape);
     }

@@ -38,7 +38,7 @@ internal static class JobCommand
                     return told.Phase is InferenceJobPhase.Cancelled || told.CancelRequested
                         ? told
                         : throw new ConflictException(
-                            $"job {job} is {told.Phase.ToString().ToLowerInvariant()}: there was nothing to cancel."
+                            $"job {job} cannot be cancelled: its phase is {told.Phase.ToString().ToLowerInvariant()}."
                         );
                 },
                 (session, job) => session.Line(JobText.Line(job))
@@ -47,7 +47,7 @@ internal static class JobCommand
         }.Examples(
             "oml job submit fashion request.json",
             "oml job watch JOB",
-            "oml job result JOB answer.json"
+            "oml job result JOB response.json"
         );
 
     private static Command Submit()
@@ -84,7 +84,7 @@ internal static class JobCommand
             ("model", j => $"{j.Model}"),
             ("dataset", j => $"{j.Dataset}"),
             ("rows", j => $"{TextFormat.Count(j.RowsDone)}/{TextFormat.Count(j.Rows)}"),
-            ("made", j => $"{j.ResultDataset}"),
+            ("output", j => $"{j.ResultDataset}"),
             ("submitted", j => TextFormat.Time(j.SubmittedAt))
         );
     }
@@ -97,7 +97,7 @@ internal static class JobCommand
             "TARGET",
             "The output JSON file for a request, or the output folder for a scored dataset's Parquet shards."
         );
-        command.Examples("oml job result JOB answer.json", "oml job result JOB scored/");
+        command.Examples("oml job result JOB response.json", "oml job result JOB scored/");
         return command.Runs(async session =>
         {
             var jobs = session.Client.Jobs;

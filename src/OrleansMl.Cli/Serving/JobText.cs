@@ -8,8 +8,8 @@ internal static class JobText
 {
     public static string Line(InferenceJobSnapshot job) =>
         $"job {job.Id} is {Phase(job.Phase)}, {TextFormat.Count(job.RowsDone)} of {TextFormat.Count(job.Spec.Rows)} rows"
-        + (job.RowsPerSecond > 0 ? $", {TextFormat.Count((long)job.RowsPerSecond)} a second" : "")
-        + (job.CancelRequested ? ", cancel asked for" : "")
+        + (job.RowsPerSecond > 0 ? $", {TextFormat.Count((long)job.RowsPerSecond)} rows/s" : "")
+        + (job.CancelRequested ? ", cancellation requested" : "")
         + (job.Error is null ? "" : $": {job.Error}");
 
     public static void Show(CliSession session, InferenceJobSnapshot job)
@@ -18,16 +18,16 @@ internal static class JobText
         var spec = job.Spec;
         session.Line(
             spec.Dataset is { } dataset
-                ? $"{spec.Model} over {dataset}{(spec.Split is null ? "" : $", split {spec.Split}")}"
+                ? $"{spec.Model} on {dataset}{(spec.Split is null ? "" : $", split {spec.Split}")}"
                 : $"{spec.Model} on a request"
         );
         if (job.Attempt > 0)
             session.Line($"attempt {job.Attempt} on {job.Silo}, {job.Chunks.Count} chunks done");
         if (job.ResultDataset is { } result)
-            session.Line($"made {result}");
+            session.Line($"created dataset {result}");
         else if (job.Phase is InferenceJobPhase.Succeeded)
             session.Line(
-                $"fetch it with: oml job result {job.Id} {(job.Result is null ? "FOLDER" : "FILE")}"
+                $"download the result with: oml job result {job.Id} {(job.Result is null ? "FOLDER" : "FILE")}"
             );
         foreach (var sentence in RowNotes.Sentences(job.Notes))
             session.Line($"note: {sentence}");

@@ -80,7 +80,7 @@ internal static class PipelineCommand
         return command.Lists(
             session => session.Client.Pipelines.ListAsync(cancellationToken: session.Stopping),
             ("pipeline", p => p.Name),
-            ("newest", p => $"{p.LatestVersion}"),
+            ("latest", p => $"{p.LatestVersion}"),
             ("aliases", p => string.Join(", ", p.Aliases.Select(a => $"{a.Key} {a.Value}"))),
             ("updated", p => TextFormat.Time(p.UpdatedAt))
         );

@@ -70,11 +70,11 @@ internal static class PredictCommand
                 + (result.GetValue(file) is null ? 0 : 1)
                 + (result.GetValue(images) is null ? 0 : 1);
             if (given != 1)
-                result.AddError("give one of --row, --file and --images.");
+                result.AddError("specify exactly one of --row, --file or --images.");
             if (result.GetValue(explain) is not null && result.GetValue(images) is not null)
-                result.AddError("--explain goes with --row or --file.");
+                result.AddError("--explain requires --row or --file.");
             if (result.GetValue(output) is not null && result.GetValue(file) is null)
-                result.AddError("--output goes with --file.");
+                result.AddError("--output requires --file.");
         });
         return command.Runs(async session =>
         {
@@ -103,7 +103,7 @@ internal static class PredictCommand
                 {
                     if (session.Get(explain) is not null)
                         throw new InvalidInputException(
-                            "--explain: expected --row or a --file of JSON; a table's answers come without explanations."
+                            "--explain: requires --row or a JSON --file; explanations are not available for table files."
                         );
                     return await TablePredictions.RunAsync(
                         session,
@@ -162,7 +162,7 @@ internal static class PredictCommand
         {
             if (index < 0 || index >= file.Count)
                 throw new InvalidInputException(
-                    $"--index: expected 0 to {file.Count - 1}, got {index}: '{path}' holds {file.Count} images."
+                    $"--index: expected 0 to {file.Count - 1}, got {index}: '{path}' contains {file.Count} images."
                 );
         }
         var response = await client.PredictAsync(

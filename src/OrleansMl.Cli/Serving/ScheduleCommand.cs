@@ -92,7 +92,7 @@ internal static class ScheduleCommand
             ("schedule", s => s.Name),
             ("cron", s => s.Cron),
             ("time zone", s => s.TimeZone),
-            ("scores", s => ScheduleText.Ask(s.Batch)),
+            ("scoring job", s => ScheduleText.Ask(s.Batch)),
             ("next", s => s.Paused ? "paused" : TextFormat.Time(s.Next)),
             ("last", s => s.LastFiring is null ? "" : ScheduleText.Firing(s.LastFiring))
         );
@@ -146,7 +146,7 @@ internal static class ScheduleCommand
             var schedule = session.Get(name);
             _ = await session.Client.Schedules.GetAsync(schedule, session.Stopping);
             await session.Client.Schedules.DeleteAsync(schedule, session.Stopping);
-            session.Result(new { deleted = true }, "it is gone");
+            session.Result(new { deleted = true }, $"deleted schedule {schedule}");
         });
     }
 

@@ -21,7 +21,7 @@ internal static class ScheduleText
         if (schedule.Next.Count > 0)
             session.Line($"next {string.Join(", ", schedule.Next.Select(t => Local(t, spec)))}");
         if (schedule.Pending is { } pending)
-            session.Line($"now {Firing(pending)}");
+            session.Line($"pending: {Firing(pending)}");
         if (schedule.Firings.Count > 0)
             session.Table(
                 schedule.Firings.Take(Shown),
@@ -34,7 +34,7 @@ internal static class ScheduleText
                             : $"{Word($"{f.Outcome}")} ({TextFormat.Count(f.Count)})"
                 ),
                 ("job", f => f.Job ?? ""),
-                ("", f => (f.ByHand ? "by hand " : "") + f.Error)
+                ("", f => (f.ByHand ? "manual " : "") + f.Error)
             );
     }
 
@@ -46,12 +46,12 @@ internal static class ScheduleText
     }
 
     public static string Firing(ScheduleFiring firing) =>
-        $"the firing of {TextFormat.Time(firing.Due)} is {Word($"{firing.Outcome}")}"
+        $"firing at {TextFormat.Time(firing.Due)}: {Word($"{firing.Outcome}")}"
         + (firing.Job is null ? "" : $", job {firing.Job}")
         + (firing.Error is null ? "" : $": {firing.Error}");
 
     public static string Ask(BatchAsk ask) =>
-        $"{ask.Model}{(ask.Reference.Length == 0 ? "" : $"@{ask.Reference}")} over {ask.Dataset}@{ask.DatasetVersion?.ToString(CultureInfo.InvariantCulture) ?? "latest"}"
+        $"{ask.Model}{(ask.Reference.Length == 0 ? "" : $"@{ask.Reference}")} on {ask.Dataset}@{ask.DatasetVersion?.ToString(CultureInfo.InvariantCulture) ?? "latest"}"
         + (ask.Output is null ? "" : $" into {ask.Output}");
 
     /// <summary>The time as clocks in the schedule's zone have it, with the offset that then holds.</summary>

@@ -109,7 +109,7 @@ internal sealed class TableExamples(
         if (isRead && target == output.Output.Name)
             return truth;
         throw new InvalidInputException(
-            $"'{name}' has no column '{target ?? output.Column}' with the true values; name it with --target."
+            $"'{name}' has no column '{target ?? output.Column}' with the ground truth; specify the column with --target."
         );
     }
 }

@@ -95,7 +95,7 @@ internal static class TablePredictions
             + (
                 without == 0
                     ? ""
-                    : $", {TextFormat.Count(without)} without an answer: the last column says why"
+                    : $", {TextFormat.Count(without)} without a prediction: see the last column for the reason"
             );
         if (output is null)
             session.Note(summary);

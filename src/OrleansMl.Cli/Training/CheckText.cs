@@ -13,7 +13,7 @@ internal static class CheckText
             $"'{check.Name}' would train model {check.Model} on {check.Dataset}: {string.Join(", ", check.Rows.Where(r => r.Value > 0).Select(r => $"{TextFormat.Count(r.Value)} {r.Key} rows"))}"
         );
         session.Table(
-            ["feature", "column", "type", "what the training rows hold"],
+            ["feature", "column", "type", "values in the training rows"],
             check
                 .Inputs.Take(MostFeatures)
                 .Select(f => Row("input", f))
@@ -22,11 +22,11 @@ internal static class CheckText
         if (check.Inputs.Count > MostFeatures)
             session.Line($"and {check.Inputs.Count - MostFeatures} more inputs");
         session.Line(
-            $"network: {TextFormat.Count(check.Inputs.Sum(f => (long)f.Width))} numbers in, {TextFormat.Count(check.Outputs.Sum(f => (long)f.Width))} out, {TextFormat.Count(check.Parameters)} to learn"
+            $"network: {TextFormat.Count(check.Inputs.Sum(f => (long)f.Width))} input values, {TextFormat.Count(check.Outputs.Sum(f => (long)f.Width))} output values, {TextFormat.Count(check.Parameters)} trainable parameters"
         );
         RunText.Notes(session, check.Notes);
         session.Line("");
-        session.Line("# The configuration with what the data decided:");
+        session.Line("# The resolved configuration, with settings derived from the data:");
         session.Line(check.Configuration.TrimEnd('\n'));
     }
 

@@ -43,7 +43,7 @@ internal static class RunFollower
         catch (OperationCanceledException) when (session.Stopping.IsCancellationRequested)
         {
             session.Note(
-                $"the run goes on; watch it with 'oml runs watch {run}', stop it with 'oml runs cancel {run}'"
+                $"the training run continues; watch it with 'oml runs watch {run}' or stop it with 'oml runs cancel {run}'"
             );
             return ExitCodes.Interrupted;
         }

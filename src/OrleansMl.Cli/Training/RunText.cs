@@ -19,13 +19,13 @@ internal static class RunText
     public static void Show(CliSession session, TrainingRunSnapshot run)
     {
         session.Line(
-            $"run {run.Id} ({run.Spec.Name}): {Phase(run.Phase, run.QueuePosition)}{(run.CancelRequested ? ", cancel asked for" : "")}"
+            $"run {run.Id} ({run.Spec.Name}): {Phase(run.Phase, run.QueuePosition)}{(run.CancelRequested ? ", cancellation requested" : "")}"
         );
         session.Line(
             $"dataset {run.Spec.Dataset}, model {run.Version?.ToString() ?? run.Spec.Model}, on {run.Spec.Accelerator}"
         );
         session.Line(
-            $"submitted {TextFormat.Time(run.SubmittedAt)}, started {TextFormat.Time(run.StartedAt)}, ended {TextFormat.Time(run.EndedAt)}, {TextFormat.Seconds(run.TrainingSeconds)} in attempts"
+            $"submitted {TextFormat.Time(run.SubmittedAt)}, started {TextFormat.Time(run.StartedAt)}, ended {TextFormat.Time(run.EndedAt)}, training time {TextFormat.Seconds(run.TrainingSeconds)}"
         );
         if (run.Progress is { } progress)
             session.Line(
@@ -61,7 +61,7 @@ internal static class RunText
         if (parts.Count > 0)
             session.Table(
                 parts,
-                ("rows of", part => part.IsNew ? "new data" : "before"),
+                ("evaluated on", part => part.IsNew ? "new data" : "earlier data"),
                 ("examples", part => TextFormat.Count(part.Part.Examples)),
                 ("before", part => TextFormat.Metrics(part.Part.Before, 3)),
                 ("after", part => TextFormat.Metrics(part.Part.Metrics, 3))
@@ -75,8 +75,8 @@ internal static class RunText
                 .Take(MostClasses),
             ("class", row => row.label),
             ("examples", row => TextFormat.Count(row.Row.Sum())),
-            ("right before", row => Share(classes.RecallBefore.GetValueOrDefault(row.label))),
-            ("right after", row => Share((double)row.Row[row.i] / row.Row.Sum()))
+            ("recall before", row => Share(classes.RecallBefore.GetValueOrDefault(row.label))),
+            ("recall after", row => Share((double)row.Row[row.i] / row.Row.Sum()))
         );
     }
 
@@ -105,7 +105,7 @@ internal static class RunText
     {
         if (promotion is not null)
             session.Line(
-                $"{promotion.Alias} {(promotion.Promoted ? "moved" : "stayed")}: {promotion.Reason}"
+                $"{promotion.Alias} {(promotion.Promoted ? "moved" : "not moved")}: {promotion.Reason}"
             );
     }
 

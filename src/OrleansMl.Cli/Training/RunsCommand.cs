@@ -33,7 +33,7 @@ internal static class RunsCommand
                     return told.Phase is TrainingRunPhase.Cancelled || told.CancelRequested
                         ? told
                         : throw new ConflictException(
-                            $"run {run} is {RunText.Phase(told.Phase)}: there was nothing to cancel."
+                            $"run {run} cannot be cancelled: its phase is {RunText.Phase(told.Phase)}."
                         );
                 },
                 Told
@@ -136,11 +136,11 @@ internal static class RunsCommand
         TrainingRunId.TryParse(text, null, out var id)
             ? id
             : throw new InvalidInputException(
-                $"'{text}' is not a run's id: expected lower-case letters, digits, '.', '_' and '-'."
+                $"'{text}' is not a valid run ID: expected lower-case letters, digits, '.', '_' and '-'."
             );
 
     private static void Told(CliSession session, TrainingRunSnapshot run) =>
         session.Line(
-            $"run {run.Id} is {RunText.Phase(run.Phase, run.QueuePosition)}{(run.CancelRequested ? ", cancel asked for" : "")}"
+            $"run {run.Id} is {RunText.Phase(run.Phase, run.QueuePosition)}{(run.CancelRequested ? ", cancellation requested" : "")}"
         );
 }

@@ -60,17 +60,17 @@ internal static class TrainCommand
             {
                 if (!hasConfig)
                     result.AddError(
-                        "Name the training configuration's file; 'oml train --template DATASET --target COLUMN' writes one."
+                        "Specify a training configuration file; 'oml train --template DATASET --target COLUMN' generates one."
                     );
                 if (result.GetValue(target) is { Length: > 0 })
                     result.AddError(
-                        "--target goes with --template; in a file, output_features names what is predicted."
+                        "--target requires --template; in a configuration file, list the target columns under output_features."
                     );
             }
             else if (hasConfig || result.GetValue(check) || result.GetValue(follow))
             {
                 result.AddError(
-                    "--template writes a configuration and trains nothing; save it as a file, then give that to 'oml train'."
+                    "--template only prints a configuration and does not train. Save the output to a file, then pass the file to 'oml train'."
                 );
             }
         });

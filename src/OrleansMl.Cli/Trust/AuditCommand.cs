@@ -52,10 +52,10 @@ internal static class AuditCommand
                     session.Table(
                         page.Items,
                         ("id", record => $"{record.Id}"),
-                        ("when", record => TextFormat.Time(record.At)),
-                        ("who", record => record.Actor),
-                        ("what", record => record.Action),
-                        ("on", record => record.Subject),
+                        ("time", record => TextFormat.Time(record.At)),
+                        ("actor", record => record.Actor),
+                        ("action", record => record.Action),
+                        ("subject", record => record.Subject),
                         ("outcome", record => record.Outcome.ToString().ToLowerInvariant()),
                         ("detail", record => record.Detail)
                     )

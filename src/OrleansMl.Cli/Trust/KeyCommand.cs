@@ -67,7 +67,7 @@ internal static class KeyCommand
                 ("name", key => key.Name),
                 ("roles", key => Roles(key)),
                 ("models", key => string.Join(", ", key.Models)),
-                ("made", key => TextFormat.Time(key.CreatedAt)),
+                ("created", key => TextFormat.Time(key.CreatedAt)),
                 ("expires", key => TextFormat.Time(key.ExpiresAt)),
                 ("revoked", key => TextFormat.Time(key.RevokedAt))
             )
@@ -125,7 +125,7 @@ internal static class KeyCommand
             session.Line(secret);
         else
             session.Note(
-                $"An earlier try was carried out and its answer lost, and with it the secret: run oml key rotate {answer.Key.Id}."
+                $"An earlier attempt succeeded, but its response, which contained the secret, was lost. To get a new secret, run oml key rotate {answer.Key.Id}."
             );
         ShowSilos(session, answer);
     }
@@ -134,7 +134,7 @@ internal static class KeyCommand
     {
         if (answer.Unconfirmed.Count > 0)
             session.Note(
-                $"not confirmed yet by {string.Join(", ", answer.Unconfirmed)}: there it holds within {TextFormat.Number(answer.WithinSeconds)} s"
+                $"not confirmed yet by {string.Join(", ", answer.Unconfirmed)}: the change takes effect on those silos within {TextFormat.Number(answer.WithinSeconds)} s"
             );
     }
 

@@ -97,10 +97,10 @@ internal static class KeyLimitCommands
     private static void Show(CliSession session, UsageAnswer usage)
     {
         session.Line(
-            $"{usage.Subject}: {(usage.Limits is { } limits ? Text(limits) : "no limits, nothing is counted")}{(usage.IsDefault ? " (the cluster's default)" : "")}"
+            $"{usage.Subject}: {(usage.Limits is { } limits ? Text(limits) : "no limits, usage is not tracked")}{(usage.IsDefault ? " (the cluster's default)" : "")}"
         );
         session.Table(
-            ["", "requests", "left", "rows", "left", "bytes", "refused"],
+            ["", "requests", "remaining", "rows", "remaining", "bytes", "rejected"],
             [
                 Row(
                     $"{usage.Day:yyyy-MM-dd}",
@@ -118,7 +118,7 @@ internal static class KeyLimitCommands
         );
         if (usage.ReservedRequests + usage.ReservedRows > 0)
             session.Note(
-                $"silos have set aside {TextFormat.Count(usage.ReservedRequests)} requests and {TextFormat.Count(usage.ReservedRows)} rows more"
+                $"silos have reserved an additional {TextFormat.Count(usage.ReservedRequests)} requests and {TextFormat.Count(usage.ReservedRows)} rows"
             );
     }
 
@@ -144,14 +144,14 @@ internal static class KeyLimitCommands
         Add(limits.RequestsPerSecond, "requests/s", limits.RequestBurst);
         Add(limits.RowsPerSecond, "rows/s", limits.RowBurst);
         Add(limits.BytesPerSecond, "bytes/s", limits.ByteBurst);
-        Add(limits.ConcurrentRequests, "at a time", null);
+        Add(limits.ConcurrentRequests, "concurrent requests", null);
         Add(limits.RequestsPerDay, "requests/day", null);
         Add(limits.RequestsPerMonth, "requests/month", null);
         Add(limits.RowsPerDay, "rows/day", null);
         Add(limits.RowsPerMonth, "rows/month", null);
         if (limits.LowPriority)
             parts.Add("low priority");
-        return parts.Count == 0 ? "counted, not limited" : string.Join(", ", parts);
+        return parts.Count == 0 ? "no limits, usage is tracked" : string.Join(", ", parts);
 
         void Add(double? value, string unit, double? burst)
         {

@@ -51,7 +51,7 @@ internal static class TokenCommand
                 {
                     session.Line(answer.Token);
                     session.Note(
-                        $"{answer.Subject} may {answer.Permissions} on {string.Join(", ", answer.Models)} until {TextFormat.Time(answer.ExpiresAt)}"
+                        $"token for {answer.Subject}: permissions {answer.Permissions}; models {string.Join(", ", answer.Models)}; expires {TextFormat.Time(answer.ExpiresAt)}"
                     );
                 }
             );
@@ -70,7 +70,7 @@ internal static class TokenCommand
             var answer = await session.Client.Tokens.RotateKeyAsync(session.Stopping);
             session.Result(
                 answer,
-                $"key {answer.Id} signs from {TextFormat.Time(answer.SignsFrom)}"
+                $"key {answer.Id} will sign tokens starting at {TextFormat.Time(answer.SignsFrom)}"
             );
         });
     }

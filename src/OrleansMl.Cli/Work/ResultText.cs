@@ -23,12 +23,12 @@ internal static class ResultText
                 if (decided.Comparison is { } comparison)
                     Show(session, comparison);
                 session.Line(
-                    $"{decided.Model} is {(decided.IsPromoted ? "" : "not ")}'{decided.Alias}': {decided.Reason}"
+                    $"{decided.Model} was {(decided.IsPromoted ? "" : "not ")}promoted to '{decided.Alias}': {decided.Reason}"
                 );
                 break;
             case "validate" when Read<DataReport>(result).Anomalies is { Count: > 0 } anomalies:
                 foreach (var anomaly in anomalies)
-                    session.Line($"{(anomaly.Blocks ? "blocks" : "note")}: {anomaly.Text}");
+                    session.Line($"{(anomaly.Blocks ? "blocking anomaly" : "note")}: {anomaly.Text}");
                 break;
             case "features":
                 FeatureResultText.ShowPublished(session, result);
@@ -38,7 +38,7 @@ internal static class ResultText
                 break;
             default:
                 session.Line(
-                    result.Length <= Longest ? $"result {result}" : "--json shows its result"
+                    result.Length <= Longest ? $"result {result}" : "the result is too long to display; use --json to see it"
                 );
                 break;
         }
@@ -53,7 +53,7 @@ internal static class ResultText
             ($"{comparison.Model}", s => First(s.Metrics)),
             ($"{comparison.Against}", s => First(s.Against)),
             (
-                "loss less by",
+                "loss reduction",
                 s =>
                     s.Noise is null
                         ? ""
@@ -70,7 +70,7 @@ internal static class ResultText
             session.Line($"{comparison.Against}: {othersImputed}");
         if (comparison.Unanswered > 0)
             session.Line(
-                $"{TextFormat.Count(comparison.Unanswered)} rows have an answer of {comparison.Against} alone"
+                $"{TextFormat.Count(comparison.Unanswered)} rows were excluded because only {comparison.Against} could score them"
             );
     }
 

@@ -42,7 +42,7 @@ internal static class WorkCommand
                     return told.Phase is WorkPhase.Cancelled || told.CancelRequested
                         ? told
                         : throw new ConflictException(
-                            $"work {work} is {WorkText.Phase(told.Phase)}: there was nothing to cancel."
+                            $"task {work} cannot be cancelled: its phase is {WorkText.Phase(told.Phase)}."
                         );
                 },
                 Told
@@ -72,7 +72,7 @@ internal static class WorkCommand
                     .Client.Work.ListAsync(session.Get(status), cancellationToken: session.Stopping)
                     .Where(work => session.Get(all) || work.Kind != TrialDocument.Kind)
                     .Take(session.Get(limit)),
-            ("work", w => w.Id),
+            ("task", w => w.Id),
             ("kind", w => w.Kind),
             ("phase", w => WorkText.Phase(w.Phase)),
             ("progress", w => WorkText.Progress(w.Progress)),

@@ -15,7 +15,7 @@ internal static class WorkFollower
             ? await session
                 .Console.Status()
                 .StartAsync(
-                    $"work {Markup.Escape(id)}",
+                    $"task {Markup.Escape(id)}",
                     status => WatchAsync(work => status.Status(Markup.Escape(WorkText.Line(work))))
                 )
             : await WatchAsync(Lines(session));

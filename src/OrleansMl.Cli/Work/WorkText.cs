@@ -7,24 +7,24 @@ namespace OrleansMl.Cli.Work;
 internal static class WorkText
 {
     public static string Line(WorkSnapshot work) =>
-        $"work {work.Id} is {Phase(work.Phase)}"
+        $"task {work.Id} is {Phase(work.Phase)}"
         + (work.QueuePosition is { } position ? $", number {position} in the queue" : "")
         + (work.Progress is { } progress ? $", {Progress(progress)}" : "")
-        + (work.CancelRequested && !WorkCourse.HasEnded(work.Phase) ? ", cancel asked for" : "")
+        + (work.CancelRequested && !WorkCourse.HasEnded(work.Phase) ? ", cancellation requested" : "")
         + (work.Error is null ? "" : $": {work.Error}");
 
     public static void Show(CliSession session, WorkSnapshot work)
     {
         session.Line(Line(work));
         session.Line(
-            $"{work.Spec.Kind} for {work.Spec.SubmittedBy}, submitted {TextFormat.Time(work.SubmittedAt)}, priority {work.Spec.Priority}"
+            $"{work.Spec.Kind} task, submitted by {work.Spec.SubmittedBy} at {TextFormat.Time(work.SubmittedAt)}, priority {work.Spec.Priority}"
         );
         if (work.Attempts is [.., var attempt])
             session.Line(
                 $"attempt {attempt.Number} on {attempt.Slot}{(attempt.Error is null || attempt.Error == work.Error ? "" : $": {attempt.Error}")}"
             );
         if (work.FoundIn is { } same)
-            session.Line($"the same was done before, as {same}; --again does it anew");
+            session.Line($"reused the result of identical task {same}; pass --again to run it again");
         if (work.Result is { } result)
             ResultText.Show(session, work.Spec.Kind, result);
         foreach (var file in work.Files)

@@ -80,7 +80,7 @@ internal static class SimulateCommand
         );
         if (!session.Json)
             session.Line(
-                $"{TextFormat.Count(spec.Devices)} devices with {TextFormat.Count(examples.Count)} examples take part in job {job.Spec.Name}"
+                $"{TextFormat.Count(spec.Devices)} devices with {TextFormat.Count(examples.Count)} examples are participating in job {job.Spec.Name}"
             );
         using var end = CancellationTokenSource.CreateLinkedTokenSource(session.Stopping);
         var devices = population.RunAsync(

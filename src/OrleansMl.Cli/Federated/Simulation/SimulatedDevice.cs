@@ -89,7 +89,7 @@ internal sealed class SimulatedDevice(
             ((long)number << 32) | (uint)task.Round
         );
         if (random.NextDouble() < spec.DropOut)
-            throw new OperationCanceledException("The device is never heard of again.");
+            throw new OperationCanceledException("The simulated device dropped out.");
         await processors.WaitAsync(cancellationToken);
         try
         {

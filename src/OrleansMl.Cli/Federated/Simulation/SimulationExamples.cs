@@ -58,7 +58,7 @@ internal sealed class SimulationExamples
         );
         if (classes.ItemSize != 1 || classes.Count != images.Count || images.Count == 0)
             throw new InvalidInputException(
-                $"'{data.Images}' holds {images.Count} images and '{data.Classes}' [{string.Join(',', classes.Shape)}]: expected one class an image."
+                $"'{data.Images}' contains {images.Count} images and '{data.Classes}' has shape [{string.Join(',', classes.Shape)}]: expected one class per image."
             );
         var count = data.Most == 0 ? images.Count : Math.Min(data.Most, images.Count);
         var pixels = new float[count * images.ItemSize];
@@ -125,7 +125,7 @@ internal sealed class SimulationExamples
                     : null
             )
             : throw new InvalidInputException(
-                $"dataset {data.Dataset} has no rows of split {data.Split}."
+                $"dataset {data.Dataset} has no rows in split {data.Split}."
             );
     }
 
@@ -143,7 +143,7 @@ internal sealed class SimulationExamples
         var flips = spec.Attack.Kind == AttackKind.LabelFlip;
         if ((flips || spec.Attack.Backdoor is not null) && classes.Count == 0)
             throw new InvalidInputException(
-                $"attack.type: the model learns a number; {(flips ? "label_flip" : "backdoor")} needs classes."
+                $"attack.type: {(flips ? "label_flip" : "backdoor")} requires a classification model, but this is a regression model."
             );
         var known = Known(classes);
         if (
@@ -151,7 +151,7 @@ internal sealed class SimulationExamples
             && spec.Partition.Kind is PartitionKind.Shards or PartitionKind.Dirichlet
         )
             throw new InvalidInputException(
-                $"partition.type: the model learns a number; only classes can be dealt by {spec.Partition.Kind.ToString().ToLowerInvariant()}."
+                $"partition.type: {spec.Partition.Kind.ToString().ToLowerInvariant()} requires a classification model, but this is a regression model."
             );
         try
         {
@@ -207,7 +207,7 @@ internal sealed class SimulationExamples
         return others.Length > 0
             ? Take(others, known, trigger, every: 1)
             : throw new InvalidInputException(
-                $"attack.target: all examples are of class '{classes[trigger.Target]}'; expected another one."
+                $"attack.target: all examples already belong to class '{classes[trigger.Target]}'. Choose a different target class."
             );
     }
 
@@ -258,7 +258,7 @@ internal sealed class SimulationExamples
             && number < classes.Count
             ? number
             : throw new InvalidInputException(
-                $"the examples have a class '{target}', the model knows {string.Join(", ", classes)}."
+                $"the examples contain the unknown class '{target}'. The model's classes are: {string.Join(", ", classes)}."
             );
     }
 
@@ -278,7 +278,7 @@ internal sealed class SimulationExamples
                 break;
             default:
                 throw new InvalidInputException(
-                    $"data.inputs: column '{column}' holds {value.GetRawText()}; expected a number, an image or a vector."
+                    $"data.inputs: column '{column}' contains {value.GetRawText()}; expected a number, an image or a vector."
                 );
         }
     }

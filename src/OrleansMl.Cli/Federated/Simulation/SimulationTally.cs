@@ -72,17 +72,17 @@ internal sealed class SimulationTally
         lock (_lock)
         {
             session.Line(
-                $"{TextFormat.Count(Devices)} devices took part: {TextFormat.Count(Accepted)} updates count, {TextFormat.Count(Refused.Values.Sum())} were refused{Reasons()}, {TextFormat.Count(DroppedOut)} never came"
+                $"{TextFormat.Count(Devices)} devices participated: {TextFormat.Count(Accepted)} updates accepted, {TextFormat.Count(Refused.Values.Sum())} rejected{Reasons()}, {TextFormat.Count(DroppedOut)} never sent (dropouts)"
             );
             if (AcceptedAttacks + RefusedAttacks > 0)
                 session.Line(
-                    $"of attackers, {TextFormat.Count(AcceptedAttacks)} count and {TextFormat.Count(RefusedAttacks)} were refused"
+                    $"updates from attackers: {TextFormat.Count(AcceptedAttacks)} accepted, {TextFormat.Count(RefusedAttacks)} rejected"
                 );
             if (Backdoor is { } backdoor)
                 session.Line(
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"round {backdoor.Round} began with weights that take {100 * backdoor.Share:0} % of the examples with the trigger for the attackers' class"
+                        $"backdoor success rate at the start of round {backdoor.Round}: {100 * backdoor.Share:0} % of the examples with the trigger are classified as the attackers' target class"
                     )
                 );
         }
