@@ -89,7 +89,8 @@ internal static class FlowText
                 {
                     MisfirePolicy.FireAll =>
                         $"all that are at most {late} late are started; if none qualifies, only the latest is started",
-                    MisfirePolicy.Skip => $"only the latest is started, and only if it is at most {late} late",
+                    MisfirePolicy.Skip =>
+                        $"only the latest is started, and only if it is at most {late} late",
                     _ => "only the latest is started",
                 }
         );

@@ -39,7 +39,9 @@ internal static class LineageCommand
                 {
                     Show(session, lineage, lineage.Thing, forwards, "", []);
                     if (lineage.More)
-                        session.Line($"the lineage is truncated: only {lineage.Steps.Count} steps are shown");
+                        session.Line(
+                            $"the lineage is truncated: only {lineage.Steps.Count} steps are shown"
+                        );
                 }
             );
         });

@@ -115,7 +115,11 @@ internal static class TrafficCommand
         var model = Model(command);
         var baseline = command.Option<int?>("--baseline VERSION", "The baseline version.");
         var candidate = command.Option<int?>("--candidate VERSION", "The candidate version.");
-        var confidence = command.Option("--confidence", "Confidence level, 0.5 to 0.9999.", otherwise: 0.95);
+        var confidence = command.Option(
+            "--confidence",
+            "Confidence level, 0.5 to 0.9999.",
+            otherwise: 0.95
+        );
         command.Examples("oml model traffic compare fashion --baseline 6 --candidate 7");
         return command.Shows(
             session =>

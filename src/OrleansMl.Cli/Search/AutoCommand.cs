@@ -132,16 +132,22 @@ internal static class AutoCommand
         if (saved is null)
         {
             session.Line("");
-            session.Line("The model was trained with this configuration, which you can pass to oml train unchanged:");
+            session.Line(
+                "The model was trained with this configuration, which you can pass to oml train unchanged:"
+            );
             foreach (var line in state.Configuration.TrimEnd().Split('\n'))
                 session.Line($"  {line}");
         }
         else
         {
-            session.Line($"The configuration was saved to {saved}; you can pass it to oml train unchanged.");
+            session.Line(
+                $"The configuration was saved to {saved}; you can pass it to oml train unchanged."
+            );
         }
         session.Line("");
-        session.Line($"{version} is being served. Get predictions with: oml predict {state.Model} --file rows.csv");
+        session.Line(
+            $"{version} is being served. Get predictions with: oml predict {state.Model} --file rows.csv"
+        );
     }
 
     private static long SecondsOf(string budget) =>

@@ -80,7 +80,9 @@ internal static class EvaluateCommand
                 result.GetValue(images) is not null && result.GetValue(labels) is not null,
             };
             if (sources.Count(given => given) != 1)
-                result.AddError("specify exactly one of FILE, --dataset, or --images with --labels.");
+                result.AddError(
+                    "specify exactly one of FILE, --dataset, or --images with --labels."
+                );
         });
         return command.Runs(async session =>
         {

@@ -142,9 +142,7 @@ internal sealed class EvaluationReport
             return code;
         if (Metric(_metrics, MetricNames.Accuracy) is not { } accuracy)
         {
-            session.Note(
-                "error: --min-accuracy: accuracy is not defined for a regression model."
-            );
+            session.Note("error: --min-accuracy: accuracy is not defined for a regression model.");
             return ExitCodes.Failed;
         }
         if (accuracy >= minimum)

@@ -28,7 +28,9 @@ internal static class ResultText
                 break;
             case "validate" when Read<DataReport>(result).Anomalies is { Count: > 0 } anomalies:
                 foreach (var anomaly in anomalies)
-                    session.Line($"{(anomaly.Blocks ? "blocking anomaly" : "note")}: {anomaly.Text}");
+                    session.Line(
+                        $"{(anomaly.Blocks ? "blocking anomaly" : "note")}: {anomaly.Text}"
+                    );
                 break;
             case "features":
                 FeatureResultText.ShowPublished(session, result);
@@ -38,7 +40,9 @@ internal static class ResultText
                 break;
             default:
                 session.Line(
-                    result.Length <= Longest ? $"result {result}" : "the result is too long to display; use --json to see it"
+                    result.Length <= Longest
+                        ? $"result {result}"
+                        : "the result is too long to display; use --json to see it"
                 );
                 break;
         }

@@ -10,7 +10,11 @@ internal static class WorkText
         $"task {work.Id} is {Phase(work.Phase)}"
         + (work.QueuePosition is { } position ? $", number {position} in the queue" : "")
         + (work.Progress is { } progress ? $", {Progress(progress)}" : "")
-        + (work.CancelRequested && !WorkCourse.HasEnded(work.Phase) ? ", cancellation requested" : "")
+        + (
+            work.CancelRequested && !WorkCourse.HasEnded(work.Phase)
+                ? ", cancellation requested"
+                : ""
+        )
         + (work.Error is null ? "" : $": {work.Error}");
 
     public static void Show(CliSession session, WorkSnapshot work)
@@ -24,7 +28,9 @@ internal static class WorkText
                 $"attempt {attempt.Number} on {attempt.Slot}{(attempt.Error is null || attempt.Error == work.Error ? "" : $": {attempt.Error}")}"
             );
         if (work.FoundIn is { } same)
-            session.Line($"reused the result of identical task {same}; pass --again to run it again");
+            session.Line(
+                $"reused the result of identical task {same}; pass --again to run it again"
+            );
         if (work.Result is { } result)
             ResultText.Show(session, work.Spec.Kind, result);
         foreach (var file in work.Files)
