@@ -34,7 +34,7 @@ internal static class StorageOptionsCheck
                         : "'Host=…;Port=5432;Database=…;Username=…'."
                 );
         else if (ConnectionStringError(database) is { } error)
-            yield return $"{Key} is wrong: {error}";
+            yield return $"{Key} is invalid: {error}";
     }
 
     private static string? ConnectionStringError(DatabaseOptions database)
@@ -48,7 +48,7 @@ internal static class StorageOptionsCheck
             }
             var sqlite = new SqliteConnectionStringBuilder(database.ConnectionString);
             return sqlite.DataSource is "" or ":memory:" || sqlite.Mode == SqliteOpenMode.Memory
-                ? "state must be in a file, 'Data Source=FILE', or nothing would outlive the process."
+                ? "an in-memory database would lose all state when the process exits. Use 'Data Source=FILE'."
                 : null;
         }
         catch (ArgumentException e)
@@ -80,7 +80,7 @@ internal static class StorageOptionsCheck
         if (artifacts.Kind == ArtifactKind.S3)
         {
             if (string.IsNullOrWhiteSpace(artifacts.S3.Bucket))
-                yield return $"{Key}:S3:Bucket is empty: expected a bucket that exists.";
+                yield return $"{Key}:S3:Bucket is empty: expected the name of an existing bucket.";
             foreach (var problem in DeclaredRanges.Problems(artifacts.S3, $"{Key}:S3:"))
                 yield return problem;
             if (artifacts.S3.Endpoint is { IsAbsoluteUri: false })

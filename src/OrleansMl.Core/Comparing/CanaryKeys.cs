@@ -13,7 +13,7 @@ public sealed record CanaryKeys
     private static readonly TimeSpan DefaultMaxWait = TimeSpan.FromDays(1);
 
     /// <summary>Its shares.</summary>
-    [Key("The canary's share of the traffic at each step.")]
+    [Key("The fraction of traffic that the canary receives at each step.")]
     [Range(0, 1, Above = true)]
     [Count(1, 20)]
     public IReadOnlyList<double> Steps { get; init; } = [0.01, 0.1, 0.5, 1];
@@ -30,8 +30,8 @@ public sealed record CanaryKeys
 
     /// <summary>How long a step waits for them.</summary>
     [Key(
-        "How long each step waits for these requests; then it is evaluated on those that arrived, even on none.",
-        Unset = "1d; if the model receives no request at all, the whole canary ends after 144 times hold, at most 1d"
+        "How long each step waits for the minimum number of requests. After that, it is evaluated on the requests received so far, even if there are none.",
+        Unset = "1d; if the model receives no requests at all, the whole canary ends after 144 times the hold duration, at most 1d"
     )]
     [Form(typeof(SpanRule))]
     public TimeSpan? MaxWait { get; init; }

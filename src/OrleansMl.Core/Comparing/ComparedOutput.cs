@@ -45,7 +45,7 @@ internal sealed record ComparedOutput(
                 : [];
         if (asked.FirstOrDefault(output => output.Type is FeatureType.Tags) is { } tags)
             throw new InvalidInputException(
-                $"{version.Id} predicts the tags '{tags.Name}', which are not compared row by row: promote it with 'if: any' in a step whose condition names its training's metrics."
+                $"{version.Id} has the multi-label output '{tags.Name}', which cannot be compared row by row. Promote it with 'if: any' in a step whose condition checks its training metrics."
             );
         var named = signature
             .Outputs.Select(output =>

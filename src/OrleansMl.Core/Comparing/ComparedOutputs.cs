@@ -24,7 +24,7 @@ internal static class ComparedOutputs
                 models[i].Lineage.Config is null && found[^(i + 1)] is [var only]
                     ? [only with { Signature = models[i].Signature }]
                     : throw new InvalidInputException(
-                        $"{dataset.Id} has no column that says what is true of {models[i].Id}, which predicts {string.Join(", ", models[i].Signature.Outputs.Select(output => $"'{output.Column ?? output.Name}'"))}."
+                        $"Dataset {dataset.Id} has no ground truth column for {models[i].Id}, which predicts {string.Join(", ", models[i].Signature.Outputs.Select(output => $"'{output.Column ?? output.Name}'"))}."
                     );
         }
         if (found is not [var own, var others])
@@ -44,7 +44,7 @@ internal static class ComparedOutputs
                 ],
             ]
             : throw new InvalidInputException(
-                $"{models[0].Id} predicts {Describe(own)} and {models[1].Id} {Describe(others)}: expected the same of both, to compare them."
+                $"Cannot compare the models: {models[0].Id} predicts {Describe(own)}, but {models[1].Id} predicts {Describe(others)}. They must have a target in common."
             );
     }
 

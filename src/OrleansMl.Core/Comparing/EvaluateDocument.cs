@@ -31,7 +31,7 @@ public record EvaluateDocument
         "Subsets of rows that are evaluated separately. Each maps a name to a SQL condition, or to a column for one slice per value.",
         Unset = "none"
     )]
-    [Text("a condition in SQL or a column", 1_000)]
+    [Text("a SQL condition or a column name", 1_000)]
     [Count(1, 50, Keys = "names")]
     public IReadOnlyDictionary<string, string> Slices { get; init; } =
         new Dictionary<string, string>();

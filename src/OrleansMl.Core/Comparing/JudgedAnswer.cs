@@ -22,7 +22,7 @@ internal readonly record struct JudgedAnswer(QualityTally Tally, double? Pinball
     public double GainOver(JudgedAnswer other) =>
         Tally.Classes != other.Tally.Classes
             ? throw new InvalidInputException(
-                "One version answers with classes and the other with numbers: expected the same of both, to compare them."
+                "Cannot compare the versions: one predicts classes and the other predicts numbers."
             )
             : other.Pinball - Pinball
                 ?? (

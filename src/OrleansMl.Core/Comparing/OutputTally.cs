@@ -68,7 +68,7 @@ internal sealed class OutputTally(IReadOnlyList<string> slices)
     {
         if (++_count > MostSlices)
             throw new InvalidInputException(
-                $"slices.{name}: each value is a slice, and there are more than {MostSlices}; expected a column of categories, or a condition such as 'weight > 5'."
+                $"slices.{name}: the column has more than {MostSlices} distinct values, and each value becomes a slice. Use a categorical column, or a condition such as 'weight > 5'."
             );
         return new SliceTally(
             value == Missing

@@ -18,13 +18,13 @@ public static class Promotions
     {
         ArgumentNullException.ThrowIfNull(comparison);
         if (comparison.Against is not { } other)
-            return (true, "there is none to beat yet");
+            return (true, "there is no current version to compare with");
         if (comparison.Model == other)
-            return (true, "it has the alias already");
+            return (true, "it already has the alias");
         if (comparison.Unanswered > 0)
             return (
                 false,
-                $"{comparison.Model} has no answer to {comparison.Unanswered} rows that {other} answers"
+                $"{comparison.Model} returned no prediction for {comparison.Unanswered} rows that {other} can predict"
             );
         var failed = Failed(comparison.Slices, demand);
         return failed.Count == 0
@@ -55,8 +55,8 @@ public static class Promotions
             .Where(metric => slice.Metrics.ContainsKey(metric) && slice.Against.ContainsKey(metric))
             .DefaultIfEmpty(slice.Metrics.Keys.FirstOrDefault() ?? "")
             .Select(metric =>
-                $"{metric} {slice.Metrics.GetValueOrDefault(metric):0.###}, before {slice.Against.GetValueOrDefault(metric):0.###}"
+                $"{metric} {slice.Metrics.GetValueOrDefault(metric):0.###} vs. {slice.Against.GetValueOrDefault(metric):0.###}"
             );
-        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {string.Join(", ", metrics)}, loss less by {slice.Gain:G3} ± {slice.Noise:G3}";
+        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {string.Join(", ", metrics)}, loss reduced by {slice.Gain:G3} ± {slice.Noise:G3}";
     }
 }

@@ -38,7 +38,11 @@ public sealed record ColumnBatch
                 Integers = new long[rows],
                 Missing = new bool[rows],
             },
-            _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "It can't be missing."),
+            _ => throw new ArgumentOutOfRangeException(
+                nameof(kind),
+                kind,
+                "This column kind does not support missing values."
+            ),
         };
 
     /// <summary>Several batches of one column as one.</summary>

@@ -22,7 +22,7 @@ public static class DatasetSchemas
         foreach (var column in added)
             if (parent.Schema.All(c => c.Name != column.Name))
                 throw new InvalidInputException(
-                    $"Can't append to {parent.Id}: it has no column '{column.Name}' ({Describe(column)}); expected the columns {Names(parent.Schema)}."
+                    $"Cannot append to {parent.Id}: it has no column '{column.Name}' ({Describe(column)}); expected the columns {Names(parent.Schema)}."
                 );
         return
         [
@@ -31,7 +31,7 @@ public static class DatasetSchemas
                 var got =
                     added.FirstOrDefault(c => c.Name == expected.Name)
                     ?? throw new InvalidInputException(
-                        $"Can't append to {parent.Id}: expected a column '{expected.Name}' ({Describe(expected)}), got only {Names(added)}."
+                        $"Cannot append to {parent.Id}: expected a column '{expected.Name}' ({Describe(expected)}), got only {Names(added)}."
                     );
                 if (Widens(expected, got))
                     return Widen(parent, expected) with
@@ -40,7 +40,7 @@ public static class DatasetSchemas
                     };
                 if (got.Kind != expected.Kind || !got.Shape.SequenceEqual(expected.Shape))
                     throw new InvalidInputException(
-                        $"Can't append to {parent.Id}: column '{expected.Name}' expected {Describe(expected)}, got {Describe(got)}."
+                        $"Cannot append to {parent.Id}: column '{expected.Name}' must be {Describe(expected)}, got {Describe(got)}."
                     );
                 return expected with { Nullable = expected.Nullable || got.Nullable };
             }),
@@ -64,7 +64,7 @@ public static class DatasetSchemas
                 Kind = ColumnKind.Number,
             }
             : throw new InvalidInputException(
-                $"Can't append to {parent.Id}: column '{column.Name}' holds whole numbers as large as {largest:F0}, which would lose digits beside decimals; round the new ones, or import all rows afresh."
+                $"Cannot append to {parent.Id}: column '{column.Name}' contains integers as large as {largest:F0}, which would lose precision if converted to floating point. Round the new values, or import all rows again."
             );
     }
 

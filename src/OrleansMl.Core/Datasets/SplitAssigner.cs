@@ -57,19 +57,19 @@ public sealed class SplitAssigner
         CheckShare("test", policy.Test);
         if (policy.Validation + policy.Test >= 1)
             throw new InvalidInputException(
-                $"splits: validation {policy.Validation} and test {policy.Test} leave no rows to train on; expected a sum below 1."
+                $"splits: the validation fraction {policy.Validation} and test fraction {policy.Test} leave no training rows. Their sum must be less than 1."
             );
         if (!Enum.IsDefined(policy.Kind))
             throw new InvalidInputException(
-                $"splits: expected the kind hash, random or given, got {(int)policy.Kind}."
+                $"splits: expected kind 'hash', 'random' or 'given', got {(int)policy.Kind}."
             );
         if (policy.Column is not null && policy.Kind != SplitKind.Given)
             throw new InvalidInputException(
-                $"splits: the column '{policy.Column}' names the split only with the kind given, got {policy.Kind}; set the kind to given or leave the column out."
+                $"splits: the split column '{policy.Column}' requires kind 'given', got {policy.Kind}. Set kind to 'given', or omit the column."
             );
         if (policy.StratifyBy is not null && policy.Kind == SplitKind.Given)
             throw new InvalidInputException(
-                $"splits: stratifyBy '{policy.StratifyBy}' has no use with the kind given; leave one of them out."
+                $"splits: stratifyBy '{policy.StratifyBy}' cannot be combined with kind 'given'. Remove one of them."
             );
         if (policy.StratifyBy is not null && (policy.Time ?? policy.Group) is { } column)
             throw new InvalidInputException(
@@ -114,7 +114,7 @@ public sealed class SplitAssigner
     {
         if (!(share >= 0 && share < 1))
             throw new InvalidInputException(
-                $"splits.{key}: expected a share from 0 to below 1, got {share}."
+                $"splits.{key}: expected a fraction of at least 0 and less than 1, got {share}."
             );
     }
 }

@@ -32,6 +32,6 @@ public sealed record FeatureAsk
 
     /// <summary>Put before their names.</summary>
     [Key("Prefix for the feature names.", Unset = "none")]
-    [Text("a text of 1 to 50 characters", 50)]
+    [Text("a string of 1 to 50 characters", 50)]
     public string Prefix { get; init; } = "";
 }

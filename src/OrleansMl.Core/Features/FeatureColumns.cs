@@ -25,7 +25,7 @@ public static class FeatureColumns
         {
             { Kind: ColumnKind.Date } date => date,
             var other => throw new InvalidInputException(
-                $"'{name}' of {table} holds {Describe(other.Kind)}, and moments are needed; import it as dates, with --column {name}=date."
+                $"Column '{name}' of {table} holds {Describe(other.Kind)}; expected timestamps. Import it with --column {name}=date."
             ),
         };
 
@@ -40,7 +40,7 @@ public static class FeatureColumns
         {
             { Kind: ColumnKind.Number or ColumnKind.Image or ColumnKind.Vector } other =>
                 throw new InvalidInputException(
-                    $"'{name}' of {table} holds {Describe(other.Kind)}, by which nobody is found again; keys are texts, whole numbers, dates or truth values."
+                    $"Column '{name}' of {table} holds {Describe(other.Kind)}, which cannot be used as entity keys. Keys must be strings, integers, dates or booleans."
                 ),
             var key => key,
         };
@@ -67,10 +67,10 @@ public static class FeatureColumns
     public static string Describe(ColumnKind kind) =>
         kind switch
         {
-            ColumnKind.Number => "numbers with fractions",
-            ColumnKind.Integer => "whole numbers",
-            ColumnKind.Text => "texts",
-            ColumnKind.Boolean => "truth values",
+            ColumnKind.Number => "floating-point numbers",
+            ColumnKind.Integer => "integers",
+            ColumnKind.Text => "strings",
+            ColumnKind.Boolean => "booleans",
             ColumnKind.Date => "dates",
             ColumnKind.Image => "images",
             _ => "vectors",

@@ -16,7 +16,7 @@ public sealed record FeatureDocument
         "A column, or a SQL expression over the row's columns.",
         Unset = "the column with the feature's name"
     )]
-    [Text("a column or an expression of SQL", 2_000)]
+    [Text("a column name or a SQL expression", 2_000)]
     public string Value
     {
         get => field ?? Name;
@@ -51,7 +51,7 @@ public sealed record FeatureDocument
 
     /// <summary>The distance between the end of the window and the time of the read.</summary>
     [Key(
-        "How long before the time of the read the window ends, for labels that arrive late.",
+        "The delay between the end of the window and the lookup time, for labels that arrive late.",
         Unset = "the view's gap"
     )]
     [Form(typeof(SpanRule))]

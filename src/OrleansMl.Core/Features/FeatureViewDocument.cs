@@ -26,12 +26,12 @@ public sealed record FeatureViewDocument
 
     /// <summary>What it is.</summary>
     [Key("A description of the view, used in searches.", Unset = "none")]
-    [Text("a text of 1 to 2000 characters", 2_000)]
+    [Text("a string of 1 to 2000 characters", 2_000)]
     public string Description { get; init; } = "";
 
     /// <summary>Whom to ask.</summary>
     [Key("The view's owner.", Unset = "the user who first saved it")]
-    [Text("a text of 1 to 200 characters", 200)]
+    [Text("a string of 1 to 200 characters", 200)]
     public string Owner { get; init; } = "";
 
     /// <summary>The table.</summary>
@@ -51,7 +51,10 @@ public sealed record FeatureViewDocument
     public string? Topic { get; init; }
 
     /// <summary>Another view.</summary>
-    [Key("A source view from whose features these are computed on demand.", Unset = "none")]
+    [Key(
+        "A source view; this view's features are computed from its features on demand.",
+        Unset = "none"
+    )]
     [Text(FeatureAsk.Reference, FeatureAsk.ReferenceLength, FeatureAsk.ReferencePattern)]
     public string? View { get; init; }
 
@@ -68,7 +71,7 @@ public sealed record FeatureViewDocument
 
     /// <summary>The event time.</summary>
     [Key(
-        "The column with the event time, from which the values hold.",
+        "The event time column: the time from which a row's values apply.",
         Unset = "a dataset is a static lookup table; a topic uses the time of publication"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -117,7 +120,7 @@ public sealed record FeatureViewDocument
 
     /// <summary>Which rows count.</summary>
     [Key("A SQL condition; rows that don't meet it are excluded.", Unset = "all rows count")]
-    [Text("a condition of SQL", 2_000)]
+    [Text("a SQL condition", 2_000)]
     public string? Where { get; init; }
 
     /// <summary>The values.</summary>
@@ -208,14 +211,14 @@ public sealed record FeatureViewDocument
                 "",
                 sources.LastOrDefault() ?? "dataset",
                 sources.Length == 0
-                    ? "where the values come from is missing: name a dataset, a topic, a view or a model."
-                    : $"the values come from one source, and {string.Join(" and ", sources)} are given."
+                    ? "a source is required. Specify a dataset, topic, view or model."
+                    : $"expected exactly one source, got {string.Join(" and ", sources)}."
             );
         if (view.Topic is not null && view.Dataset?.Version is not null)
             reading.ReportKey(
                 "",
                 "dataset",
-                "the topic's events are added to the newest version; name the dataset without one."
+                "the topic's events are appended to the latest dataset version. Specify the dataset without a version."
             );
         if (!computed)
             CheckTable(view, reading);
@@ -231,24 +234,24 @@ public sealed record FeatureViewDocument
             if (computed && isThere)
                 reading.ReportKey(
                     key,
-                    "these features are computed when they are asked for, of a row or another view; remove it."
+                    "this key does not apply to features that are computed on demand by a model or from another view. Remove it."
                 );
         }
         var twice = view
             .Features.GroupBy(feature => feature.Name)
             .FirstOrDefault(g => g.Count() > 1);
         if (twice is not null)
-            reading.ReportKey("", "features", $"'{twice.Key}' is there twice.");
+            reading.ReportKey("", "features", $"feature '{twice.Key}' is defined more than once.");
     }
 
     private static void CheckTable(FeatureViewDocument view, DocumentReading reading)
     {
         if (view.Keys.Count == 0)
-            reading.ReportKey("", "keys", "expected the columns that say whose values they are.");
+            reading.ReportKey("", "keys", "at least one entity key column is required.");
         if (view is { Corrections: false, EventId.Count: > 0 })
             reading.ReportKey(
                 "event_id",
-                "this key identifies corrections, and corrections is false; remove one of the two."
+                "this key identifies corrections, but corrections is false. Remove one of the two."
             );
         if (!view.IsStatic)
             return;

@@ -95,7 +95,7 @@ public sealed record FeatureViewPlan
                 ];
         if (features.Count == 0)
             throw new InvalidInputException(
-                $"{table} has no column beside keys and times: the view would give nothing."
+                $"{table} has only key and time columns, so the view would have no features."
             );
         var neverMissing = time ?? keys[0];
         List<RowExpression> values = [];
@@ -192,11 +192,11 @@ public sealed record FeatureViewPlan
             && of is not (ColumnKind.Number or ColumnKind.Integer or ColumnKind.Boolean)
         )
             throw new InvalidInputException(
-                $"features: '{feature.Name}' is to be the {feature.Take.ToString().ToLowerInvariant()} of {FeatureColumns.Describe(of)}; expected numbers."
+                $"features: '{feature.Name}' cannot compute the {feature.Take.ToString().ToLowerInvariant()} of {FeatureColumns.Describe(of)}; expected numbers."
             );
         if (feature.Take is FeatureTake.Min or FeatureTake.Max && of is ColumnKind.Text)
             throw new InvalidInputException(
-                $"features: '{feature.Name}' is to be the {feature.Take.ToString().ToLowerInvariant()} of texts; expected numbers or dates."
+                $"features: '{feature.Name}' cannot compute the {feature.Take.ToString().ToLowerInvariant()} of strings; expected numbers or dates."
             );
         var kind = feature.Take switch
         {

@@ -14,9 +14,9 @@ internal static class ChangeText
         var label = column.Profile.Label(bin);
         var what =
             !column.IsCategory ? $"in {label}"
-            : label == FeatureProfile.Unseen ? "none of those before"
+            : label == FeatureProfile.Unseen ? "previously unseen"
             : $"'{label}'";
-        return $"{Share(here, bin) * 100:0.#} % of the values are {what}, before {Share(there, bin) * 100:0.#} %";
+        return $"{Share(here, bin) * 100:0.#} % of the values are {what}, previously {Share(there, bin) * 100:0.#} %";
     }
 
     /// <summary>The bin whose share grew most.</summary>
@@ -26,8 +26,8 @@ internal static class ChangeText
     /// <summary>A column's bounds.</summary>
     public static string Range(CheckedColumn column, FeatureCounts there) =>
         column.Column.Kind is ColumnKind.Date
-            ? $"{column.Statistics.MinimumText} to {column.Statistics.MaximumText} by far"
-            : $"{(column.Expected.Least ?? there.Minimum):G6} to {(column.Expected.Most ?? there.Maximum):G6}";
+            ? $"far outside the earlier range {column.Statistics.MinimumText} to {column.Statistics.MaximumText}"
+            : $"outside the range {(column.Expected.Least ?? there.Minimum):G6} to {(column.Expected.Most ?? there.Maximum):G6}";
 
     private static double Share(FeatureCounts counts, int bin) =>
         (double)counts.Bins[bin] / Math.Max(1, counts.Count);

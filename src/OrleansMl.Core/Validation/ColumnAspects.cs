@@ -65,7 +65,7 @@ internal sealed record ColumnAspects(
         }
         var isAllowed = rows[place].Count(double.IsNaN) <= column.Expected.Missing * rows.Rows;
         if (Add(values.Select(value => double.IsNaN(value) ? 1.0 : 0)) && !isAllowed)
-            gaps.Add((aspects.Count - 1, "has no value"));
+            gaps.Add((aspects.Count - 1, "is missing"));
         return new(place, aspects, told, gaps);
 
         // False for one that never varied.

@@ -37,13 +37,13 @@ public sealed record ColumnExpectation
 
     /// <summary>Whether a single row is too much.</summary>
     [Key(
-        "A single row that violates min, max, values or missing blocks. Otherwise violations within sampling noise are warnings."
+        "If true, a single row that violates min, max, values or missing blocks the data. Otherwise, violations within sampling noise are only warnings."
     )]
     public bool Strict { get; init; }
 
     /// <summary>Whether its values may be spread otherwise than before.</summary>
     [Key(
-        "Do not compare its distribution with the earlier rows. Written bounds still apply.",
+        "Do not compare the column's distribution with the earlier rows. Explicit bounds still apply.",
         Name = "ignore_drift",
         Alias = "moves"
     )]

@@ -97,7 +97,7 @@ internal sealed class ColumnRelations(
             Kind = AnomalyKind.Relation,
             Column = name,
             Text =
-                $"'{name}' {stray.What} in {stray.Share * 100:0.#} % of the rows, before in {stray.ShareBefore * 100:0.#} %, and now where the other columns speak against it: were values lost?",
+                $"'{name}' {stray.What} in {stray.Share * 100:0.#} % of the rows (previously {stray.ShareBefore * 100:0.#} %), now in rows where the other columns suggest otherwise. Were values lost?",
             Figure = stray.Share,
             Limit = stray.ShareBefore,
             Examples = rows.Show(
@@ -115,9 +115,9 @@ internal sealed class ColumnRelations(
         var name = columns[lost.Column.Column].Column.Name;
         var cause = lost.Moved switch
         {
-            > 0 => "its values fit the rows above theirs: was it moved down by a row?",
-            < 0 => "its values fit the rows below theirs: was it moved up by a row?",
-            _ => "were its values given to other rows?",
+            > 0 => "Its values match the preceding rows. Was the column shifted down by one row?",
+            < 0 => "Its values match the following rows. Was the column shifted up by one row?",
+            _ => "Were its values assigned to the wrong rows?",
         };
         var influences = lost.Now.Influences(lost.Before.Correlation);
         return new DataAnomaly
@@ -125,7 +125,7 @@ internal sealed class ColumnRelations(
             Kind = AnomalyKind.Relation,
             Column = name,
             Text =
-                $"'{name}' no longer goes with '{columns[other.Column].Column.Name}' and the other columns (correlation {lost.Now.Correlation:0.00}, before {lost.Before.Correlation:0.00}): {cause}",
+                $"'{name}' has become less correlated with '{columns[other.Column].Column.Name}' and the other columns (correlation {lost.Now.Correlation:0.00}, previously {lost.Before.Correlation:0.00}). {cause}",
             Figure = lost.Now.Correlation,
             Limit = lost.Before.Correlation,
             Examples = rows.Show(

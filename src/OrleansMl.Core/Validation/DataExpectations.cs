@@ -10,16 +10,16 @@ public sealed record DataExpectations
 {
     /// <summary>Columns with bounds of their own.</summary>
     [Key("Expectations for each column.", Unset = "the same as in earlier rows")]
-    [Count(1, 2_000, Keys = "columns' names")]
+    [Count(1, 2_000, Keys = "column names")]
     public IReadOnlyDictionary<string, ColumnExpectation> Columns { get; init; } =
         new Dictionary<string, ColumnExpectation>();
 
     /// <summary>What holds in each row.</summary>
     [Key(
-        "SQL conditions that no row may make false: delivered >= ordered. A missing value makes a comparison unknown, which passes.",
+        "SQL conditions that every row must satisfy, such as delivered >= ordered. A comparison with a missing value is unknown, which passes.",
         Unset = "none"
     )]
-    [Text("a condition in SQL", 1_000)]
+    [Text("a SQL condition", 1_000)]
     [Count(1, 100)]
     public IReadOnlyList<string> Conditions { get; init; } = [];
 
@@ -30,7 +30,7 @@ public sealed record DataExpectations
 
     /// <summary>How far distributions may be from before.</summary>
     [Key(
-        "How far a column's distribution may be from the earlier rows. Limits other than the defaults always block."
+        "How far a column's distribution may differ from the earlier rows. Exceeding a non-default limit always blocks the data."
     )]
     public DistanceLimits Distances { get; init; } = new();
 

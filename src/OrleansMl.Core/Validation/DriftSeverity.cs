@@ -121,7 +121,7 @@ internal sealed class DriftSeverity(
                 is (-99 or -999 or -9_999 or -99_999)
                     and var placeholder
         )
-            return $"Does {placeholder} stand for a missing value?";
+            return $"Is {placeholder} a placeholder for missing values?";
         return IsStuck(index, now, earlier)
             ? $"Every value is {now[0]}: is the source stuck?"
             : null;

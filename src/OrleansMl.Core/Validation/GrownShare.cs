@@ -21,7 +21,7 @@ internal sealed record GrownShare(
     private const int Bounds = 8;
 
     public string Text =>
-        $"{Share(Here) * 100:0.#} % of {Among} are {What}, before {Share(There) * 100:0.#} %";
+        $"{Share(Here) * 100:0.#} % of {Among} are {What}, previously {Share(There) * 100:0.#} %";
 
     private double Gap => Share(Here) - Share(There);
 
@@ -40,7 +40,7 @@ internal sealed record GrownShare(
         GrownShare[] first =
         [
             Single(0),
-            Of(All, "no whole numbers", value => !double.IsInteger(value), here, there),
+            Of(All, "not integers", value => !double.IsInteger(value), here, there),
         ];
         List<GrownShare> others = [.. counts.Take(3).Select(pair => Single(pair.Key))];
         // Where many rows have one value, all the rest shares a bin or two.

@@ -19,7 +19,7 @@ internal static class Repetitions
             known > LeastRatio * usual * rows.Rows
             && Chance.Of(known, rows.Rows, shared / 2, before.Repeated.Rows / 2) < Chance.Alarm
         )
-            return Tell((double)known / rows.Rows, "are in the data set already", rows.Known);
+            return Tell((double)known / rows.Rows, "are already in the dataset", rows.Known);
         foreach (
             var (here, there) in new[]
             {
@@ -55,7 +55,7 @@ internal static class Repetitions
         DataAnomaly Again() =>
             Tell(
                 rows.Repeated.RepeatedOf(rows.Repeated.Rows) / rows.Repeated.Rows,
-                "came before among the same ones",
+                "are duplicates of other new rows",
                 rows.Again
             );
 
@@ -64,7 +64,7 @@ internal static class Repetitions
             {
                 Kind = AnomalyKind.RepeatedRows,
                 Text =
-                    $"{share * rows.Rows:#,0} of {rows.Rows:#,0} rows {what} ({share * 100:0.#} %): were some added twice?",
+                    $"{share * rows.Rows:#,0} of {rows.Rows:#,0} rows {what} ({share * 100:0.#} %). Were some rows added twice?",
                 Figure = share,
                 Limit = usual,
                 Examples = some.Examples,

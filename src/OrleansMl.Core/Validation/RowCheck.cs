@@ -138,7 +138,7 @@ public sealed class RowCheck : IDisposable
         string[] names = [.. schema.Select(column => column.Name)];
         if (expected.Columns.Keys.Except(names).FirstOrDefault() is { } name)
             throw new Contracts.InvalidInputException(
-                $"expectations: there is no column '{name}'{NearestName.Hint(name, names)}"
+                $"expectations: column '{name}' was not found{NearestName.Hint(name, names)}"
             );
     }
 }

@@ -102,7 +102,7 @@ internal sealed class RowComparison(
                 Add(
                     AnomalyKind.Kind,
                     name,
-                    $"'{name}' holds values of the kind {Word(own.Kind)}, expected {Word(kind)}",
+                    $"'{name}' has values of kind {Word(own.Kind)}, expected {Word(kind)}",
                     examples: [.. statistics.Values.Take(MostNamed).Select(value => value.Value)]
                 );
                 return;
@@ -169,7 +169,7 @@ internal sealed class RowComparison(
             Add(
                 AnomalyKind.MissingValues,
                 column.Column.Name,
-                $"'{column.Column.Name}' has no value in {Count(missing)} of {Count(rows.Rows)} rows ({Percent(share)}), before in {Percent(shareBefore)}",
+                $"'{column.Column.Name}' is missing in {Count(missing)} of {Count(rows.Rows)} rows ({Percent(share)}), previously {Percent(shareBefore)}",
                 share,
                 shareBefore,
                 rows.Missing[index].Examples
@@ -317,7 +317,7 @@ internal sealed class RowComparison(
         Add(
             AnomalyKind.Range,
             column.Column.Name,
-            $"'{column.Column.Name}' has {Count(told.Count)} values beyond {ChangeText.Range(column, there)}",
+            $"'{column.Column.Name}' has {Count(told.Count)} values {ChangeText.Range(column, there)}",
             told.Count,
             0,
             told.Examples
@@ -341,7 +341,7 @@ internal sealed class RowComparison(
         Add(
             AnomalyKind.Distribution,
             column.Column.Name,
-            $"the distribution of the elements of '{column.Column.Name}' changed (Jensen-Shannon divergence {distance.JensenShannonDivergence:0.###}, at most {expected.Distances.JensenShannon:0.###}): mean {statistics.Mean:G4}, before {column.Statistics.Mean:G4}",
+            $"the distribution of the elements of '{column.Column.Name}' changed (Jensen-Shannon divergence {distance.JensenShannonDivergence:0.###}, limit {expected.Distances.JensenShannon:0.###}): mean {statistics.Mean:G4}, previously {column.Statistics.Mean:G4}",
             distance.JensenShannonDivergence,
             expected.Distances.JensenShannon
         );
@@ -410,7 +410,7 @@ internal sealed class RowComparison(
             is (ColumnKind.Number or ColumnKind.Integer, ColumnKind.Number or ColumnKind.Integer);
 
     private static string Spread(string name, string measure, double figure, double limit) =>
-        $"the distribution of '{name}' changed ({measure} {figure:0.###}, at most {limit:0.###})";
+        $"the distribution of '{name}' changed ({measure} {figure:0.###}, limit {limit:0.###})";
 
     private static string Word(ColumnKind kind) => Documents.Declarations.Write($"{kind}");
 

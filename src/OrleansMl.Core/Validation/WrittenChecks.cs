@@ -39,7 +39,7 @@ internal sealed class WrittenChecks(
                 yield return Report(
                     AnomalyKind.Condition,
                     null,
-                    $"{broken.Count:#,0} rows break '{condition}'",
+                    $"{broken.Count:#,0} rows violate the condition '{condition}'",
                     broken
                 );
         }
@@ -76,7 +76,7 @@ internal sealed class WrittenChecks(
             yield return Report(
                 AnomalyKind.UnknownValues,
                 name,
-                $"'{name}' has values that are not expected: {string.Join(", ", values)}",
+                $"'{name}' has unexpected values: {string.Join(", ", values)}",
                 found.Unlisted
             ) with
             {
@@ -104,7 +104,7 @@ internal sealed class WrittenChecks(
         return Report(
             AnomalyKind.MissingValues,
             name,
-            $"'{name}' has no value in {missing:#,0} of {rows.Rows:#,0} rows ({share * 100:0.##} %), expected at most {limit * 100:0.##} %",
+            $"'{name}' is missing in {missing:#,0} of {rows.Rows:#,0} rows ({share * 100:0.##} %), expected at most {limit * 100:0.##} %",
             rows.Missing[index]
         ) with
         {

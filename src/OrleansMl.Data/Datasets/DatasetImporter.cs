@@ -128,7 +128,9 @@ internal sealed class DatasetImporter(
                 $"Dataset '{request.Name}': expected at least one file to import, got none."
             );
         if (request.Files.FirstOrDefault(f => !File.Exists(f.Path)) is { } gone)
-            throw new InvalidInputException($"{gone.Name}: expected a readable file, got none.");
+            throw new InvalidInputException(
+                $"{gone.Name}: the file was not found or is not readable."
+            );
         if (request.Files.Count > limits.MaxFiles)
             throw new InvalidInputException(
                 $"Dataset '{request.Name}': expected at most {limits.MaxFiles} files (Data:{nameof(DataOptions.MaxFiles)}), got {request.Files.Count}."

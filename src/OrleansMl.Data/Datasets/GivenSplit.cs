@@ -15,7 +15,7 @@ internal static class GivenSplit
 
     public static InvalidInputException Unknown(string name) =>
         new(
-            $"{name}: can't tell its split: with given splits, expected 'train', 'validation' or 'test' in the file's name, or a column that names each row's split (splits.column)."
+            $"{name}: cannot determine the file's split. With predefined splits, the file name must contain 'train', 'validation' or 'test', or a column must specify each row's split (splits.column)."
         );
 
     /// <summary>The split that a value of the split column names.</summary>

@@ -50,14 +50,16 @@ internal sealed class GzipContent : IDisposable
         }
         catch (InvalidDataException e)
         {
-            throw new InvalidDataException("its checksum or coding is wrong", e);
+            throw new InvalidDataException("invalid checksum or compressed data", e);
         }
         _end += read;
         if (read > 0)
             return;
         _ended = true;
         if (!_buffer.AsSpan(0, _end).EndsWith(Sentinel))
-            throw new InvalidDataException("it ends inside a member, or goes on after the last");
+            throw new InvalidDataException(
+                "the last gzip member is truncated or followed by extra data"
+            );
         _end -= Sentinel.Length;
     }
 

@@ -90,7 +90,7 @@ internal sealed class IdxFile : IDisposable
         var sizes = header.Slice(4, 4 * rank);
         if (_stream.Read(sizes) < sizes.Length)
             throw new InvalidInputException(
-                $"{Name}: expected an IDX header of {4 + sizes.Length} bytes, got {_stream.ContentRead}: the file is cut off."
+                $"{Name}: expected an IDX header of {4 + sizes.Length} bytes, got {_stream.ContentRead}: the file is truncated."
             );
         var dimensions = new int[rank];
         for (var i = 0; i < rank; i++)
@@ -112,7 +112,7 @@ internal sealed class IdxFile : IDisposable
             bytes = Math.BigMul((int)Math.Min(bytes, int.MaxValue), size);
             if (bytes > most)
                 throw new InvalidInputException(
-                    $"{Name}: expected images of at most {most} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)}), the IDX header says {string.Join('x', Dimensions.Skip(1))}."
+                    $"{Name}: expected images of at most {most} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)}), but the IDX header declares {string.Join('x', Dimensions.Skip(1))}."
                 );
         }
         return (int)bytes;
@@ -124,7 +124,7 @@ internal sealed class IdxFile : IDisposable
             return;
         if (_stream.FileLength < ContentBytes)
             throw new InvalidInputException(
-                $"{Name}: expected {ContentBytes} bytes for {Describe()}, got {_stream.FileLength}: the file is cut off."
+                $"{Name}: expected {ContentBytes} bytes for {Describe()}, got {_stream.FileLength}: the file is truncated."
             );
         if (_stream.FileLength > ContentBytes)
             throw new InvalidInputException(
@@ -134,6 +134,6 @@ internal sealed class IdxFile : IDisposable
 
     private InvalidInputException Truncated() =>
         new(
-            $"{Name}: expected {ContentBytes} bytes for {Describe()}, got {_stream.ContentRead}: the file is cut off."
+            $"{Name}: expected {ContentBytes} bytes for {Describe()}, got {_stream.ContentRead}: the file is truncated."
         );
 }

@@ -50,14 +50,14 @@ internal sealed record IdxPair(IdxFile Images, IdxFile? Labels) : IDisposable
             var label =
                 labels.Find(l => Key(l.Name) == Key(image.Name))
                 ?? throw new InvalidInputException(
-                    $"{image.Name}: expected a file of labels beside it, such as {LabelName(image.Name)}; got {Names(labels)}."
+                    $"{image.Name}: expected a matching label file, such as {LabelName(image.Name)}; got {Names(labels)}."
                 );
             labels.Remove(label);
             pairs.Add(new IdxPair(image, label));
         }
         if (labels.Count > 0)
             throw new InvalidInputException(
-                $"{labels[0].Name}: expected a file of images of the same name with 'images' in place of 'labels'; got {Names(images)}."
+                $"{labels[0].Name}: expected a matching image file, named with 'images' in place of 'labels'; got {Names(images)}."
             );
         // Training rows first, in whatever order the files were named.
         return [.. pairs.OrderBy(p => DatasetSplits.OfFileName(p.Images.Name) ?? 0)];

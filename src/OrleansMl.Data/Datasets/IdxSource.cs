@@ -18,7 +18,7 @@ internal sealed class IdxSource : IRowSource
         _classNames = [.. request.ClassNames];
         if (request.ColumnKinds.Keys.FirstOrDefault() is { } column)
             throw new InvalidInputException(
-                $"Column '{column}': the kinds of an IDX import's columns can't be set; name the classes to get text labels."
+                $"Column '{column}': column kinds cannot be set for an IDX import. Specify class names to get text labels."
             );
         _pairs = IdxPair.Open(request.Files, options);
         try
@@ -34,7 +34,7 @@ internal sealed class IdxSource : IRowSource
         {
             Dispose();
             throw new InvalidInputException(
-                "Class names were given, and there is no file of labels beside the images."
+                "Class names were specified, but the images have no label file."
             );
         }
         var shape = _pairs[0].Images.Dimensions.Skip(1).ToArray();
@@ -63,7 +63,7 @@ internal sealed class IdxSource : IRowSource
         _pairs[0].Labels is null
             ?
             [
-                "There is no file of labels: these are images alone, from which representations are learnt.",
+                "No label file was provided. The images are imported without labels, for self-supervised representation learning.",
             ]
             : [];
 
@@ -133,6 +133,6 @@ internal sealed class IdxSource : IRowSource
         label < _classNames.Length
             ? _classNames[label]
             : throw new InvalidInputException(
-                $"{file}: row {row + 1} has the label {label}, expected 0 to {_classNames.Length - 1}: there are {_classNames.Length} class names."
+                $"{file}: row {row + 1} has label {label}; expected 0 to {_classNames.Length - 1}, because {_classNames.Length} class names were specified."
             );
 }

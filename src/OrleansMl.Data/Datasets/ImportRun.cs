@@ -196,7 +196,7 @@ internal sealed class ImportRun : IDisposable
     {
         if (columns.Length == 0)
             throw new InvalidInputException(
-                $"Dataset '{_request.Name}': expected at least one column of values, got none."
+                $"Dataset '{_request.Name}': expected at least one data column, got none."
             );
         if (columns.Length > _options.MaxColumns)
             throw new InvalidInputException(
@@ -204,7 +204,7 @@ internal sealed class ImportRun : IDisposable
             );
         if (columns.Any(c => c.Name == DatasetSplits.ColumnName))
             throw new InvalidInputException(
-                $"Dataset '{_request.Name}': a column can't be named '{DatasetSplits.ColumnName}', which shards use themselves; rename it."
+                $"Dataset '{_request.Name}': the column name '{DatasetSplits.ColumnName}' is reserved. Rename the column."
             );
     }
 

@@ -35,7 +35,7 @@ internal static class RowSources
         foreach (var (name, other) in formats)
             if (other != format)
                 throw new InvalidInputException(
-                    $"{name}: expected {format}, as {first} is, got {other}; import files of one format at a time."
+                    $"{name}: expected {format} like {first}, got {other}. All files of an import must have the same format."
                 );
         return format;
     }

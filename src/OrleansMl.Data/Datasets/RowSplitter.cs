@@ -46,12 +46,12 @@ internal sealed class RowSplitter
         _column = sourceSchema.TakeWhile(c => c.Name != name).Count();
         if (_column == sourceSchema.Count)
             throw new InvalidInputException(
-                $"splits: there is no column '{name}'; expected one of {string.Join(", ", sourceSchema.Select(c => $"'{c.Name}'"))}."
+                $"splits: column '{name}' was not found; expected one of {string.Join(", ", sourceSchema.Select(c => $"'{c.Name}'"))}."
             );
         _kind = sourceSchema[_column].Kind;
         if (!ColumnText.IsCategory(_kind))
             throw new InvalidInputException(
-                $"splits: column '{name}' expected the kind Text, Integer, Boolean or Date, got {_kind}."
+                $"splits: column '{name}' must be of kind Text, Integer, Boolean or Date, got {_kind}."
             );
     }
 

@@ -23,7 +23,7 @@ internal sealed class ShardReader : IDatasetReader
             .Select(name =>
                 schema.FirstOrDefault(c => c.Name == name)
                 ?? throw new InvalidInputException(
-                    $"The dataset has no column '{name}'; it has {string.Join(", ", schema.Select(c => $"'{c.Name}'"))}."
+                    $"The dataset has no column '{name}'. Available columns: {string.Join(", ", schema.Select(c => $"'{c.Name}'"))}."
                 )
             )
             .ToArray();
@@ -158,7 +158,7 @@ internal sealed class ShardReader : IDatasetReader
                 return i;
             if (found.PhysicalType != type || (length > 0 && found.TypeLength != length))
                 throw new InvalidDataException(
-                    $"Shard {path}: column '{name}' expected {type} of length {length}, got {found.PhysicalType} of length {found.TypeLength}."
+                    $"Shard {path}: column '{name}' must be {type} of length {length}, got {found.PhysicalType} of length {found.TypeLength}."
                 );
             return i;
         }

@@ -31,7 +31,7 @@ internal sealed class SourceStream : IDisposable
             )
         {
             throw new InvalidInputException(
-                $"{Name}: expected a readable file, got none ({e.GetType().Name}).",
+                $"{Name}: the file was not found or is not readable ({e.GetType().Name}).",
                 e
             );
         }
@@ -75,7 +75,7 @@ internal sealed class SourceStream : IDisposable
         catch (InvalidDataException e)
         {
             throw new InvalidInputException(
-                $"{Name}: expected a whole gzip file, got {ContentRead} good bytes and then bad or missing data ({e.Message}); fetch the file again.",
+                $"{Name}: the gzip file is corrupt or truncated after {ContentRead} valid bytes ({e.Message}). Download or copy the file again.",
                 e
             );
         }

@@ -38,8 +38,8 @@ internal static class Spellings
             return null;
         var values = alike[0].OrderByDescending(v => v.Count).Take(2).ToList();
         var more = alike.Sum(g => g.Count()) - values.Count;
-        var others = more == 0 ? "" : $" (and {more} more such values)";
-        return $"'{column}' has '{values[0].Value}' {Times(values[0].Count)} and '{values[1].Value}' {Times(values[1].Count)}{others}: they count as different values; write them alike if they mean the same";
+        var others = more == 0 ? "" : $" (and {more} more similar values)";
+        return $"'{column}' has '{values[0].Value}' {Times(values[0].Count)} and '{values[1].Value}' {Times(values[1].Count)}{others}, which are treated as different values; use one spelling if they mean the same";
     }
 
     // Letters of full width, a word processor's dashes and quotes, a last full stop and doubled spaces.

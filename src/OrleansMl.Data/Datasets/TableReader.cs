@@ -12,7 +12,7 @@ internal sealed class TableReader(IOptions<DataOptions> options) : ITableReader
     {
         if (request.Format is null && FileFormats.Of(request.File) == "idx")
             throw new InvalidInputException(
-                $"{request.File.Name}: expected a table, got pictures or labels as IDX; import them as a data set."
+                $"{request.File.Name}: expected a table, got IDX images or labels. Import them as a dataset."
             );
         return new OpenTable(request, options.Value);
     }

@@ -111,5 +111,5 @@ internal sealed unsafe class FeatureFile : IFeatureFile
     private ReadOnlySpan<byte> Span(long at, int length) => new(_bytes + at, length);
 
     private static InvalidDataException NoFile(string path) =>
-        new($"'{Path.GetFileName(path)}' is no feature file, or not a whole one.");
+        new($"'{Path.GetFileName(path)}' is not a feature file, or is incomplete.");
 }

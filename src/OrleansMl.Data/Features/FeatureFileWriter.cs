@@ -226,7 +226,7 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         {
             var more = RandomAccess.Read(_spill!, bytes.AsSpan(read), at + read);
             if (more == 0)
-                throw new EndOfStreamException("What was written to the scratch folder is gone.");
+                throw new EndOfStreamException("Data written to the temporary folder is missing.");
             read += more;
         }
         return bytes;

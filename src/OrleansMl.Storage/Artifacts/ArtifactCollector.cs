@@ -128,14 +128,14 @@ internal sealed partial class ArtifactCollector(
     [LoggerMessage(
         EventId = 4131,
         Level = LogLevel.Information,
-        Message = "Garbage collection {Did} {Count} artifacts of {Bytes} bytes, of {Examined} in the store"
+        Message = "Garbage collection {Did} {Count} artifacts ({Bytes} bytes) out of {Examined} in the store"
     )]
     private partial void LogCollected(string did, long count, long bytes, long examined);
 
     [LoggerMessage(
         EventId = 4132,
         Level = LogLevel.Warning,
-        Message = "Garbage collection was put off"
+        Message = "Garbage collection failed and will be retried at the next interval"
     )]
     private partial void LogFailed(Exception exception);
 }

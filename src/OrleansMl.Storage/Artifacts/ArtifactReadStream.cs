@@ -61,7 +61,7 @@ internal sealed class ArtifactReadStream : ForwardStream
         if (r.Offset < 0 || r.Length < 0)
             throw new ArgumentOutOfRangeException(
                 nameof(range),
-                $"A range begins at 0 or later and has 0 bytes or more: offset {r.Offset}, length {r.Length}."
+                $"A range's offset and length must not be negative, got offset {r.Offset} and length {r.Length}."
             );
         var offset = Math.Min(r.Offset, bytes);
         return (offset, Math.Min(r.Length ?? long.MaxValue, bytes - offset));

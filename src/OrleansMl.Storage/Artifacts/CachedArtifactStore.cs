@@ -53,7 +53,7 @@ internal sealed partial class CachedArtifactStore
             : await _remote.PutAsync(staged.OpenRead(), cancellationToken);
         if (info.Id != staged.Id)
             throw new ArtifactCorruptException(
-                $"Artifact {staged.Id} became {info.Id} on its way to the remote store: put it again."
+                $"Artifact {staged.Id} changed to {info.Id} during the upload to the remote store. Store it again."
             );
         if (staged.Bytes <= _budget)
             Keep(staged);
@@ -233,14 +233,14 @@ internal sealed partial class CachedArtifactStore
     [LoggerMessage(
         EventId = 4112,
         Level = LogLevel.Warning,
-        Message = "The artifact cache holds {Bytes} bytes, over its {Budget}, because all of it is in use: raise Storage:Artifacts:CacheBytes"
+        Message = "The artifact cache holds {Bytes} bytes, more than its budget of {Budget}, because every cached artifact is in use. Increase Storage:Artifacts:CacheBytes"
     )]
     private partial void LogOverBudget(long bytes, long budget);
 
     [LoggerMessage(
         EventId = 4113,
         Level = LogLevel.Warning,
-        Message = "A cached artifact is damaged and fetched anew: {Reason}"
+        Message = "A cached artifact is corrupt and will be downloaded again: {Reason}"
     )]
     private partial void LogDamaged(string reason);
 }

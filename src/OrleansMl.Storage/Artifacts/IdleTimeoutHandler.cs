@@ -32,7 +32,7 @@ internal sealed class IdleTimeoutHandler(
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new HttpRequestException($"no answer within {limit.TotalSeconds:0} s", e);
+            throw new HttpRequestException($"no response within {limit.TotalSeconds:0} s", e);
         }
         try
         {

@@ -22,11 +22,11 @@ internal sealed class IdleTimeoutStream(Stream inner, TimeSpan limit, TimeProvid
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"no byte within {limit.TotalSeconds:0} s", e);
+            throw new TimeoutException($"no data received within {limit.TotalSeconds:0} s", e);
         }
         catch (IOException e)
         {
-            throw new HttpRequestException($"the answer broke off: {e.Message}", e);
+            throw new HttpRequestException($"the response was interrupted: {e.Message}", e);
         }
     }
 

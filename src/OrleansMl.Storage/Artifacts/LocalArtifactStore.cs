@@ -271,7 +271,7 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
 
     private IOException Refused(IOException e, long written) =>
         new(
-            $"The artifact store '{Root}' could not take an artifact, at {written} bytes: {e.Message} The disk has {FreeBytes()} bytes free. Nothing was kept; make space or point Storage:Artifacts at another disk.",
+            $"The artifact store '{Root}' failed to write an artifact after {written} bytes: {e.Message} The disk has {FreeBytes()} bytes free. Nothing was stored. Free up space, or point Storage:Artifacts at another disk.",
             e
         );
 
@@ -305,7 +305,7 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
     [LoggerMessage(
         EventId = 4102,
         Level = LogLevel.Debug,
-        Message = "Left '{Path}' alone: {Reason}"
+        Message = "Did not remove '{Path}': {Reason}"
     )]
     private partial void LogKept(string path, string reason);
 }

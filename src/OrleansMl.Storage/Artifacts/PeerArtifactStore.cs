@@ -85,7 +85,7 @@ internal sealed partial class PeerArtifactStore(
                     await CopyAsync(response, copy, token);
                     if (copy.Length != length)
                         throw new HttpRequestException(
-                            $"asked for {length} bytes, got {copy.Length}"
+                            $"requested {length} bytes, got {copy.Length}"
                         );
                     copy.Position = 0;
                     return (Stream)
@@ -227,7 +227,7 @@ internal sealed partial class PeerArtifactStore(
         return failures.Count == 0
             ? null
             : throw new UnavailableException(
-                $"Artifact {id} is not on this silo, and those that may have it did not give it: {string.Join("; ", failures)} Try again when they are back."
+                $"Artifact {id} is not on this silo, and could not be fetched from other silos: {string.Join("; ", failures)} Try again when they are available."
             );
     }
 
@@ -252,7 +252,7 @@ internal sealed partial class PeerArtifactStore(
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"no answer within {limit.TotalSeconds:0} s", e);
+            throw new TimeoutException($"no response within {limit.TotalSeconds:0} s", e);
         }
     }
 
@@ -284,14 +284,14 @@ internal sealed partial class PeerArtifactStore(
     [LoggerMessage(
         EventId = 4123,
         Level = LogLevel.Warning,
-        Message = "An artifact of this silo is damaged and fetched anew: {Reason}"
+        Message = "An artifact on this silo is corrupt and will be fetched again: {Reason}"
     )]
     private partial void LogDamaged(string reason);
 
     [LoggerMessage(
         EventId = 4122,
         Level = LogLevel.Warning,
-        Message = "Artifact {Id} could not be had from {Peer}: {Reason}"
+        Message = "Artifact {Id} could not be fetched from {Peer}: {Reason}"
     )]
     private partial void LogFailed(ArtifactId id, Uri peer, string reason);
 }

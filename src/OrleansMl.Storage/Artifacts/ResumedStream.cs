@@ -44,7 +44,7 @@ internal sealed class ResumedStream(
                 var read = await _current.ReadAsync(buffer, cancellationToken);
                 if (read == 0)
                     throw new HttpRequestException(
-                        $"the answer ended after {_position} of {length} bytes"
+                        $"the response ended after {_position} of {length} bytes"
                     );
                 _position += read;
                 _failures = 0;

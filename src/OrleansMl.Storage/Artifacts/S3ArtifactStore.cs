@@ -64,7 +64,7 @@ internal sealed partial class S3ArtifactStore(
         );
         return await FindAsync(staged.Id, cancellationToken)
             ?? throw new IOException(
-                $"Artifact {staged.Id} is not in {Place} right after it was stored there: check that nothing deletes from it."
+                $"Artifact {staged.Id} was not found in {Place} right after it was uploaded. Check that no other process deletes objects from the bucket."
             );
     }
 
@@ -284,7 +284,7 @@ internal sealed partial class S3ArtifactStore(
     [LoggerMessage(
         EventId = 4141,
         Level = LogLevel.Warning,
-        Message = "Parts of '{Key}' may be left in {Place}: a lifecycle rule (AbortIncompleteMultipartUpload) removes them"
+        Message = "An incomplete multipart upload of '{Key}' may remain in {Place}. A lifecycle rule (AbortIncompleteMultipartUpload) can remove it"
     )]
     private partial void LogPartsLeft(string key, string place, Exception exception);
 
@@ -312,8 +312,8 @@ internal sealed partial class S3ArtifactStore(
             $"Could not {what} in {Place}: {error.Message} "
                 + (
                     error is AmazonS3Exception { StatusCode: HttpStatusCode.Forbidden }
-                        ? "Check the keys (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, or the role) and what they may do: s3:ListBucket on the bucket, without which S3 answers 403 for what is not there, and s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload on its objects."
-                        : "Check the bucket, the keys (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY) and the address."
+                        ? "Check the credentials (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, or the role) and their permissions: s3:ListBucket on the bucket (without it, S3 returns 403 for missing objects), and s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload on its objects."
+                        : "Check the bucket, the credentials (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY) and the endpoint."
                 ),
             error
         );

@@ -43,14 +43,14 @@ internal sealed partial class EventListener(
     [LoggerMessage(
         EventId = 4203,
         Level = LogLevel.Warning,
-        Message = "Notifications of events can't be heard; consumers look from time to time until they can: {Reason}"
+        Message = "Cannot receive event notifications; consumers will poll until the connection is restored: {Reason}"
     )]
     private partial void LogBroken(string reason);
 
     [LoggerMessage(
         EventId = 4206,
         Level = LogLevel.Warning,
-        Message = "{Reason} Until then events of other silos are found by looking, every OrleansMl:Events:PollPeriod."
+        Message = "{Reason} Until then, events from other silos are found by polling at the interval OrleansMl:Events:PollPeriod."
     )]
     private partial void LogUnheard(string reason);
 }

@@ -49,7 +49,7 @@ internal sealed class EventRows(Database database, TimeProvider time)
             : throw NotFound(topic);
 
     public static NotFoundException NotFound(string topic) =>
-        new($"There is no topic '{topic}': make it first, PUT /api/v1/topics/{topic}.");
+        new($"Topic '{topic}' was not found. Create it with PUT /api/v1/topics/{topic}.");
 
     /// <summary>Events of one partition from a position on.</summary>
     public static Task<List<LoggedEvent>> PageAsync(
@@ -195,7 +195,7 @@ internal sealed class EventRows(Database database, TimeProvider time)
         );
         if (behind.Count > 0 && behind[0].Lag >= spec.MaxBacklog)
             throw new OverloadedException(
-                $"Group '{behind[0].Group}' of topic '{topic}' is {behind[0].Lag} events behind, at most {spec.MaxBacklog} may be: publish the same events again later, let the group catch up, or delete it."
+                $"Group '{behind[0].Group}' of topic '{topic}' is {behind[0].Lag} events behind, and the backlog limit is {spec.MaxBacklog}. Publish the same events again after the group has caught up, or delete the group."
             );
     }
 

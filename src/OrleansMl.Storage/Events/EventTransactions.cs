@@ -25,7 +25,7 @@ internal sealed class EventTransactions(Database database)
             {
                 if (races == MaxRaces)
                     throw new ConflictException(
-                        "The same event ids are published with other keys at the same time, again and again: an event's id and key belong together.",
+                        "The same event IDs are repeatedly being published concurrently with different keys. Always publish an event ID with the same key.",
                         e
                     );
             }

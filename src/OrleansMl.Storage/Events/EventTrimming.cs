@@ -157,7 +157,7 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
         CancellationToken cancellationToken
     ) =>
         database.RunAsync(
-            "forget events' ids",
+            "delete expired event IDs",
             "DELETE FROM oml_event_id WHERE topic = @topic AND published_ticks < @before AND position < (SELECT first_position FROM oml_event_partition p WHERE p.topic = oml_event_id.topic AND p.part = oml_event_id.part)",
             cancellationToken,
             ("topic", topic),

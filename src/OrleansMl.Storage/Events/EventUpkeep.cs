@@ -45,7 +45,7 @@ internal sealed partial class EventUpkeep(
     [LoggerMessage(
         EventId = 4202,
         Level = LogLevel.Warning,
-        Message = "Trimming topics was put off"
+        Message = "Trimming topics failed and will be retried"
     )]
     private partial void LogFailed(Exception exception);
 }

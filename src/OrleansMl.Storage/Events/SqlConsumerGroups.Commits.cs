@@ -42,7 +42,7 @@ internal sealed partial class SqlConsumerGroups
         CancellationToken cancellationToken
     ) =>
         await database.TransactAsync(
-            "count a failed try",
+            "record a failed attempt",
             async (connection, token) =>
             {
                 var cursor = await CursorAsync(connection, lease, locked: true, token);
@@ -113,7 +113,7 @@ internal sealed partial class SqlConsumerGroups
         CancellationToken cancellationToken
     ) =>
         database.TransactAsync<long>(
-            "change dead letters",
+            "update dead letters",
             async (connection, token) =>
             {
                 var all = $"{statement} WHERE topic = @topic AND grp = @grp";
@@ -192,7 +192,7 @@ internal sealed partial class SqlConsumerGroups
         );
         if (end is null || next > Convert.ToInt64(end))
             throw new InvalidInputException(
-                $"next: partition {lease.Partition} of topic '{lease.Group.Topic}' ends before {end ?? 0}, {next} came: expected the position behind the last event that was fetched."
+                $"next: position {next} is past the end ({end ?? 0}) of partition {lease.Partition} of topic '{lease.Group.Topic}'. Send the position that follows the last fetched event."
             );
     }
 
@@ -241,7 +241,7 @@ internal sealed partial class SqlConsumerGroups
         );
         if (done != commit.Retried.Count || failed != again.Count)
             throw new StaleAttemptException(
-                $"Dead letters of group '{lease.Group}' in partition {lease.Partition} were done or discarded meanwhile: fetch again."
+                $"Dead letters of group '{lease.Group}' in partition {lease.Partition} have already been processed or discarded. Fetch again."
             );
     }
 
@@ -283,6 +283,6 @@ internal sealed partial class SqlConsumerGroups
         long expected
     ) =>
         new(
-            $"Group '{lease.Group}' stands at {position} in partition {lease.Partition}, {expected} came: that is done, or the group was moved. Fetch again."
+            $"Group '{lease.Group}' is at position {position} in partition {lease.Partition}, but the request expected {expected}. The events were already committed, or the group's position was changed. Fetch again."
         );
 }

@@ -64,7 +64,7 @@ internal sealed partial class SqlConsumerGroups
     public async Task LeaveAsync(GroupId group, string member, CancellationToken cancellationToken)
     {
         await database.TransactAsync(
-            "give up leases",
+            "release leases",
             async (connection, token) =>
             {
                 await connection.RunAsync(
@@ -178,12 +178,12 @@ internal sealed partial class SqlConsumerGroups
         );
         if (found.Count == 0)
             throw new StaleAttemptException(
-                $"Group '{lease.Group}' has no partition {lease.Partition} any more."
+                $"Group '{lease.Group}' no longer has partition {lease.Partition}."
             );
         var (position, tries, fence) = found[0];
         if (fence != lease.Fence)
             throw new StaleAttemptException(
-                $"Partition {lease.Partition} of group '{lease.Group}' has the fencing token {fence}, {lease.Fence} came: another consumer has it, or the group was moved. Fetch again."
+                $"Partition {lease.Partition} of group '{lease.Group}' has fencing token {fence}, got {lease.Fence}. Another consumer holds the partition, or the group's position was changed. Fetch again."
             );
         return (position, tries);
     }

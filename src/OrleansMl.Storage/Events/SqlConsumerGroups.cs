@@ -50,7 +50,7 @@ internal sealed partial class SqlConsumerGroups(
                 var existing = others.Find(other => other.Group == group);
                 if (existing is not null && existing.Kind != kind)
                     throw new ConflictException(
-                        $"Topic '{group.Topic}' has a group '{group.Name}' of the kind {existing.Kind}, {kind} was asked for: choose another name, or delete it first."
+                        $"Topic '{group.Topic}' already has a group '{group.Name}' of kind {existing.Kind}, but kind {kind} was requested. Choose another name, or delete the group first."
                     );
                 if (definition.Subscription is { Output: var output })
                 {
@@ -77,7 +77,7 @@ internal sealed partial class SqlConsumerGroups(
                     );
                 if (others.Count(other => other.Group.Topic == group.Topic) >= MaxGroups)
                     throw new OverloadedException(
-                        $"Topic '{group.Topic}' has {MaxGroups} groups, no more are allowed: delete one."
+                        $"Topic '{group.Topic}' has reached the limit of {MaxGroups} consumer groups. Delete one first."
                     );
                 var start = await SqlEventLog.ResolveAsync(
                     connection,
@@ -183,7 +183,7 @@ internal sealed partial class SqlConsumerGroups(
     )
     {
         await database.TransactAsync(
-            "move a consumer group",
+            "change a consumer group's position",
             async (connection, token) =>
             {
                 var moved = await connection.RunAsync(
@@ -385,7 +385,7 @@ internal sealed partial class SqlConsumerGroups(
         {
             if (topic == group.Topic)
                 throw new ConflictException(
-                    $"output: answers in topic '{output}' would come back to topic '{group.Topic}' by other subscriptions: each would be an event to answer."
+                    $"output: predictions published to topic '{output}' would return to topic '{group.Topic}' through other subscriptions, causing an infinite loop."
                 );
             if (!reached.Add(topic))
                 continue;

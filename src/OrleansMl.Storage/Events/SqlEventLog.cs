@@ -34,7 +34,7 @@ internal sealed class SqlEventLog(
     {
         EventChecks.Topic(topic, spec);
         await database.TransactAsync(
-            "make a topic",
+            "create a topic",
             (connection, token) => InsertTopicAsync(connection, topic, spec, token),
             cancellationToken
         );
@@ -48,7 +48,7 @@ internal sealed class SqlEventLog(
     {
         EventChecks.Topic(topic, spec);
         await database.TransactAsync(
-            "make a topic",
+            "create a topic",
             async (connection, token) =>
             {
                 if (await InsertTopicAsync(connection, topic, spec, token))
@@ -56,7 +56,7 @@ internal sealed class SqlEventLog(
                 var before = await EventRows.SpecAsync(connection, topic, token);
                 if (before.Partitions != spec.Partitions)
                     throw new ConflictException(
-                        $"Topic '{topic}' has {before.Partitions} partitions, {spec.Partitions} were asked for: the number is fixed, because a key must stay where it is. Make another topic."
+                        $"Topic '{topic}' has {before.Partitions} partitions, but {spec.Partitions} were requested. The partition count cannot change, because each key must stay in its partition. Create another topic."
                     );
                 return await connection.RunAsync(
                     "UPDATE oml_topic SET spec = @spec WHERE topic = @topic",
@@ -110,7 +110,7 @@ internal sealed class SqlEventLog(
                 {
                     if (group.Topic == topic || group.Output == topic)
                         throw new ConflictException(
-                            $"Topic '{topic}' is used by group '{group.Group}' of topic '{group.Topic}': delete that first."
+                            $"Topic '{topic}' is used by group '{group.Group}' of topic '{group.Topic}'. Delete that group first."
                         );
                 }
                 foreach (var table in TopicTables)
@@ -223,7 +223,7 @@ internal sealed class SqlEventLog(
         }
         if (!DateTimeOffset.TryParse(position, null, DateTimeStyles.AssumeUniversal, out var at))
             throw new InvalidInputException(
-                $"'{position}' is no position in topic '{topic}': expected earliest, latest, a time (ISO 8601), or {partitions.Count} numbers with commas, the next position of each partition."
+                $"'{position}' is not a valid position in topic '{topic}'. Expected earliest, latest, a timestamp (ISO 8601), or {partitions.Count} comma-separated numbers (the next position in each partition)."
             );
         var next = new long[partitions.Count];
         for (var i = 0; i < next.Length; i++)
@@ -252,7 +252,7 @@ internal sealed class SqlEventLog(
         );
         if (count >= MaxTopics)
             throw new OverloadedException(
-                $"There are {count} topics, at most {MaxTopics} may be: delete one."
+                $"The topic limit of {MaxTopics} has been reached ({count} topics exist). Delete one first."
             );
         var made = await connection.RunAsync(
             "INSERT INTO oml_topic (topic, spec, created_ticks) VALUES (@topic, @spec, @ticks) ON CONFLICT (topic) DO NOTHING",
@@ -369,7 +369,7 @@ internal sealed class SqlEventLog(
     {
         if (position.Next.Count != partitions)
             throw new InvalidInputException(
-                $"'{position}' is no position in topic '{topic}': expected {partitions} numbers with commas, got {position.Next.Count}."
+                $"'{position}' is not a valid position in topic '{topic}': expected {partitions} comma-separated numbers, got {position.Next.Count}."
             );
     }
 }

@@ -21,7 +21,7 @@ internal sealed partial class SqlDeviceRegistry
         // In one order for all, so that the rounds of two jobs never wait for each other.
         foreach (var batch in reports.OrderBy(report => report.Device).Chunk(ReportBatch))
             await database.TransactAsync(
-                "write what was learnt of devices",
+                "write device reports",
                 async (connection, token) =>
                 {
                     // All of them, which locks the rows that are read below.

@@ -118,7 +118,7 @@ internal sealed partial class SqlDeviceRegistry
     ) =>
         [
             .. await database.QueryAsync(
-                "draw devices",
+                "sample devices",
                 $"SELECT number FROM oml_federated_device WHERE number IN ({string.Join(',', numbers)}) AND {Eligible(draw)}",
                 row => row.GetInt64(0),
                 cancellationToken,
@@ -135,7 +135,7 @@ internal sealed partial class SqlDeviceRegistry
         CancellationToken cancellationToken
     ) =>
         database.ExecuteAsync(
-            "draw devices",
+            "sample devices",
             async (connection, token) =>
             {
                 // A copy: a repeat after an outage draws the same.

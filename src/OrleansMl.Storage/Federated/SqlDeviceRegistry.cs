@@ -39,7 +39,7 @@ internal sealed partial class SqlDeviceRegistry(
     {
         if (secretHashes.Count > MaxRegistrations)
             throw new InvalidInputException(
-                $"{secretHashes.Count} devices register at once, at most {MaxRegistrations} may: register them in parts."
+                $"Cannot register {secretHashes.Count} devices at once; the limit is {MaxRegistrations}. Register them in smaller batches."
             );
         foreach (var hash in secretHashes)
             if (hash.Length != SecretHashBytes)
@@ -101,7 +101,7 @@ internal sealed partial class SqlDeviceRegistry(
             ]
         );
         if (changed == 0)
-            throw new NotFoundException($"There is no device {number}, or it was deleted.");
+            throw new NotFoundException($"Device {number} was not found or has been deleted.");
     }
 
     public async Task<IReadOnlyList<long>> ListBarredAsync(
@@ -109,7 +109,7 @@ internal sealed partial class SqlDeviceRegistry(
         CancellationToken cancellationToken
     ) =>
         await database.QueryAsync(
-            "read barred devices",
+            "read quarantined and blocked devices",
             "SELECT number FROM oml_federated_device WHERE status IN (1, 2) ORDER BY number DESC LIMIT @limit",
             row => row.GetInt64(0),
             cancellationToken,
@@ -201,7 +201,7 @@ internal sealed partial class SqlDeviceRegistry(
         );
         return id is null
             ? throw new OverloadedException(
-                $"Devices have {options.MaxLabelSets} different sets of labels, and {text} would be one more: leave out labels that differ from device to device, or raise Storage:Federated:MaxLabelSets."
+                $"Cannot add the label set {text}: devices already have {options.MaxLabelSets} distinct label sets. Omit labels that are unique to a device, or increase Storage:Federated:MaxLabelSets."
             )
             : _labelSets.GetOrAdd(text, Convert.ToInt32(id));
     }

@@ -79,7 +79,7 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
 
     public Task ForgetAsync(string job, int beforeRound, CancellationToken cancellationToken) =>
         _database.RunAsync(
-            "forget the steps of rounds",
+            "delete the steps of rounds",
             "DELETE FROM oml_federated_message WHERE job = @job AND round < @before",
             cancellationToken,
             ("job", job),
@@ -91,7 +91,7 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
         CancellationToken cancellationToken
     ) =>
         _database.TransactAsync(
-            "write messages of devices",
+            "write device messages",
             async (connection, token) =>
             {
                 var answers = new LedgerAnswer[messages.Count];

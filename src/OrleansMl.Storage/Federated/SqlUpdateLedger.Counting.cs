@@ -16,7 +16,7 @@ internal sealed partial class SqlUpdateLedger
         CancellationToken cancellationToken
     ) =>
         _database.TransactAsync(
-            "count a round for its devices",
+            "record the devices' participation in a round",
             async (connection, token) =>
             {
                 (string, object?)[] which = [("job", job), ("round", round)];

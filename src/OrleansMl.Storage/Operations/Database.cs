@@ -184,7 +184,7 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         catch (DbException e) when (DatabaseRetry.IsTransient(e))
         {
             throw new UnavailableException(
-                $"The database {Location} went away while it should {what}: {e.Message} Try again.",
+                $"The database {Location} became unavailable while trying to {what}: {e.Message} Try again.",
                 e
             );
         }

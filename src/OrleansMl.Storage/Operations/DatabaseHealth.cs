@@ -30,7 +30,7 @@ internal sealed class DatabaseHealth(
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Away($"no answer within {limit.TotalSeconds:0} s");
+            return Away($"no response within {limit.TotalSeconds:0} s");
         }
 
         async Task AskAsync(CancellationToken token)
@@ -55,7 +55,7 @@ internal sealed class DatabaseHealth(
         DatabaseStatus Away(string reason) =>
             new(
                 false,
-                $"The database {database.Location} is away: {reason}",
+                $"The database {database.Location} is unavailable: {reason}",
                 time.GetElapsedTime(started)
             );
     }

@@ -43,7 +43,7 @@ internal sealed partial class DatabaseMigrator(
         if (_finished is { } finished)
             return finished;
         var noted = await database.QueryAsync(
-            "read the schema's version",
+            "read the schema version",
             "SELECT version FROM oml_migration",
             row => row.GetInt32(0),
             cancellationToken
@@ -93,7 +93,7 @@ internal sealed partial class DatabaseMigrator(
         );
         if (before.Find(row => row.Version > Schema) is { Version: > 0 } newer)
             throw new ConflictException(
-                $"The database {database.Location} is at schema version {newer.Version}, this build knows up to {Schema}: start a newer build."
+                $"The database {database.Location} is at schema version {newer.Version}, but this build supports only up to version {Schema}. Start a newer build."
             );
 
         // A new database and an embedded one have no silos of another release.
@@ -106,7 +106,7 @@ internal sealed partial class DatabaseMigrator(
             {
                 if (row.Sha256 != migration.Sha256)
                     throw new ConflictException(
-                        $"Migration {migration.Version} ({row.Name}) of the database {database.Location} differs from this build's: expected digest {migration.Sha256}, found {row.Sha256}. Start the build that made the database, or restore a backup."
+                        $"Migration {migration.Version} ({row.Name}) of the database {database.Location} differs from this build's: expected digest {migration.Sha256}, found {row.Sha256}. Start the build that created the database, or restore a backup."
                     );
                 if (finish && row.Version < 0)
                     await connection.RunAsync(

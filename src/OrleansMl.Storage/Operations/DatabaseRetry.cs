@@ -91,7 +91,7 @@ internal sealed partial class DatabaseRetry
         catch (DbException e) when (IsTransient(e))
         {
             throw new UnavailableException(
-                $"The database {location} could not {what}, tried for {_limit.TotalSeconds:0} s: {e.Message} Check that it runs and that the connection string is right.",
+                $"The database {location} could not {what} after retrying for {_limit.TotalSeconds:0} s: {e.Message} Check that it is running and that the connection string is correct.",
                 e
             );
         }
@@ -114,7 +114,7 @@ internal sealed partial class DatabaseRetry
     [LoggerMessage(
         EventId = 4001,
         Level = LogLevel.Warning,
-        Message = "The database is away or busy (to {What}, attempt {Attempt}): {Reason}"
+        Message = "The database is unavailable or busy (trying to {What}, attempt {Attempt}): {Reason}"
     )]
     private partial void LogRetry(string what, int attempt, string reason);
 }

@@ -113,7 +113,7 @@ internal sealed class PostgreSqlDatabase : Database
         connection.Notification += (_, notification) => heard(notification.Payload);
         if (IsShared = await IsSharedAsync(connection, cancellationToken))
             throw new NotSupportedException(
-                $"The pooler at {Location} lends sessions for one transaction each, which no notification passes: set pool_mode = session in PgBouncer, or give silos the server's own address."
+                $"The connection pooler at {Location} uses transaction pooling, which does not deliver notifications. Set pool_mode = session in PgBouncer, or connect the silos directly to the server."
             );
         await connection.RunAsync("LISTEN oml_events", cancellationToken);
         listening();

@@ -16,7 +16,7 @@ internal sealed class SqlCatalog(Database database) : ICatalog
         var bytes = Encoding.UTF8.GetByteCount(entry.Summary);
         if (bytes > MaxSummaryBytes)
             throw new InvalidInputException(
-                $"The catalogue summary of {entry.Kind} '{entry.Key}' has {bytes} bytes, at most {MaxSummaryBytes} are kept: leave out what lists don't show."
+                $"The catalogue summary of {entry.Kind} '{entry.Key}' has {bytes} bytes, which exceeds the limit of {MaxSummaryBytes}. Omit fields that are not shown in lists."
             );
         return database.RunAsync(
             "write the catalogue",
@@ -46,11 +46,11 @@ internal sealed class SqlCatalog(Database database) : ICatalog
     {
         if (query.Limit is < 1 or > MaxLimit)
             throw new InvalidInputException(
-                $"A page of the catalogue has 1 to {MaxLimit} rows, {query.Limit} were asked for."
+                $"The page size must be 1 to {MaxLimit} rows, got {query.Limit}."
             );
         if (query.Offset < 0)
             throw new InvalidInputException(
-                $"A page of the catalogue begins at 0 or later, {query.Offset} was asked for."
+                $"The page offset must be 0 or greater, got {query.Offset}."
             );
 
         var sql = new StringBuilder(
@@ -88,7 +88,7 @@ internal sealed class SqlCatalog(Database database) : ICatalog
     )
     {
         var rows = await database.QueryAsync(
-            "count the catalogue",
+            "count catalogue entries",
             "SELECT status, count(*) FROM oml_catalogue WHERE kind = @kind GROUP BY status",
             row => (Status: row.GetString(0), Count: row.GetInt64(1)),
             cancellationToken,

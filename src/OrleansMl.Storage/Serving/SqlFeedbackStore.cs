@@ -83,7 +83,7 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
         CancellationToken cancellationToken
     ) =>
         database.RunAsync(
-            "forget outcomes",
+            "delete outcomes",
             "DELETE FROM oml_feedback WHERE model = @model AND predicted_at < @before",
             cancellationToken,
             ("model", model),

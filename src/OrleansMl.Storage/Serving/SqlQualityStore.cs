@@ -18,7 +18,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
         CancellationToken cancellationToken
     ) =>
         database.TransactAsync(
-            "keep predictions",
+            "store predictions",
             async (connection, token) =>
             {
                 // Always in the same order, so that two writers never wait for each other.
@@ -159,7 +159,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
         CancellationToken cancellationToken
     ) =>
         await database.QueryAsync(
-            "read quality",
+            "read quality metrics",
             "SELECT version, reference, window_begin, tally FROM oml_quality_window WHERE model = @model AND window_seconds = @seconds AND window_begin >= @begin ORDER BY window_begin, version, reference",
             row => new QualityWindow(
                 (int)row.GetInt64(0),
@@ -182,7 +182,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
         CancellationToken cancellationToken
     ) =>
         database.TransactAsync(
-            "forget predictions",
+            "delete predictions",
             async (connection, token) =>
             {
                 var newest = await connection.ScalarAsync(

@@ -19,7 +19,7 @@ internal sealed class SqlTrainingMetricsStore(Database database) : ITrainingMetr
         CancellationToken cancellationToken
     ) =>
         database.TransactAsync(
-            "begin an attempt's metrics",
+            "start recording an attempt's metrics",
             async (connection, token) =>
             {
                 // The row's lock, held to the end of the transaction, makes an append of the older attempt come wholly
@@ -55,7 +55,7 @@ internal sealed class SqlTrainingMetricsStore(Database database) : ITrainingMetr
     {
         if (points.Count > MaxPointsPerAppend)
             throw new InvalidInputException(
-                $"Run '{run}' appends {points.Count} metric points at once, at most {MaxPointsPerAppend} are taken: append them in parts."
+                $"Run '{run}' cannot append {points.Count} metric points at once; the limit is {MaxPointsPerAppend}. Append them in smaller batches."
             );
         return database.TransactAsync(
             "append metrics",
@@ -93,7 +93,7 @@ internal sealed class SqlTrainingMetricsStore(Database database) : ITrainingMetr
     {
         if (limit < 1)
             throw new InvalidInputException(
-                $"At least one metric point must be asked for, {limit} were."
+                $"The metric point limit must be at least 1, got {limit}."
             );
         var points = await database.ExecuteAsync(
             "read metrics",
@@ -184,16 +184,16 @@ internal sealed class SqlTrainingMetricsStore(Database database) : ITrainingMetr
         );
         if (current is null)
             throw new ConflictException(
-                $"Attempt {attempt} of run '{run}' has not begun: begin it before its metrics are sent."
+                $"Attempt {attempt} of run '{run}' has not started. Start it before sending its metrics."
             );
         var newest = Convert.ToInt32(current);
         if (attempt < newest)
             throw new StaleAttemptException(
-                $"Attempt {attempt} of run '{run}' is stale: attempt {newest} has begun. Its metrics are refused."
+                $"Attempt {attempt} of run '{run}' is stale: attempt {newest} has started. Metrics of the stale attempt are rejected."
             );
         if (attempt > newest)
             throw new ConflictException(
-                $"Attempt {attempt} of run '{run}' has not begun, the newest is {newest}: begin it before its metrics are sent."
+                $"Attempt {attempt} of run '{run}' has not started (the latest attempt is {newest}). Start it before sending its metrics."
             );
     }
 }

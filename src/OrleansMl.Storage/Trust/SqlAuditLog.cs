@@ -42,7 +42,7 @@ internal sealed class SqlAuditLog(Database database, TimeProvider time) : IAudit
         ArgumentNullException.ThrowIfNull(query);
         if (query.Limit is < 1 or > MaxLimit)
             throw new InvalidInputException(
-                $"A page of the audit log has 1 to {MaxLimit} records, {query.Limit} were asked for."
+                $"The audit log page size must be 1 to {MaxLimit} records, got {query.Limit}."
             );
         var sql = new StringBuilder(
             "SELECT id, at_ticks, actor, action, subject, outcome, detail, origin, request FROM oml_audit WHERE 1 = 1"

@@ -36,7 +36,7 @@ internal sealed class SqlClusterKeys(Database database, TimeProvider time) : ICl
 
     public Task RemoveAsync(string id, CancellationToken cancellationToken) =>
         database.RunAsync(
-            "remove a key of the cluster",
+            "remove a cluster key",
             "DELETE FROM oml_cluster_key WHERE id = @id",
             cancellationToken,
             ("id", id)
@@ -46,7 +46,7 @@ internal sealed class SqlClusterKeys(Database database, TimeProvider time) : ICl
     {
         var secret = RandomNumberGenerator.GetBytes(SecretBytes);
         await database.RunAsync(
-            "make a key of the cluster",
+            "create a cluster key",
             "INSERT INTO oml_cluster_key (id, secret, created_ticks) VALUES (@id, @secret, @created) ON CONFLICT (id) DO NOTHING",
             cancellationToken,
             ("id", id),

@@ -88,5 +88,5 @@ public static class SplitColumns
         };
 
     private static string NoColumn(IReadOnlyList<DatasetColumn> schema, string name) =>
-        $"there is no column '{name}'{NearestName.Hint(name, [.. schema.Select(column => column.Name)])}";
+        $"column '{name}' was not found{NearestName.Hint(name, [.. schema.Select(column => column.Name)])}";
 }

@@ -65,7 +65,7 @@ public sealed record EventIdentity(CorrectionRule Rule, IReadOnlyList<DatasetCol
         return FeatureColumns.Holds(column.Kind)
             ? column
             : throw new InvalidInputException(
-                $"event_id: column '{name}' of {table} holds {FeatureColumns.Describe(column.Kind)}; expected text, numbers or dates."
+                $"event_id: column '{name}' of {table} holds {FeatureColumns.Describe(column.Kind)}; expected strings, numbers or dates."
             );
     }
 }

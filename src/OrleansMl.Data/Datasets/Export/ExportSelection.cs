@@ -22,14 +22,14 @@ internal sealed class ExportSelection
             && Schema.FirstOrDefault(column => !ColumnText.IsScalar(column.Kind)) is { } tensor
         )
             throw new InvalidInputException(
-                $"{dataset.Id} cannot be exported as CSV: column '{tensor.Name}' is of type {DatasetSchemas.Describe(tensor)}, and a CSV cell holds one value. Export it as Parquet."
+                $"{dataset.Id} cannot be exported as CSV: column '{tensor.Name}' is of type {DatasetSchemas.Describe(tensor)}, and a CSV cell holds only one value. Export it as Parquet."
             );
 
         if (options.SplitColumn is not { } added)
             return;
         if (string.IsNullOrWhiteSpace(added) || Schema.Any(column => column.Name == added))
             throw new InvalidInputException(
-                $"split-column: expected a name that no column of {dataset.Id} has, got '{added}'."
+                $"split-column: {dataset.Id} already has a column named '{added}'. Choose another name."
             );
         Schema = [.. Schema, new DatasetColumn { Name = added, Kind = ColumnKind.Text }];
     }
@@ -54,6 +54,6 @@ internal sealed class ExportSelection
         && dataset.Statistics.Any(known => known.Split == DatasetSplits.Names[split])
             ? split
             : throw new InvalidInputException(
-                $"split: expected a split of {dataset.Id} that has rows ({string.Join(", ", dataset.Statistics.Select(known => known.Split))}), got '{name}'."
+                $"split: expected a non-empty split of {dataset.Id} ({string.Join(", ", dataset.Statistics.Select(known => known.Split))}), got '{name}'."
             );
 }

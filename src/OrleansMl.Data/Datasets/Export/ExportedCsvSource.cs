@@ -57,7 +57,7 @@ internal sealed class ExportedCsvSource : IRowSource
                     letters += records[i].Length;
                     if (!TryStore(records, i, buffer.Columns[i], rows))
                         throw new InvalidInputException(
-                            $"{_file.Name}, line {records.Line}, column '{Schema[i].Name}': expected {Schema[i].Kind} as an export writes it, got '{CellPlace.Shorten(records[i])}'. Import the file with the format csv."
+                            $"{_file.Name}, line {records.Line}, column '{Schema[i].Name}': expected {Schema[i].Kind} in the export format, got '{CellPlace.Shorten(records[i])}'. Import the file with the format csv."
                         );
                 }
                 lines[rows++] = records.Line;

@@ -60,7 +60,7 @@ internal sealed class JsonRecords(TextReader text, string name, int longest) : I
                 var first = (int)reader.TokenStartIndex;
                 if (reader.TokenType != JsonTokenType.StartObject)
                     throw new InvalidInputException(
-                        $"{name}, line {LineAt(first)}: expected a list of objects, or an object a line, got {Describe(reader.TokenType)}; write each row as an object with the columns' names."
+                        $"{name}, line {LineAt(first)}: expected an array of objects or one object per line, got {Describe(reader.TokenType)}. Write each row as an object whose keys are the column names."
                     );
                 if (!reader.TrySkip())
                 {
@@ -78,7 +78,7 @@ internal sealed class JsonRecords(TextReader text, string name, int longest) : I
         catch (JsonException e)
         {
             throw new InvalidInputException(
-                $"{name}, line {e.LineNumber + 1}: expected JSON, got something else ({e.Message})",
+                $"{name}, line {e.LineNumber + 1}: invalid JSON ({e.Message})",
                 e
             );
         }
@@ -117,8 +117,8 @@ internal sealed class JsonRecords(TextReader text, string name, int longest) : I
     private static string Describe(JsonTokenType token) =>
         token switch
         {
-            JsonTokenType.StartArray => "a list of lists",
-            JsonTokenType.String => "a text",
+            JsonTokenType.StartArray => "an array of arrays",
+            JsonTokenType.String => "a string",
             JsonTokenType.Number => "a number",
             _ => "another value",
         };

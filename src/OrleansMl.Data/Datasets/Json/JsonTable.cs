@@ -39,13 +39,13 @@ internal sealed class JsonTable : IForeignTable
                         _nested.Add(value.Name);
                     if (order.Count > options.MaxColumns)
                         throw new InvalidInputException(
-                            $"{name}: expected at most {options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), got more different names in its objects."
+                            $"{name}: expected at most {options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), but the objects have more distinct keys than that."
                         );
                 }
         Names = [.. order.Where(n => !_nested.Contains(n))];
         if (count > 0 && Names.Count == 0)
             throw new InvalidInputException(
-                $"{name}: expected a list of objects, or an object a line, with a value for each column, got objects that hold only lists and objects; write each row as an object with the columns' names."
+                $"{name}: the objects contain only nested arrays and objects. Provide an array of objects or one object per line, with the column names as keys and a scalar value for each."
             );
         for (var i = 0; i < Names.Count; i++)
             _places[Names[i]] = i;
@@ -56,7 +56,7 @@ internal sealed class JsonTable : IForeignTable
 
     /// <summary>What is left out, for people.</summary>
     public IEnumerable<string> Notes =>
-        _nested.Select(n => $"'{n}' is left out: it holds lists or objects");
+        _nested.Select(n => $"'{n}' was skipped: it contains nested arrays or objects");
 
     public RecordText Read() => new JsonText(_open(), this);
 

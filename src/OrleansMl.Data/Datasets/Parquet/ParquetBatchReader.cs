@@ -63,7 +63,7 @@ internal sealed class ParquetBatchReader : IDisposable
                 _left = _group.MetaData.NumRows;
                 if (_left < 0)
                     throw new InvalidInputException(
-                        $"{_file.Name}: expected a whole Parquet file, got a row group of {_left} rows."
+                        $"{_file.Name}: the Parquet file is corrupt: a row group declares {_left} rows."
                     );
                 _readers =
                 [
@@ -235,14 +235,14 @@ internal sealed class ParquetBatchReader : IDisposable
                         $"has a list of {(repetitions[i] == 0 ? "fewer" : "more")} than {width} numbers"
                     );
                 if (definitions[i] != column.MaxDefinitionLevel)
-                    throw Refusal(column, row, $"lacks some of its {width} numbers");
+                    throw Refusal(column, row, $"is missing some of its {width} numbers");
             }
             for (var i = 0; i < there; i++)
             {
                 var value = convert(values[i]);
                 vectors[read + i] = (float)value;
                 if (!double.IsFinite(value))
-                    throw Refusal(column, (read + i) / width, $"has a list with {value}");
+                    throw Refusal(column, (read + i) / width, $"has a list that contains {value}");
             }
             read += count;
         }
@@ -251,12 +251,12 @@ internal sealed class ParquetBatchReader : IDisposable
     private string Text(ReadOnlySpan<byte> utf8, ParquetColumn column, int row)
     {
         if (!Utf8.IsValid(utf8))
-            throw Refusal(column, row, $"has {utf8.Length} bytes that are no text in UTF-8");
+            throw Refusal(column, row, $"has {utf8.Length} bytes that are not valid UTF-8");
         if (utf8.Length > _options.MaxTextLength)
             throw Refusal(
                 column,
                 row,
-                $"has a text of {utf8.Length} bytes, and {_options.MaxTextLength} are the most (Data:{nameof(DataOptions.MaxTextLength)})"
+                $"has a string of {utf8.Length} bytes, which exceeds the limit of {_options.MaxTextLength} (Data:{nameof(DataOptions.MaxTextLength)})"
             );
         return System.Text.Encoding.UTF8.GetString(utf8);
     }
@@ -271,6 +271,6 @@ internal sealed class ParquetBatchReader : IDisposable
         read > 0
             ? (int)read
             : throw new InvalidInputException(
-                $"{_file.Name}: expected {Rows} rows as its footer says, got fewer."
+                $"{_file.Name}: expected {Rows} rows as declared in the file's footer, got fewer."
             );
 }

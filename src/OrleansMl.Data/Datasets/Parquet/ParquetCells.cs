@@ -144,7 +144,7 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
         else
             throw new UnreadColumnException(
                 column.Column.Name,
-                $"{value} is longer than a whole number of 64 bits"
+                $"{value} does not fit in a 64-bit integer"
             );
     }
 

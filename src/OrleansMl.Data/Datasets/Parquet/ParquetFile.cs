@@ -18,7 +18,9 @@ internal sealed class ParquetFile : IDisposable
         Name = file.Name;
         _options = options;
         if (!File.Exists(file.Path))
-            throw new InvalidInputException($"{file.Name}: expected a readable file, got none.");
+            throw new InvalidInputException(
+                $"{file.Name}: the file was not found or is not readable."
+            );
         ParquetFileReader? reader = null;
         try
         {
@@ -51,7 +53,7 @@ internal sealed class ParquetFile : IDisposable
     public IReadOnlyDictionary<string, string> LeftOut => _leftOut;
 
     public static InvalidInputException Unreadable(string name, Exception e) =>
-        new($"{name}: expected a whole Parquet file, got one that can't be read ({e.Message}).", e);
+        new($"{name}: the Parquet file is incomplete or corrupt ({e.Message}).", e);
 
     /// <summary>Whether an error tells of the file: Parquet's own, or the library's about a type that it doesn't know.</summary>
     public static bool IsFromFile(Exception e) =>
@@ -88,11 +90,11 @@ internal sealed class ParquetFile : IDisposable
             }
             if (parts.Count(p => p.Path.Length == 1) > 1)
                 throw new InvalidInputException(
-                    $"{Name}: expected different names of columns, got '{column.Key}' {parts.Count} times."
+                    $"{Name}: expected unique column names, got '{column.Key}' {parts.Count} times."
                 );
             var reason =
                 parts.Count > 1
-                    ? "it holds values in several parts (a struct or a map); give each part a column of its own"
+                    ? "it is a struct or a map; flatten it into separate columns"
                     : Add(found, column.Key, parts[0].Path.Length, parts[0].Ordinal);
             if (reason is not null)
                 _leftOut[column.Key] = reason;
@@ -133,9 +135,9 @@ internal sealed class ParquetFile : IDisposable
         var type = ParquetType.Of(descriptor.PhysicalType, logical);
         var isList = descriptor.MaxRepetitionLevel > 0;
         if (depth > 1 && !isList)
-            return "it holds values with parts (a struct); give each part a column of its own";
+            return "it is a struct; flatten it into separate columns";
         if (type is null)
-            return $"there is no kind for its Parquet type {descriptor.PhysicalType}{(logical is NoneLogicalType ? "" : $" ({logical.Type})")}";
+            return $"it has the unsupported Parquet type {descriptor.PhysicalType}{(logical is NoneLogicalType ? "" : $" ({logical.Type})")}";
         int[] shape = [];
         if (isList)
         {
@@ -145,9 +147,9 @@ internal sealed class ParquetFile : IDisposable
                 && type.Kind is ColumnKind.Number or ColumnKind.Integer
                 && type.Coding is ParquetCoding.Plain or ParquetCoding.Unsigned;
             if (!isVector)
-                return "it holds lists";
+                return "it contains lists";
             if (LengthOf(ordinal) is not { } length)
-                return "it holds lists of different lengths";
+                return "it contains lists of different lengths";
             if ((long)length * sizeof(float) > _options.MaxBytesPerValue)
                 return $"its lists of {length} numbers take more than {_options.MaxBytesPerValue} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)})";
             shape = [length];

@@ -51,8 +51,8 @@ internal sealed class ParquetPlan
     /// <summary>What is left out, or is not what its type says, for people.</summary>
     public IEnumerable<string> Notes =>
         _leftOut
-            .Select(l => $"'{l.Key}' is left out: {l.Value}")
-            .Concat(_becameText.Select(t => $"'{t.Key}' is text, since {t.Value}"))
+            .Select(l => $"'{l.Key}' was skipped: {l.Value}")
+            .Concat(_becameText.Select(t => $"'{t.Key}' was read as text, because {t.Value}"))
             .Concat(_durations.Distinct());
 
     /// <summary>The columns of a file in the schema's order.</summary>
@@ -64,7 +64,7 @@ internal sealed class ParquetPlan
         );
         if (extra is not null)
             throw new InvalidInputException(
-                $"{file.Name}: has a column '{extra.Column.Name}' that {_request.Files[0].Name} lacks; expected the same columns in every file."
+                $"{file.Name}: column '{extra.Column.Name}' is not in {_request.Files[0].Name}. All files must have the same columns."
             );
         return
         [
@@ -73,12 +73,12 @@ internal sealed class ParquetPlan
                 var column =
                     file.Columns.FirstOrDefault(c => c.Column.Name == s.Name)
                     ?? throw new InvalidInputException(
-                        $"{file.Name}: lacks the column '{s.Name}' of {_request.Files[0].Name}; expected the same columns in every file."
+                        $"{file.Name}: column '{s.Name}' of {_request.Files[0].Name} is missing. All files must have the same columns."
                     );
                 return Fit(column, s.Kind) is { } fits && fits.Column.Shape.SequenceEqual(s.Shape)
                     ? fits
                     : throw new InvalidInputException(
-                        $"{file.Name}: column '{s.Name}' expected {DatasetSchemas.Describe(s)} as in {_request.Files[0].Name}, got {DatasetSchemas.Describe(column.Column)}."
+                        $"{file.Name}: column '{s.Name}' must be {DatasetSchemas.Describe(s)} as in {_request.Files[0].Name}, got {DatasetSchemas.Describe(column.Column)}."
                     );
             }),
         ];
@@ -95,7 +95,7 @@ internal sealed class ParquetPlan
             && !IsNeeded(name)
         )
         {
-            LeaveOut(file, name, "it is the row numbers that pandas stored");
+            LeaveOut(file, name, "it contains the row numbers stored by pandas");
             return;
         }
         if (column.Range is not null && _request.AppendTo is not null && !IsNeeded(name))
@@ -107,7 +107,7 @@ internal sealed class ParquetPlan
             column =
                 column.As(asked)
                 ?? throw new InvalidInputException(
-                    $"{file.Name}: column '{name}' expected {asked}, got {DatasetSchemas.Describe(column.Column)}."
+                    $"{file.Name}: column '{name}' must be {asked}, got {DatasetSchemas.Describe(column.Column)}."
                 );
         else if (KnownKind(name) is { } known)
             column = column.As(known) ?? column;
@@ -141,7 +141,7 @@ internal sealed class ParquetPlan
     {
         if (IsNeeded(name))
             throw new InvalidInputException(
-                $"{file.Name}: column '{name}' can't be read: {reason}."
+                $"{file.Name}: column '{name}' cannot be read: {reason}."
             );
         _columns.Remove(name);
         _leftOut.TryAdd(name, _request.Files.Count == 1 ? reason : $"{reason} ({file.Name})");
@@ -187,7 +187,7 @@ internal sealed class ParquetPlan
         foreach (var name in _request.ColumnKinds.Keys)
             if (!_columns.ContainsKey(name))
                 throw new InvalidInputException(
-                    $"{_request.Files[0].Name}: has no column '{name}' whose kind could be set; it has {string.Join(", ", Schema.Select(c => $"'{c.Name}'"))}."
+                    $"{_request.Files[0].Name}: cannot set the kind of column '{name}', which was not found. Available columns: {string.Join(", ", Schema.Select(c => $"'{c.Name}'"))}."
                 );
         if (Schema.Count == 0 && _leftOut.Count > 0)
             throw new InvalidInputException(

@@ -43,7 +43,7 @@ internal sealed class ParquetSource : IRowSource
         [
             .. _plan.Notes,
             .. _odd.Select(o =>
-                $"'{o.Key}': {o.Value.Values} values such as {o.Value.First} are taken as missing"
+                $"'{o.Key}': {o.Value.Values} values such as {o.Value.First} are treated as missing"
             ),
         ];
 

@@ -29,7 +29,7 @@ internal sealed class ParquetTable : IForeignTable
         _plan.Notes.Concat(
             _plan
                 .Schema.Where(c => !IsScalar(c))
-                .Select(c => $"'{c.Name}' is left out: it holds lists of numbers")
+                .Select(c => $"'{c.Name}' was skipped: it contains lists of numbers")
         );
 
     public RecordText Read()

@@ -4,7 +4,7 @@ namespace OrleansMl.Data.Datasets.Parquet;
 /// <param name="column">The column's name.</param>
 /// <param name="why">What is wrong, after "since".</param>
 internal sealed class UnreadColumnException(string column, string why)
-    : Exception($"Column '{column}' can't be read, since {why}.")
+    : Exception($"Column '{column}' cannot be read, because {why}.")
 {
     public string Why { get; } = why;
 }

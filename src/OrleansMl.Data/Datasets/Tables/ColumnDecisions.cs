@@ -146,9 +146,9 @@ internal sealed class ColumnDecisions
             IsMarkSettled = _mark is not null || HasOwnMark(facts) || assumed is not null,
             Note =
                 assumed is not null ? Assumed(assumed, mark)
-                : facts.Sign == NumberText.Percent ? "in percent (10% is 10)"
+                : facts.Sign == NumberText.Percent ? "in percent (10% is read as 10)"
                 : (facts.Sign ?? facts.Unit) is { } unit ? $"in {unit}"
-                : facts.FirstWord is ['(', ..] ? "negative in brackets"
+                : facts.FirstWord is ['(', ..] ? "with negative values in parentheses"
                 : SpreadsheetDay.Note(name, facts),
         };
     }
@@ -165,7 +165,7 @@ internal sealed class ColumnDecisions
         var other = mark == NumberText.Point ? NumberText.Comma : NumberText.Point;
         var otherwise = NumberText.ValueOf(cell.Text, other);
         return FormattableString.Invariant(
-            $"{cell.Text} read as {value} (decimal-mark={other} reads {otherwise})"
+            $"{cell.Text} read as {value} (decimal-mark={other} reads it as {otherwise})"
         );
     }
 
@@ -173,12 +173,12 @@ internal sealed class ColumnDecisions
     private static string? TextInstead(ColumnFacts facts, bool hasDecimals)
     {
         if (facts.OtherSign is { } other)
-            return $"since its amounts are in {facts.Sign} and others ('{other.Text}', line {other.Line})";
+            return $"because it mixes {facts.Sign} with other currencies or units ('{other.Text}', line {other.Line})";
         if (hasDecimals)
             return null;
         if (facts.LeadingZeros is { } zeros)
-            return $"since {zeros.Text} (line {zeros.Line}) begins with a zero";
-        return facts.HasLongNumbers ? "since its numbers are longer than 64 bits" : null;
+            return $"because {zeros.Text} (line {zeros.Line}) has a leading zero";
+        return facts.HasLongNumbers ? "because its numbers do not fit in 64 bits" : null;
     }
 
     private ColumnReading Date(string name, ColumnFacts facts, ColumnKind? set)
@@ -246,9 +246,9 @@ internal sealed class ColumnDecisions
             Note =
                 isSet ? null
                 : numbers * 2 > facts.Values && facts.NoNumber is { } word
-                    ? $"since '{word.Text}' (line {word.Line}) is no number"
+                    ? $"because '{word.Text}' (line {word.Line}) is not a number"
                 : facts.Measured * 2 > facts.Values && facts.OtherUnit is { } other
-                    ? $"since its numbers have several units ('{other.Text}', line {other.Line})"
+                    ? $"because its numbers have different units ('{other.Text}', line {other.Line})"
                 : null,
         };
     }
@@ -293,7 +293,9 @@ internal sealed class ColumnDecisions
             null => null,
             "." or "point" => NumberText.Point,
             "," or "comma" => NumberText.Comma,
-            _ => throw new InvalidInputException($"decimal-mark: expected . or , got '{text}'."),
+            _ => throw new InvalidInputException(
+                $"decimal-mark: expected '.' or ',', got '{text}'."
+            ),
         };
 
     private static bool? ParseOrder(string? text) =>

@@ -77,7 +77,7 @@ internal sealed class DecodedText : TextReader
             var bad = e.BytesUnknown is [var first, ..] ? first : (byte)0;
             throw Refusal(
                 _start + e.Index,
-                $"the byte 0x{bad:X2}, which is not {_form.Name} there",
+                $"the byte 0x{bad:X2}, which is invalid in {_form.Name} at that position",
                 e
             );
         }
@@ -105,7 +105,7 @@ internal sealed class DecodedText : TextReader
     {
         var place = Math.Max(0, _offset + at);
         var message =
-            $"{_file.Name}: expected text in {_form.Name}, got {got}, near byte {place} (line {LineOf(place)}); mend the file, or name its encoding (encoding=…).";
+            $"{_file.Name}: expected text in {_form.Name}, got {got}, near byte {place} (line {LineOf(place)}). Fix the file, or specify its encoding (encoding=…).";
         return inner is null
             ? new InvalidInputException(message)
             : new InvalidInputException(message, inner);

@@ -29,7 +29,7 @@ internal static class FileFormats
         var other = OfficeFiles.Find(file, first) ?? OtherFormats.Find(first);
         return other is { } known
             ? throw new InvalidInputException(
-                $"{file.Name}: expected a table as CSV, Excel workbook (.xlsx), Parquet or JSON, or pictures as IDX, got {known.What}; {known.Remedy}."
+                $"{file.Name}: expected a CSV, Excel (.xlsx), Parquet or JSON table, or IDX images, got {known.What}; {known.Remedy}."
             )
             : "csv";
     }
@@ -46,7 +46,7 @@ internal static class FileFormats
             return new Workbook(file, options.Sheet, limits);
         if (options.Sheet is not null)
             throw new InvalidInputException(
-                $"{file.Name}: sheet: expected an Excel workbook, which has sheets, got another file; leave the option out."
+                $"{file.Name}: the sheet option applies only to Excel workbooks. Omit it for this file."
             );
         if (first.AsSpan().StartsWith("PAR1"u8))
             return new ParquetTable(file, limits);

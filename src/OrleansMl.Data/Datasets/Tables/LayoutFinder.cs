@@ -98,7 +98,7 @@ internal static class LayoutFinder
         return reader.TryRead(out var problem) is null
             ? new InvalidInputException(problem!)
             : new InvalidInputException(
-                $"{file.Name}: expected a first line with the columns' names, got an empty file."
+                $"{file.Name}: expected a header line with the column names, got an empty file."
             );
     }
 
@@ -117,7 +117,7 @@ internal static class LayoutFinder
                     : given.Count;
             if (given.Count > width || given.Any(string.IsNullOrWhiteSpace))
                 throw new InvalidInputException(
-                    $"{file}: names: expected up to {width} names, one a column, got {given.Count}{(given.Any(string.IsNullOrWhiteSpace) ? ", one of them empty" : "")}."
+                    $"{file}: names: expected up to {width} names, one per column, got {given.Count}{(given.Any(string.IsNullOrWhiteSpace) ? ", one of them empty" : "")}."
                 );
             CheckDiffer(file, 0, [.. given]);
             return [.. given, .. new string?[width - given.Count]];
@@ -143,7 +143,7 @@ internal static class LayoutFinder
         for (var i = 0; i < names.Length; i++)
             if (names[i] is { } name && !seen.TryAdd(name, i))
                 throw new InvalidInputException(
-                    $"{file}{(line > 0 ? $", line {line}" : "")}: expected different names in the header, got '{name}' for the columns {seen[name] + 1} and {i + 1}."
+                    $"{file}{(line > 0 ? $", line {line}" : "")}: expected unique names in the header, got '{name}' for columns {seen[name] + 1} and {i + 1}."
                 );
     }
 
@@ -157,12 +157,12 @@ internal static class LayoutFinder
         var first = finder.Header < 0 ? finder.FirstRow : finder.Header;
         if (first > 0)
             yield return first == 1
-                ? $"line {records[0].Line} ({Quote(records[0])}) stands above the table and is left out"
-                : $"lines {records[0].Line} to {records[first - 1].Line} stand above the table and are left out";
+                ? $"line {records[0].Line} ({Quote(records[0])}) precedes the table and was skipped"
+                : $"lines {records[0].Line} to {records[first - 1].Line} precede the table and were skipped";
         if (finder.HasUnits)
-            yield return $"line {records[finder.Header + 1].Line} holds units ({Quote(records[finder.Header + 1])}) and is no row";
+            yield return $"line {records[finder.Header + 1].Line} contains units ({Quote(records[finder.Header + 1])}) and was skipped";
         if (finder.Header < 0 && options.Names is null)
-            yield return $"no line names the columns, so they are called {names[0]} to {names[^1]} (names=… names them; header=true if the first line does)";
+            yield return $"no header was found, so the columns are named {names[0]} to {names[^1]} (set names=… to name them, or header=true if the first line is a header)";
     }
 
     private static string Quote(SampleRecord record) =>

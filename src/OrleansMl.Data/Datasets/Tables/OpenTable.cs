@@ -113,7 +113,7 @@ internal sealed class OpenTable : ITable
             return null;
         if (kind is ColumnKind.Image or ColumnKind.Vector)
             throw new InvalidInputException(
-                $"{file}, column '{column.Name}': a text file holds no {kind}."
+                $"{file}, column '{column.Name}': kind {kind} is not supported for text files."
             );
         var reading = _table.Decisions.Decide(column.Name, Find(file, column.Name), kind);
         return new CellReader(reading, _table.Missing, _table.QuotesTell, pool);
@@ -125,7 +125,7 @@ internal sealed class OpenTable : ITable
             if (_table.Names[c] == name)
                 return c;
         throw new InvalidInputException(
-            $"{file}: has no column '{name}'; it has {string.Join(", ", _table.Names.Select(n => $"'{n}'"))}."
+            $"{file}: column '{name}' was not found. Available columns: {string.Join(", ", _table.Names.Select(n => $"'{n}'"))}."
         );
     }
 }

@@ -5,26 +5,31 @@ namespace OrleansMl.Data.Datasets.Tables;
 /// <summary>Names files that are no text tables, with the way to make one of them.</summary>
 internal static class OtherFormats
 {
-    private const string SaveAsCsv = "open it where it was made and save the table as CSV";
+    private const string SaveAsCsv =
+        "open it in the program that created it and save the table as CSV";
 
     private static readonly (byte[] First, string What, string Remedy)[] Known =
     [
-        ([.. "%PDF"u8], "a PDF document", "import the table that it was made from, as CSV"),
+        ([.. "%PDF"u8], "a PDF document", "import its source table as CSV"),
         ([.. "SQLite format 3"u8], "an SQLite database", "export its table as CSV"),
         ([.. "ARROW1"u8], "an Arrow (Feather) file", "save it as Parquet or CSV"),
         ([.. "ORC"u8], "an ORC file", "save it as Parquet or CSV"),
         ([.. "Obj\u0001"u8], "an Avro file", "save it as Parquet or CSV"),
         ([0x89, .. "HDF"u8], "an HDF5 file", "save its table as Parquet or CSV"),
-        ([0x89, .. "PNG"u8], "a PNG picture", "import a table"),
-        ([0xFF, 0xD8, 0xFF], "a JPEG picture", "import a table"),
-        ([.. "GIF8"u8], "a GIF picture", "import a table"),
+        ([0x89, .. "PNG"u8], "a PNG image", "import a table instead"),
+        ([0xFF, 0xD8, 0xFF], "a JPEG image", "import a table instead"),
+        ([.. "GIF8"u8], "a GIF image", "import a table instead"),
         ([.. "$FL"u8], "an SPSS file", SaveAsCsv),
         ([.. "RDX"u8], "an R data file", "save it with write.csv"),
         ([.. "X\n\0\0"u8], "an R data file", "save it with write.csv"),
         ([0x80, 0x04, 0x95], "a Python pickle", "save it with to_csv or to_parquet"),
-        ([.. "BZh"u8], "a bzip2 archive", "unpack it first, or pack it with gzip"),
-        ([0xFD, .. "7zXZ"u8], "an xz archive", "unpack it first, or pack it with gzip"),
-        ([0x28, 0xB5, 0x2F, 0xFD], "a Zstandard archive", "unpack it first, or pack it with gzip"),
+        ([.. "BZh"u8], "a bzip2 archive", "decompress it first, or use gzip instead"),
+        ([0xFD, .. "7zXZ"u8], "an xz archive", "decompress it first, or use gzip instead"),
+        (
+            [0x28, 0xB5, 0x2F, 0xFD],
+            "a Zstandard archive",
+            "decompress it first, or use gzip instead"
+        ),
         ([.. "7z"u8, 0xBC, 0xAF], "a 7-Zip archive", "unpack it first"),
         ([.. "Rar!"u8], "a RAR archive", "unpack it first"),
     ];
@@ -37,7 +42,7 @@ internal static class OtherFormats
                 return (what, remedy);
         var text = Text(first);
         return text.StartsWith('<') && IsMarkup(text)
-            ? ("a page of HTML or XML", "save the table in it as CSV")
+            ? ("an HTML or XML document", "save its table as CSV")
             : null;
     }
 

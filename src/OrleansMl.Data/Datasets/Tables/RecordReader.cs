@@ -93,11 +93,11 @@ internal sealed class RecordReader : IDisposable
                     break;
                 case Parsed.Cut:
                     problem =
-                        $"{_name}, line {Line}: expected a record of at most {_longest} characters (Data:{nameof(DataOptions.MaxRecordLength)}), got a longer one; is a quote not closed?";
+                        $"{_name}, line {Line}: expected a record of at most {_longest} characters (Data:{nameof(DataOptions.MaxRecordLength)}), got a longer one. Check for an unclosed quote.";
                     return null;
                 default:
                     problem =
-                        $"{_name}, line {Line}: expected a delimiter or the line's end after a closing quote, got something else or the file's end; is a quote not closed, or not doubled inside a value?";
+                        $"{_name}, line {Line}: expected a delimiter or the end of the line after a closing quote, got other text or the end of the file. Check for an unclosed quote, or a quote inside a value that is not doubled.";
                     return null;
             }
         }

@@ -13,7 +13,7 @@ internal sealed class TableQuestions(bool isWhole)
         var comma = NumberText.ValueOf(cell.Text, NumberText.Comma);
         return Ask(
             FormattableString.Invariant(
-                $"{cell.File}, column '{column}': nothing tells whether {cell.Text} (line {cell.Line}) is {point} or {comma}; decimal-mark=. reads {point}, decimal-mark=, reads {comma}."
+                $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {point} or {comma}. Set decimal-mark=. to read {point}, or decimal-mark=, to read {comma}."
             )
         );
     }
@@ -23,28 +23,28 @@ internal sealed class TableQuestions(bool isWhole)
         _ = DateText.TryRead(cell.Text, out var date);
         var (day, month) = (Day(date.DayFirst), Day(date.MonthFirst));
         return Ask(
-            $"{cell.File}, column '{column}': nothing tells whether {cell.Text} (line {cell.Line}) is {day} or {month}; date-order=dmy reads {day}, date-order=mdy reads {month}."
+            $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {day} or {month}. Set date-order=dmy to read {day}, or date-order=mdy to read {month}."
         );
     }
 
     public Exception Orders(string column, CellPlace day, CellPlace month) =>
         Ask(
-            $"{day.File}, column '{column}': {day.Text} (line {day.Line}) has the day first, {month.Text} (line {month.Line}) the month; write them alike, or read the column as text (column {column}=text)."
+            $"{day.File}, column '{column}': {day.Text} (line {day.Line}) has the day first, but {month.Text} (line {month.Line}) has the month first. Use one date format, or read the column as text (column {column}=text)."
         );
 
     public Exception Percent(string column, long with, long without) =>
         Ask(
-            $"Column '{column}': {with} numbers have a percent sign and {without} have none; write them alike, or decide: column {column}=number reads them without the sign, column {column}=text keeps them as they are."
+            $"Column '{column}': {with} numbers have a percent sign and {without} do not. Use one format, or set column {column}=number to drop the sign, or column {column}=text to keep the values unchanged."
         );
 
     public Exception Unit(string column, string unit, long with, long without) =>
         Ask(
-            $"Column '{column}': {with} numbers have the unit '{unit}' and {without} values have none; write them alike, or decide: column {column}=number reads them without the unit, column {column}=text keeps them as they are."
+            $"Column '{column}': {with} numbers have the unit '{unit}' and {without} values do not. Use one format, or set column {column}=number to drop the unit, or column {column}=text to keep the values unchanged."
         );
 
     public Exception Stray(string column, CellPlace cell, long others, long values, string kind) =>
         Ask(
-            $"{cell.File}, line {cell.Line}, column '{column}': '{cell.Text}' stands among {values} {kind}{(others > 1 ? $", as {others - 1} more cells that are none" : "")}; missing='{cell.Text}' takes it as missing, column {column}=text reads the column as text."
+            $"{cell.File}, line {cell.Line}, column '{column}': found '{cell.Text}'{(others > 1 ? $" and {others - 1} more invalid {(others == 2 ? "value" : "values")}" : "")} among {values} {kind}. Set missing='{cell.Text}' to treat it as missing, or column {column}=text to read the column as text."
         );
 
     /// <summary>Has the whole file looked at, where more of it may tell more.</summary>

@@ -46,11 +46,11 @@ internal sealed class TableReading(
         yield return $"{Count(Rows)} {(Rows == 1 ? "row" : "rows")}";
         var separator = table.Layout.Separator;
         if (separator is not (',' or RecordReader.None))
-            yield return $"{SeparatorFinder.ToWords(separator)} between values";
+            yield return $"separated by {SeparatorFinder.ToWords(separator)}";
         if (readings.Any(r => IsNumeric(r) && r is { IsMarkSettled: true, Mark: NumberText.Comma }))
             yield return "decimal comma";
         if (!table.Layout.Text.IsUtf8)
-            yield return $"text in {table.Layout.Text.Name}";
+            yield return $"encoded as {table.Layout.Text.Name}";
     }
 
     // Those of which nothing else is to be said are told together.
@@ -68,7 +68,7 @@ internal sealed class TableReading(
             var (note, missing) = (readings[c].Note, cells[c].Missing);
             if (note is null && missing == 0)
                 continue;
-            yield return $"'{table.Names[c]}' is {kind.Key}{(note is null ? "" : $", {note}")}{(missing == 0 ? "" : $", {Count(missing)} empty")}";
+            yield return $"'{table.Names[c]}' is {kind.Key}{(note is null ? "" : $", {note}")}{(missing == 0 ? "" : $", {Count(missing)} missing")}";
         }
     }
 
@@ -76,10 +76,10 @@ internal sealed class TableReading(
         readings[column].Kind switch
         {
             ColumnKind.Number => "a number",
-            ColumnKind.Integer => "a whole number",
+            ColumnKind.Integer => "an integer",
             ColumnKind.Boolean => readings[column].TruthWords is [var no, var yes]
-                ? $"true or false ('{yes}' or '{no}')"
-                : "true or false",
+                ? $"a boolean ('{yes}' or '{no}')"
+                : "a boolean",
             ColumnKind.Date => "a date",
             _ => "text",
         };
@@ -89,19 +89,19 @@ internal sealed class TableReading(
         foreach (var note in table.Notes())
             yield return note;
         if (Last is ({ } label, var line) && SumsRow.IsNamed(label))
-            yield return $"line {line} is called '{label}' and came in as a row; delete it from the file if it sums up the others";
+            yield return $"line {line} is labelled '{label}' and was imported as a row; delete it from the file if it is a totals row";
         for (var c = 0; c < readings.Count; c++)
             if (readings[c].IsLeftOut && table.FactsOf(c).Values > 0)
-                yield return $"column {c + 1} has no name and counts the rows, so it is left out";
+                yield return $"column {c + 1} is an unnamed row index and was skipped";
             else if (!readings[c].IsLeftOut && table.IsUnnamed(c))
-                yield return $"column {c + 1} has no name and is called '{table.Names[c]}'";
+                yield return $"column {c + 1} has no header and was named '{table.Names[c]}'";
         foreach (var c in kept.Where(c => cells[c].Spaced > 0))
-            yield return $"'{table.Names[c]}' has spaces around its text inside the quotes, {Times(cells[c].Spaced)} ('{cells[c].SpacedText}'): they belong to the value, so remove them if they mean nothing";
+            yield return $"'{table.Names[c]}' has leading or trailing spaces inside quotes {Times(cells[c].Spaced)} ('{cells[c].SpacedText}'); they are kept as part of the value, so remove them if they are unintended";
         foreach (var c in kept.Where(c => readings[c].Kind == ColumnKind.Text))
             if (cells[c].MissingText is { } word)
-                yield return $"'{word}' in '{table.Names[c]}' counts as missing, {Times(cells[c].MissingTexts)} (keep-words=true keeps it as a text)";
+                yield return $"'{word}' in '{table.Names[c]}' was treated as missing {Times(cells[c].MissingTexts)} (set keep-words=true to keep it as text)";
             else if (table.FactsOf(c).KeptWord is { } value)
-                yield return $"'{value}' in '{table.Names[c]}' is kept as a text (missing='{value}' takes it as missing)";
+                yield return $"'{value}' in '{table.Names[c]}' was kept as text (set missing='{value}' to treat it as missing)";
     }
 
     private static string Times(long count) => count == 1 ? "once" : $"{Count(count)} times";

@@ -42,11 +42,11 @@ internal static class TextForms
         var isCut = letters.IsCut && letters.FirstBad is 0xC2 or 0xC3;
         if (letters.Good * 10 > letters.Bad || isCut)
             throw new InvalidInputException(
-                $"{name}: expected text in one encoding, got UTF-8 with the byte 0x{letters.FirstBad:X2}, which is not UTF-8 there, at byte {letters.FirstBadAt} (line {letters.FirstBadLine}); mend the file, or name its encoding (encoding=…)."
+                $"{name}: the file is UTF-8 but has the invalid byte 0x{letters.FirstBad:X2} at offset {letters.FirstBadAt} (line {letters.FirstBadLine}). Fix the file, or specify its encoding (encoding=…)."
             );
         if (!letters.FitsWindows1252)
             throw new InvalidInputException(
-                $"{name}: its letters are neither UTF-8 nor Windows-1252 (the first such byte is 0x{letters.FirstBad:X2} in line {letters.FirstBadLine}); name the encoding, for instance encoding=windows-1250, windows-1251, ibm850, macintosh, shift_jis or gb18030."
+                $"{name}: the encoding is neither UTF-8 nor Windows-1252 (the first invalid byte is 0x{letters.FirstBad:X2} in line {letters.FirstBadLine}). Specify the encoding, for example encoding=windows-1250, windows-1251, ibm850, macintosh, shift_jis or gb18030."
             );
         return new TextForm("windows-1252", Strict(Windows1252), 0, IsSettled: true);
     }
@@ -63,7 +63,7 @@ internal static class TextForms
         catch (ArgumentException e)
         {
             throw new InvalidInputException(
-                $"encoding: expected an encoding's name such as utf-8, utf-16 or windows-1252, got '{asked}'.",
+                $"encoding: expected an encoding name such as utf-8, utf-16 or windows-1252, got '{asked}'.",
                 e
             );
         }

@@ -113,7 +113,7 @@ internal sealed class TextSource : IRowSource
             _file = null;
         }
         if (!_table.IsWhole && _cells.Any(c => c.IsOfNumbers))
-            throw new ReadAgainException("A column of texts turned out to hold numbers.");
+            throw new ReadAgainException("A column inferred as text turned out to be numeric.");
     }
 
     public void Dispose() => _file?.Dispose();
@@ -178,7 +178,9 @@ internal sealed class TextSource : IRowSource
     private Exception Refusal(TableFile file, ReadOnlySpan<char> cell, int column)
     {
         if (!_table.IsWhole)
-            return new ReadAgainException("A value contradicts the first rows.");
+            return new ReadAgainException(
+                "A value does not match the column type inferred from the first rows."
+            );
         var (name, kind) = (Schema[column].Name, Schema[column].Kind);
         var place = $"{file.Name}, line {file.Line}, column '{name}'";
         var text = CellPlace.Shorten(cell);
@@ -189,14 +191,14 @@ internal sealed class TextSource : IRowSource
             );
         if (isInfinite && kind is (ColumnKind.Number or ColumnKind.Integer))
             return new InvalidInputException(
-                $"{place}: expected a finite number, got '{text}'; leave the field empty where the value is missing, or take it as missing (missing='{text}')."
+                $"{place}: expected a finite number, got '{text}'. Leave the field empty if the value is missing, or treat this value as missing (missing='{text}')."
             );
         var fits =
             kind == ColumnKind.Integer && NumberText.IsNumber(cell)
                 ? ColumnKind.Number
                 : ColumnKind.Text;
         return new InvalidInputException(
-            $"{place}: expected {kind}, as its kind was set, got '{text}'; mend the value, take it as missing (missing='{text}'), or set the column's kind to {fits}."
+            $"{place}: expected the declared kind {kind}, got '{text}'. Fix the value, treat it as missing (missing='{text}'), or set the column's kind to {fits}."
         );
     }
 
@@ -206,7 +208,7 @@ internal sealed class TextSource : IRowSource
         {
             if (!_table.Names.Contains(name))
                 throw new InvalidInputException(
-                    $"{_request.Files[0].Name}: has no column '{name}' whose kind could be set; it has {string.Join(", ", _table.Names.Select(n => $"'{n}'"))}."
+                    $"{_request.Files[0].Name}: cannot set the kind of column '{name}', which was not found. Available columns: {string.Join(", ", _table.Names.Select(n => $"'{n}'"))}."
                 );
             if (kind is ColumnKind.Image or ColumnKind.Vector)
                 throw new InvalidInputException(

@@ -97,7 +97,7 @@ internal sealed class TextTable
             )
             .Concat(
                 _sums.Select(s =>
-                    $"{(_files.Count == 1 ? "" : $"{s.Key}: ")}line {s.Value} sums up the others and is no row, nor is what follows it"
+                    $"{(_files.Count == 1 ? "" : $"{s.Key}: ")}line {s.Value} is a totals row and was skipped, along with all lines after it"
                 )
             );
 
@@ -116,7 +116,7 @@ internal sealed class TextTable
                 continue;
             if (_layouts[f].Names[c] is not null)
                 throw new InvalidInputException(
-                    $"{_files[f].Name}: has a column '{name}' that {_files[0].Name} lacks; expected the same columns in every file."
+                    $"{_files[f].Name}: column '{name}' is not in {_files[0].Name}. All files must have the same columns."
                 );
             names.Add(name);
         }
@@ -139,7 +139,7 @@ internal sealed class TextTable
                     places.TryGetValue(name, out var place) ? place
                     : IsUnnamed(c) ? -1
                     : throw new InvalidInputException(
-                        $"{_files[file].Name}: lacks the column '{name}' of {_files[0].Name}; expected the same columns in every file."
+                        $"{_files[file].Name}: column '{name}' of {_files[0].Name} is missing. All files must have the same columns."
                     )
             ),
         ];

@@ -9,7 +9,7 @@ namespace OrleansMl.Data.Datasets.Workbooks;
 internal static class OfficeFiles
 {
     private const string SaveAsWorkbook =
-        "open it in a spreadsheet program and save it as Excel workbook (.xlsx) or CSV";
+        "open it in a spreadsheet program and save it as an Excel workbook (.xlsx) or CSV";
 
     /// <summary>Whether an archive is an Excel workbook that can be read.</summary>
     public static bool IsWorkbook(string path) =>
@@ -36,13 +36,13 @@ internal static class OfficeFiles
                 ? ("a binary Excel workbook (.xlsb)", SaveAsWorkbook)
             : names.Any(n => n.EndsWith(".iwa", StringComparison.Ordinal))
                 ? (
-                    "a document of Apple's Numbers, Pages or Keynote",
-                    "export its table as Excel workbook or CSV"
+                    "an Apple Numbers, Pages or Keynote document",
+                    "export its table as an Excel workbook or CSV"
                 )
             : names.Contains("[Content_Types].xml")
                 ? ("an Office document without a workbook", "save its table as CSV")
             : names.Count > 0 ? ("a ZIP archive", "unpack it first")
-            : ("a damaged ZIP archive or workbook", "fetch or save it again");
+            : ("a damaged ZIP archive or workbook", "download or save it again");
     }
 
     // The old container of office documents names its streams in a directory, in UTF-16; where that is, stands in the header.
@@ -62,16 +62,13 @@ internal static class OfficeFiles
         var names = Encoding.Unicode.GetString(directory);
         return names.Contains("EncryptedPackage", StringComparison.Ordinal)
                 ? (
-                    "an Office document with a password",
-                    "open it, take the password off, and save it again"
+                    "a password-protected Office document",
+                    "open it, remove the password, and save it again"
                 )
             : names.Contains("Workbook", StringComparison.Ordinal)
             || names.Contains("Book", StringComparison.Ordinal)
-                ? ("an Excel workbook of the old form (.xls)", SaveAsWorkbook)
-            : (
-                "an Office document of the old form",
-                "save its table as Excel workbook (.xlsx) or CSV"
-            );
+                ? ("a legacy Excel workbook (.xls)", SaveAsWorkbook)
+            : ("a legacy Office document", "save its table as an Excel workbook (.xlsx) or CSV");
     }
 
     private static HashSet<string> Names(string path)

@@ -25,7 +25,7 @@ internal static class SharedTexts
             bytes += (2 * text.Length) + 30;
             if (bytes > most)
                 throw new InvalidInputException(
-                    $"{name}: expected a workbook whose texts take at most {most} bytes of memory (Data:{nameof(DataOptions.MaxWorkbookTexts)}), got more; save the sheet as CSV, which is read piece by piece."
+                    $"{name}: the workbook's strings exceed the memory limit of {most} bytes (Data:{nameof(DataOptions.MaxWorkbookTexts)}). Save the sheet as CSV, which is streamed."
                 );
         }
         return texts;

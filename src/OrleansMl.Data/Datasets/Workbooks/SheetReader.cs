@@ -53,7 +53,7 @@ internal sealed class SheetReader(
         }
         catch (Exception e) when (Workbook.IsFromFile(e))
         {
-            throw Damaged($"markup that can't be read ({e.Message})");
+            throw Damaged($"invalid XML ({e.Message})");
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class SheetReader(
     {
         var row = int.TryParse(markup.GetAttribute("r"), out var number) ? number : Row + 1;
         if (row <= Row || row > MostRows)
-            throw Damaged($"row {row} after row {Row}");
+            throw Damaged($"row {row} appears after row {Row}");
         Row = row;
         _cells.Clear();
         _nextColumn = 0;
@@ -104,7 +104,7 @@ internal sealed class SheetReader(
     {
         var column = ColumnOf(markup.GetAttribute("r")) ?? _nextColumn;
         if (column < _nextColumn || column >= MostColumns)
-            throw Damaged($"cell {NameOf(column)}{Row} after column {_nextColumn}");
+            throw Damaged($"cell {NameOf(column)}{Row} appears after column {_nextColumn}");
         _nextColumn = column + 1;
         var cell = ReadValue(column);
         if (cell.Text is not { Length: > 0 })
@@ -163,7 +163,9 @@ internal sealed class SheetReader(
         {
             "s" => int.TryParse(value, out var text) && text >= 0 && text < texts.Count
                 ? new SheetCell(texts[text])
-                : throw Damaged($"the shared text {value} of {texts.Count}"),
+                : throw Damaged(
+                    $"a cell refers to shared string {value}, but there are only {texts.Count}"
+                ),
             "str" => new SheetCell(value),
             "b" => new SheetCell(value.Trim() is "1" or "true" ? "true" : "false"),
             // Whatever the error, there is no value.
@@ -213,7 +215,7 @@ internal sealed class SheetReader(
     }
 
     private InvalidInputException Damaged(string got) =>
-        new($"{place}: expected a sheet in order, got {got}; open and save the workbook again.");
+        new($"{place}: the sheet is corrupt: {got}. Open the workbook and save it again.");
 
     /// <summary>The column, from 0, of a cell's name such as <c>AB12</c>; null where it has none.</summary>
     public static int? ColumnOf(ReadOnlySpan<char> cell)

@@ -69,7 +69,7 @@ internal sealed class Workbook : IForeignTable
         catch (Exception e) when (IsFromFile(e))
         {
             throw new InvalidInputException(
-                $"{_file.Name}: expected a whole Excel workbook, got one that can't be read ({e.Message}); open it in a spreadsheet program and save it again.",
+                $"{_file.Name}: the Excel workbook is incomplete or corrupt ({e.Message}). Open it in a spreadsheet program and save it again.",
                 e
             );
         }
@@ -114,7 +114,7 @@ internal sealed class Workbook : IForeignTable
         var bytes = archive.Entries.Sum(e => (decimal)e.Length);
         if (bytes > _options.MaxWorkbookBytes)
             throw new InvalidInputException(
-                $"{_file.Name}: expected a workbook of at most {_options.MaxWorkbookBytes} bytes unpacked (Data:{nameof(DataOptions.MaxWorkbookBytes)}), got {bytes}; save the sheet as CSV."
+                $"{_file.Name}: expected a workbook of at most {_options.MaxWorkbookBytes} bytes uncompressed (Data:{nameof(DataOptions.MaxWorkbookBytes)}), got {bytes}; save the sheet as CSV."
             );
     }
 
@@ -141,7 +141,7 @@ internal sealed class Workbook : IForeignTable
     private static IEnumerable<string> NotesOf(WorkbookPart book, List<Entry> sheets, Found found)
     {
         if (sheets.Count > 1)
-            yield return $"sheet '{found.Name}' of {Describe(sheets)} (sheet=… reads another)";
+            yield return $"read sheet '{found.Name}' of {Describe(sheets)} (set sheet=… to read another)";
         if (found.HasFormulas && NeedsCalculation(book))
             yield return "the workbook is marked for recalculation, so its stored formula results may be placeholders or out of date";
     }
@@ -156,7 +156,7 @@ internal sealed class Workbook : IForeignTable
             return named is not null
                 ? Look(book, named)
                 : throw new InvalidInputException(
-                    $"{_file.Name}: has no sheet '{asked}'; it has {Describe(sheets)}."
+                    $"{_file.Name}: sheet '{asked}' was not found. Available sheets: {Describe(sheets)}."
                 );
         }
         Found? first = null;

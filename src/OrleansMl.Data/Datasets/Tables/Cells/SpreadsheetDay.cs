@@ -60,6 +60,6 @@ internal static class SpreadsheetDay
             facts is { AreRecentDays: true, HasMoreWords: true }
             || DayNames.Any(d => name.Contains(d, StringComparison.OrdinalIgnoreCase))
         )
-            ? $"though {day} may be a spreadsheet's number for {DateTime.FromOADate(day):d MMMM yyyy} (have it shown as a date there, and save it again)"
+            ? $"but {day} may be a spreadsheet serial date for {DateTime.FromOADate(day):d MMMM yyyy} (format it as a date in the spreadsheet and save the file again)"
             : null;
 }
