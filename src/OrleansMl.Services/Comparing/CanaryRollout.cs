@@ -47,7 +47,7 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
             }
             return await EndedAsync(
                 found,
-                "the model's serving policy has this canary no more",
+                "the canary was removed from the model's serving policy",
                 stop
             );
         }
@@ -117,7 +117,7 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
             : found with
             {
                 IsPromoted = false,
-                Reason = $"its share of the calls was taken back: {reason}",
+                Reason = $"the canary was rolled back: {reason}",
             };
 
     private async Task<TrafficSnapshot?> FindAsync(ModelVersionId id, CancellationToken stop)

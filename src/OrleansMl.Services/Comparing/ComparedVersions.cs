@@ -27,13 +27,13 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
         ArgumentNullException.ThrowIfNull(document);
         var model =
             await ResolveAsync(document.Model, "latest", cancellationToken)
-            ?? throw new NotFoundException($"There is no model version {document.Model}.");
+            ?? throw new NotFoundException($"Model version {document.Model} was not found.");
         List<string> found = [Things.Of(model)];
         if (document.Against is { } against)
             found.Add(
                 Things.Of(
                     await ResolveAsync(against, alias, cancellationToken)
-                        ?? throw new NotFoundException($"There is no model version {against}.")
+                        ?? throw new NotFoundException($"Model version {against} was not found.")
                 )
             );
         else if (await ResolveAsync($"{model.Name}@{alias}", alias, cancellationToken) is { } other)
@@ -44,7 +44,7 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
                     ? await FindDatasetAsync(dataset, cancellationToken)
                     : (await GetAsync(model, cancellationToken)).Lineage.Dataset
                         ?? throw new InvalidInputException(
-                            $"dataset: {model} was not trained here, so that its data is not known: name one."
+                            $"dataset: {model} was not trained in this cluster, so its dataset is unknown. Specify a dataset."
                         )
             )
         );
@@ -104,7 +104,7 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
             await grains
                 .GetGrain<IDatasetGrain>(id.Name)
                 .GetVersionAsync(id.Version, cancellationToken)
-            ?? throw new NotFoundException($"The dataset version {id} is gone.");
+            ?? throw new NotFoundException($"Dataset version {id} no longer exists.");
         return (models, rows);
     }
 
@@ -131,7 +131,7 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
         await grains
             .GetGrain<IModelGrain>(model.Name)
             .GetVersionAsync(model.Version, cancellationToken)
-        ?? throw new NotFoundException($"There is no model version {model}.");
+        ?? throw new NotFoundException($"Model version {model} was not found.");
 
     private async Task<DatasetVersionId> FindDatasetAsync(
         string text,
@@ -143,7 +143,7 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
             await grains
                 .GetGrain<IDatasetGrain>(reference.Name)
                 .GetVersionAsync(reference.Version, cancellationToken)
-            ?? throw new NotFoundException($"There is no dataset version {reference}.")
+            ?? throw new NotFoundException($"Dataset version {reference} was not found.")
         ).Id;
     }
 }

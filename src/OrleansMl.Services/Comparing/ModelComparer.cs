@@ -123,7 +123,7 @@ public sealed class ModelComparer(
         // Where the version has no answers, that is what is to be told.
         return unanswered == 0 && scores.Find(score => score.Rows == 0) is { } empty
             ? throw new InvalidInputException(
-                $"{dataset.Id} has no rows to compare by in {(empty.Slice == OutputTally.All ? $"the split '{document.Split}'" : $"the slice '{empty.Slice}'")}: none, or none that says what is true.{(dataset.Splits.Test == 0 && split is not null ? " It sets none aside: import it with test rows, or name another dataset." : "")}"
+                $"{dataset.Id} has no rows with ground truth to compare on in {(empty.Slice == OutputTally.All ? $"the split '{document.Split}'" : $"the slice '{empty.Slice}'")}.{(dataset.Splits.Test == 0 && split is not null ? " The dataset has no test split: import it with test rows, or specify another dataset." : "")}"
             )
             : new ModelComparison
             {
@@ -189,7 +189,7 @@ public sealed class ModelComparer(
             && accuracy == 0
         )
             throw new InvalidInputException(
-                $"{model} is right about none of {rows} rows: expected its classes to have the names that they have in the data; 'oml model import --labels' gives them."
+                $"{model} predicted none of {rows} rows correctly. Check that its class labels match those in the data; set them with 'oml model import --labels'."
             );
     }
 

@@ -92,7 +92,7 @@ public sealed class PromoteWork(
             && compared.Against?.Version != there
         )
             throw new ConflictException(
-                $"The alias '{ask.Alias}' was moved while {found.Model} was compared with {compared.Against?.ToString() ?? "no version"}: promote it again."
+                $"The alias '{ask.Alias}' was moved while {found.Model} was being compared with {compared.Against?.ToString() ?? "no version"}. Run the promotion again."
             );
         if (ask.Canary is { } canary && there is not null)
             return await rollout.RunAsync(work, found, canary, stop);
@@ -125,7 +125,7 @@ public sealed class PromoteWork(
                 Model = id,
                 Alias = ask.Alias,
                 IsPromoted = true,
-                Reason = "it has the alias already",
+                Reason = "the version already has the alias",
             };
 
         // Rules come first: a version with target leakage would win the comparison.
@@ -139,7 +139,7 @@ public sealed class PromoteWork(
                 Reason = rules.Reason,
             };
 
-        var (deserves, reason) = (true, "no comparison was asked for");
+        var (deserves, reason) = (true, "no comparison was requested");
         ModelComparison? comparison = null;
         if (ask.If is not PromotionDemand.Any)
         {
@@ -164,7 +164,7 @@ public sealed class PromoteWork(
                 )
                     (deserves, reason) = (
                         false,
-                        $"{id} takes {taken:0.###} ms for 99 of 100 calls, at most {most:0.###} ms are allowed"
+                        $"{id} has a p99 latency of {taken:0.###} ms, above the limit of {most:0.###} ms"
                     );
             }
             catch (ConflictException error)
@@ -240,9 +240,9 @@ public sealed class PromoteWork(
             model.Proposals.FirstOrDefault(proposal => proposal.Version == version) is
             { IsApproved: false } declined
         )
-            return $"{declined.DecidedBy} has declined it{(declined.DecisionReason.Length > 0 ? $": {declined.DecisionReason}" : "")}";
+            return $"{declined.DecidedBy} declined the promotion{(declined.DecisionReason.Length > 0 ? $": {declined.DecisionReason}" : "")}";
         await grain.ProposeAsync(version, Short(found.Reason), $"work/{id}", stop);
-        return $"It waits for approval: 'oml model approve {found.Model}'";
+        return $"The version is awaiting approval: 'oml model approve {found.Model}'";
     }
 
     private static string Short(string reason) =>

@@ -60,7 +60,7 @@ internal sealed class BlockingPlan(
             var version =
                 await GetAsync(verdict.Version, cancellationToken)
                 ?? throw new NotFoundException(
-                    $"There is no dataset version {Id(verdict.Version)}."
+                    $"Dataset version {Id(verdict.Version)} was not found."
                 );
             RequireOwnRows(version, verdict);
             if (IsOfEvents(version))
@@ -87,7 +87,7 @@ internal sealed class BlockingPlan(
             .SetEquals(_shards.Select(part => part.Import));
         if (NeedsVersion && _shards.Count == 0)
             throw new ConflictException(
-                $"No rows would be left, but {newest!.Id} still holds the blocked rows. Delete that version first."
+                $"No rows would be left, but {newest!.Id} still contains the blocked rows. Delete that version first."
             );
     }
 
@@ -100,7 +100,7 @@ internal sealed class BlockingPlan(
 
         _shards.RemoveAll(part => part.Import == number);
         _changes.Add($"without the rows of {version.Id}");
-        _notes.Add($"Its {rows:#,0} rows were taken out.");
+        _notes.Add($"Its {rows:#,0} rows were removed from the dataset.");
         if (version.Parent is not null)
             return;
 
@@ -161,7 +161,7 @@ internal sealed class BlockingPlan(
                 .Distinct()
                 .Where(_blocked.Contains)
         )
-            _notes.Add($"The rows of {Id(other)} stay out while that version is blocked.");
+            _notes.Add($"The rows of {Id(other)} remain excluded while that version is blocked.");
     }
 
     private async Task<string?> FindReasonToSkipAsync(
@@ -235,7 +235,7 @@ internal sealed class BlockingPlan(
     {
         if (dataset.Versions.Any(other => other > version.Id.Version && !_blocked.Contains(other)))
             throw new ConflictException(
-                $"{version.Id} holds {version.Source}, which later versions hold too, so its rows cannot be blocked or unblocked separately."
+                $"{version.Id} contains {version.Source}, which later versions also contain, so its rows cannot be blocked or unblocked separately."
             );
     }
 

@@ -130,7 +130,7 @@ public sealed class ImportWork(
         if (result.Schema.FirstOrDefault(column => column.Kind is ColumnKind.Date) is { } dates)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since010,
-                $"Columns of dates such as '{dates.Name}'",
+                $"Date columns such as '{dates.Name}'",
                 stop
             );
         return await CommitAsync(work, parent, result, origin, stop);
@@ -317,7 +317,7 @@ public sealed class ImportWork(
                 catch (ArtifactNotFoundException error)
                 {
                     throw new UnavailableException(
-                        $"The upload of '{file.Name}' can't be read: {error.Message} Upload it again should its silo not come back.",
+                        $"The uploaded file '{file.Name}' cannot be read: {error.Message} If the silo that stores it stays offline, upload the file again.",
                         error
                     );
                 }

@@ -152,7 +152,7 @@ public sealed class ValidateWork(
             await grains
                 .GetGrain<IDatasetGrain>(reference.Name)
                 .GetVersionAsync(reference.Version, cancellationToken)
-            ?? throw new NotFoundException($"There is no dataset version {reference}.")
+            ?? throw new NotFoundException($"Dataset version {reference} was not found.")
         ).Id;
     }
 
@@ -167,5 +167,5 @@ public sealed class ValidateWork(
                     .GetVersionAsync(id.Version, cancellationToken),
             time,
             cancellationToken
-        ) ?? throw new NotFoundException($"The dataset version {id} is gone.");
+        ) ?? throw new NotFoundException($"Dataset version {id} no longer exists.");
 }

@@ -78,7 +78,7 @@ public sealed class VersionBlocking(
                 () => grain.GetAsync(cancellationToken),
                 time,
                 cancellationToken
-            ) ?? throw new NotFoundException($"There is no dataset '{name}'.");
+            ) ?? throw new NotFoundException($"Dataset '{name}' was not found.");
     }
 
     private static DatasetSnapshot Describe(DatasetSnapshot dataset, BlockingPlan plan)

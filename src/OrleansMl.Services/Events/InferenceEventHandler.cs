@@ -105,7 +105,7 @@ public sealed class InferenceEventHandler(
         var predictions = document.RootElement.GetProperty("predictions");
         if (predictions.GetArrayLength() != indexes.Length)
             throw new InvalidInputException(
-                $"Model {route.Version} gave {predictions.GetArrayLength()} answers to {indexes.Length} events: expected a model whose outputs have one row an example."
+                $"Model {route.Version} returned {predictions.GetArrayLength()} predictions for {indexes.Length} events: expected one output row per event."
             );
         var row = 0;
         foreach (var prediction in predictions.EnumerateArray())

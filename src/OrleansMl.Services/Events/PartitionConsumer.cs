@@ -247,7 +247,7 @@ internal sealed partial class PartitionConsumer(
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
             throw new InvalidOperationException(
-                $"{events.Count} events were not done within {services.Options.BatchTimeout}.",
+                $"{events.Count} events were not processed within {services.Options.BatchTimeout}.",
                 e
             );
         }
@@ -304,7 +304,7 @@ internal sealed partial class PartitionConsumer(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Event {Event} is a dead letter of group {Group}, in partition {Partition} at {Position}."
+        "Event {Event} was moved to the dead letters of group {Group} (partition {Partition}, position {Position})."
     )]
     private partial void LogDead(
         Exception error,

@@ -41,7 +41,7 @@ internal sealed class AnsweredView(
             var read = plan.Inputs.Read(inputs, some);
             if (read.Refused is [var note, ..])
                 throw new InvalidInputException(
-                    $"{model} can't answer a row: {note.Text}. Leave such rows out of the dataset."
+                    $"{model} cannot make a prediction for a row: {note.Text}. Remove such rows from the dataset."
                 );
             var outputs = await calls.CallAsync(model, read.Tensors, stop);
             var answers = plan.Outputs.ToColumns(outputs, some.Length);

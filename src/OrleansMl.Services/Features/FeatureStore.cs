@@ -278,7 +278,7 @@ public sealed partial class FeatureStore(
             )
             .SubmitAsync(PublishWork.SpecOf([view.Name]), stop);
 
-    [LoggerMessage(LogLevel.Information, "Answers from feature snapshot {Number}, {Count} views.")]
+    [LoggerMessage(LogLevel.Information, "Serving feature snapshot {Number} with {Count} views.")]
     private partial void LogServes(long number, int count);
 
     [LoggerMessage(

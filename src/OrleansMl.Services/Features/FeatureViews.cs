@@ -42,7 +42,9 @@ public sealed class FeatureViews(
         for (var of = met.Of; of is not null; of = of.Of)
         {
             if (of.Id.Split('@')[0] == name)
-                throw new InvalidInputException($"view: {met.Of!.Id} rests on '{name}' itself.");
+                throw new InvalidInputException(
+                    $"view: circular reference: {met.Of!.Id} is derived from '{name}'."
+                );
         }
         return met;
     }
@@ -252,7 +254,7 @@ public sealed class FeatureViews(
         var view =
             await grains.GetGrain<IFeatureViewGrain>(name).GetAsync(version, cancellationToken)
             ?? throw new NotFoundException(
-                $"There is no feature view {name}{(version is null ? "" : $"@{version}")}: save it first."
+                $"Feature view {name}{(version is null ? "" : $"@{version}")} was not found. Save it first."
             );
         var id = $"{view.Name}@{view.Version}";
         pins.Add(Things.OfView(id));
@@ -284,7 +286,7 @@ public sealed class FeatureViews(
             return depth < MaxDepth
                 ? Derive(id, view, await FindAsync(other, pins, depth + 1, cancellationToken))
                 : throw new InvalidInputException(
-                    $"view: {other} rests on {MaxDepth} others, one on the other, or on itself."
+                    $"view: {other} is derived through a chain of {MaxDepth} or more views, or from itself."
                 );
         var table = view.Topic is { } topic
             ? await topics.FindAsync(view, topic, pins.Next, cancellationToken)
@@ -325,7 +327,7 @@ public sealed class FeatureViews(
         await grains
             .GetGrain<IDatasetGrain>(dataset.Name)
             .GetVersionAsync(pinned ?? dataset.Version, cancellationToken)
-        ?? throw new NotFoundException($"There is no dataset {dataset}: import it first.");
+        ?? throw new NotFoundException($"Dataset {dataset} was not found. Import it first.");
 
     private async Task<MetView> AnsweredAsync(
         string id,
@@ -338,7 +340,7 @@ public sealed class FeatureViews(
         var name = reference.Split('@')[0];
         var model =
             await models.FindAsync(name, cancellationToken)
-            ?? throw new NotFoundException($"There is no model '{name}'.");
+            ?? throw new NotFoundException($"Model '{name}' was not found.");
         var version = pins.Next is { } pinned
             ? new ModelVersionId(name, pinned)
             : ModelRoutes.Resolve(model, reference == name ? "" : reference[(name.Length + 1)..]);
@@ -352,7 +354,7 @@ public sealed class FeatureViews(
                     .. view.Features.Select(feature =>
                         (
                             feature.Name,
-                            FeatureColumns.Find($"The answer of {version}", outputs, feature.Value)
+                            FeatureColumns.Find($"The output of {version}", outputs, feature.Value)
                         )
                     ),
                 ]
@@ -371,7 +373,7 @@ public sealed class FeatureViews(
     {
         if (of.Model is not null)
             throw new InvalidInputException(
-                $"view: {of.Id} is what a model answers; name that model, or a view of a dataset or topic."
+                $"view: {of.Id} contains model predictions and cannot be the source of a derived view. Specify its model, or a view of a dataset or topic."
             );
         IReadOnlyList<DatasetColumn> schema =
         [
@@ -396,7 +398,7 @@ public sealed class FeatureViews(
         }
         if (expressions.Count == 0)
             throw new InvalidInputException(
-                $"features: expected what is to be computed of {of.Id}."
+                $"features: expected at least one feature to compute from {of.Id}."
             );
         sql.Prepare(schema, expressions).Dispose();
         return new MetView(id, view)

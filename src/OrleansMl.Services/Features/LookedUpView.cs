@@ -42,7 +42,7 @@ internal sealed class LookedUpView(
             );
             var why = reader.IsStatic
                 ? "have a key that is not in the table"
-                : "have none available at their time";
+                : "have no value available at their timestamp";
             var own = _origin.OwnEventTime is { } column
                 ? $" The rows are events of this view, so each row sees only events before its own '{column}'."
                 : "";

@@ -38,7 +38,7 @@ public sealed class PublishWork(
         foreach (var name in asked)
         {
             if (snapshot.Views.All(view => view.Name != name))
-                throw new NotFoundException($"There is no feature view '{name}'.");
+                throw new NotFoundException($"Feature view '{name}' was not found.");
         }
         List<PublishedView> wanted =
         [

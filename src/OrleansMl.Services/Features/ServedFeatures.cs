@@ -36,7 +36,7 @@ internal sealed class ServedFeatures
     public ServedView Find(string view) =>
         _views.GetValueOrDefault(view)
         ?? throw new NotFoundException(
-            $"There is no feature view '{view}'{NearestName.Hint(view, [.. Views.Select(v => v.Published.Name).Distinct()])}"
+            $"Feature view '{view}' was not found{NearestName.Hint(view, [.. Views.Select(v => v.Published.Name).Distinct()])}"
         );
 
     /// <summary>Gets the reading of such asks ready.</summary>
@@ -89,7 +89,7 @@ internal sealed class ServedFeatures
         }
         if (current is null)
             throw new InvalidInputException(
-                "features: expected one or more, such as carriers or carriers:late_share."
+                "features: expected one or more views or features, such as carriers or carriers:late_share."
             );
         Close();
         return parts;

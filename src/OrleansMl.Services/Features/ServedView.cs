@@ -78,7 +78,7 @@ internal sealed class ServedView(PublishedView published, MetView? view) : IDisp
             return Compute(parts, at, asked, ref sink);
         if (File is null)
             throw new InvalidInputException(
-                $"The features of {View.Id} are what {View.Model} answers to a whole row: ask that model."
+                $"The features of {View.Id} are predictions of {View.Model} and cannot be looked up by key. Send the row to that model instead."
             );
         var plan = View.Plan!;
         var spelt = new string?[parts.Count];

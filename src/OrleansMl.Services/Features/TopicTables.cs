@@ -58,7 +58,7 @@ public sealed class TopicTables(
             var latest = await dataset.GetVersionAsync(null, cancellationToken);
             if (latest?.Events is { } other && other.Topic != topic)
                 throw new InvalidInputException(
-                    $"Dataset {name} gets the events of topic '{other.Topic}'; name another one for those of '{topic}'."
+                    $"Dataset {name} already stores the events of topic '{other.Topic}'. Specify a different dataset for topic '{topic}'."
                 );
             var from =
                 latest?.Events is { } had && TopicPosition.TryParse(had.Next, out var next)
@@ -103,7 +103,7 @@ public sealed class TopicTables(
             return latest is not null
                 ? false
                 : throw new InvalidInputException(
-                    $"Topic '{topic}' has no events yet, by which its columns were known: publish one first, or name a dataset with such rows."
+                    $"Topic '{topic}' has no events yet, so its columns cannot be inferred. Publish an event first, or specify a dataset with the same columns."
                 );
         using var parsed = new ParsedEvents(read);
         var schema = latest is null
@@ -111,7 +111,7 @@ public sealed class TopicTables(
             : TopicSchema.Widen(latest, parsed.Rows, view);
         if (schema.All(column => column.Name != FeatureColumns.Published) && view.Known is null)
             throw new InvalidInputException(
-                $"{latest!.Id} has no column '{FeatureColumns.Published}' with the moment from which each row was known: import it with one, or name another under available_at."
+                $"{latest!.Id} has no column '{FeatureColumns.Published}' with the time at which each row became available. Import it with that column, or specify another column in available_at."
             );
         var widened = latest?.Schema.Except(schema).ToList() ?? [];
         var toText = widened.FindAll(was =>
@@ -194,7 +194,7 @@ public sealed class TopicTables(
         foreach (var column in widened)
             yield return $"'{column.Name}' changed from integer to number to hold an event's value.";
         if (values.Unread > 0)
-            yield return $"{values.Unread:N0} values could not be read and count as missing, the first of them {values.FirstUnread}.";
+            yield return $"{values.Unread:N0} values could not be parsed and are treated as missing; the first is {values.FirstUnread}.";
     }
 
     /// <summary>Adds the values that could not be read to those of earlier events.</summary>

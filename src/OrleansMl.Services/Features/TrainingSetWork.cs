@@ -159,7 +159,7 @@ public sealed class TrainingSetWork(
                 .GetGrain<IDatasetGrain>(document.Dataset.Name)
                 .GetVersionAsync(pins.Next ?? document.Dataset.Version, cancellationToken)
             ?? throw new NotFoundException(
-                $"There is no dataset {document.Dataset}: import it first."
+                $"Dataset {document.Dataset} was not found. Import it first."
             );
         pins.Add(Things.Of(rows.Id));
         if (document.Time is { } moment)
@@ -171,12 +171,12 @@ public sealed class TrainingSetWork(
             var view = await views.FindAsync(ask, pins, cancellationToken);
             if (document.Time is null && view.IsTimed)
                 throw new InvalidInputException(
-                    $"time: expected the column of {rows.Id} with each row's moment, as {view.Id} changes with time."
+                    $"time: expected the timestamp column of {rows.Id}, because the features of {view.Id} change over time."
                 );
             var columns = FeatureViews.Added(ask, view, rows, document.Time);
             if (columns.FirstOrDefault(column => !names.Add(column.Name)) is { } twice)
                 throw new InvalidInputException(
-                    $"'{twice.Name}' would be there twice; put a text before the names of one view with prefix."
+                    $"Column '{twice.Name}' would occur twice. Set prefix on one of the views to make the names unique."
                 );
             met.Add((view, columns));
         }

@@ -29,7 +29,7 @@ public sealed class TrainingSets(IGrainFactory grains, TrainingSetWork work, Tim
             .GetVersionAsync(null, cancellationToken);
         if (output is not null && JoinedRows.SourceOf(output) is null)
             throw new InvalidInputException(
-                $"The rows joined with features would replace the dataset '{document.Output}', which holds other data. Choose another model name, or delete that dataset."
+                $"The rows joined with features would replace the dataset '{document.Output}', which contains other data. Choose another model name, or delete that dataset."
             );
         return sources;
     }
@@ -66,11 +66,11 @@ public sealed class TrainingSets(IGrainFactory grains, TrainingSetWork work, Tim
         var second = await JoinAsync(id, text, by, isRetry: true, cancellationToken);
         if (second.Phase is not WorkPhase.Succeeded)
             throw new InvalidInputException(
-                $"The rows cannot be joined with their features: {second.Error ?? $"work '{id}' was cancelled."}"
+                $"The rows cannot be joined with their features: {second.Error ?? $"task '{id}' was cancelled."}"
             );
         return await FindResultAsync(second, cancellationToken)
             ?? throw new UnavailableException(
-                $"The joined rows of work '{id}' were deleted; try again."
+                $"The joined rows of task '{id}' were deleted; try again."
             );
     }
 
@@ -118,7 +118,7 @@ public sealed class TrainingSets(IGrainFactory grains, TrainingSetWork work, Tim
                     () => grain.WaitAsync(seen, cancellationToken),
                     time,
                     cancellationToken
-                ) ?? throw new UnavailableException($"Work '{id}' was deleted; try again.");
+                ) ?? throw new UnavailableException($"Task '{id}' was deleted; try again.");
         }
         return state;
     }

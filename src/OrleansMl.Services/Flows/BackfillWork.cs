@@ -95,7 +95,7 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
                             {
                                 Failed = new Dictionary<string, string>(state.Failed)
                                 {
-                                    [cause.Run] = done.Error ?? "it was cancelled",
+                                    [cause.Run] = done.Error ?? "the run was cancelled",
                                 },
                             };
                     await work.ReportAsync(
@@ -114,7 +114,7 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
         return state.Failed.Count == 0
             ? state
             : throw new InvalidInputException(
-                $"{state.Failed.Count} of {ask.Causes.Count} runs did not succeed; the first, {state.Failed.First().Key}: {state.Failed.First().Value}"
+                $"{state.Failed.Count} of {ask.Causes.Count} runs did not succeed. The first was {state.Failed.First().Key}: {state.Failed.First().Value}"
             );
     }
 }

@@ -29,6 +29,6 @@ public sealed class FlowOptions : ICheckedOptions
                 || !url.EndsWith('/')
             )
         )
-            yield return $"{nameof(NotifyUrls)}: expected the beginning of a web address with a / at its end, got '{url}'.";
+            yield return $"{nameof(NotifyUrls)}: expected an http or https URL prefix that ends with '/', got '{url}'.";
     }
 }

@@ -42,7 +42,7 @@ public sealed class FlowSteps(
             var name = step.Document.Do;
             if (!names.Contains(name))
                 throw new InvalidInputException(
-                    $"steps.{step.Name}.do: there is no kind of step '{name}'{NearestName.Hint(name, names)}"
+                    $"steps.{step.Name}.do: unknown step type '{name}'{NearestName.Hint(name, names)}"
                 );
             try
             {
@@ -128,7 +128,7 @@ public sealed class FlowSteps(
             found
             ?? await AwaitedWork.DoAsync(grains.GetGrain<IWorkGrain>(call.Id), spec, time, stop);
         if (done.Phase is not WorkPhase.Succeeded)
-            throw new InvalidInputException(done.Error ?? "it was cancelled");
+            throw new InvalidInputException(done.Error ?? "the task was cancelled");
         var result = JsonSerializer.Deserialize<JsonElement>(done.Result!);
         return new StepResult(
             result,

@@ -108,7 +108,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                 );
                 await grains
                     .GetGrain<IFlowGrain>(work.Document.Flow)
-                    .EndAsync(work.Id, "it was cancelled", CancellationToken.None);
+                    .EndAsync(work.Id, "the run was cancelled", CancellationToken.None);
             }
             throw;
         }
@@ -144,7 +144,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         );
         if ((earlier?.Result ?? earlier?.Reached) is not { } json)
             throw new InvalidInputException(
-                $"the run {of} is gone, so that nothing is known of its steps."
+                $"run {of} no longer exists, so its steps cannot be reused."
             );
         var done = JsonSerializer.Deserialize<FlowRun>(json, ContractsJson.Options)!;
         return done with
@@ -208,7 +208,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                     )
                 {
                     var reason = limit.IsCancellationRequested
-                        ? $"it was not done within {SpanText.Format(due.Step.Document.Within!.Value)}"
+                        ? $"the step timed out after {SpanText.Format(due.Step.Document.Within!.Value)}"
                         : error.Message;
                     if (limit.IsCancellationRequested)
                         await steps.CancelAsync(due.Step.Document.Do, id);

@@ -30,7 +30,11 @@ public sealed class JudgedModels(IGrainFactory grains)
         if (await ModelOfAsync(kind, call.Document, stop) is { } model)
             await grains
                 .GetGrain<IModelGrain>(model)
-                .KeepChampionAsync("newer versions have to beat it from now on", call.By, stop);
+                .KeepChampionAsync(
+                    "newer versions must now outperform this version to replace it",
+                    call.By,
+                    stop
+                );
     }
 
     // What is wrong with a document, its step says.

@@ -9,7 +9,7 @@ public sealed record NotifyDocument
 {
     /// <summary>Where it goes.</summary>
     [Key("The webhook URL; it must begin with one of OrleansMl:Flows:NotifyUrls.")]
-    [Text("a web address", 2_000, "^https?://")]
+    [Text("a URL", 2_000, "^https?://")]
     public required string Url { get; init; }
 
     /// <summary>What is told.</summary>

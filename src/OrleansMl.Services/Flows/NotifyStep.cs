@@ -56,7 +56,7 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
             )
         )
             throw new InvalidInputException(
-                $"'{document.Url}' is none of the addresses that flows may tell: set {FlowOptions.Section}:{nameof(FlowOptions.NotifyUrls)}."
+                $"'{document.Url}' is not an allowed webhook URL. Add it to {FlowOptions.Section}:{nameof(FlowOptions.NotifyUrls)}."
             );
         var body = JsonSerializer.SerializeToUtf8Bytes(
             document.Tell?.ToJson(_ => default)

@@ -48,7 +48,7 @@ public sealed class ScoreStep(IGrainFactory grains, ScoringSubmission submission
         while (job.Phase < InferenceJobPhase.Succeeded)
             job =
                 await CallAsync(() => grain.WaitAsync(job.Revision, stop))
-                ?? throw new InvalidInputException($"the job {call.Id} is gone");
+                ?? throw new InvalidInputException($"job {call.Id} no longer exists");
         return job.Phase is InferenceJobPhase.Succeeded
             ? Describe(job.Id, job.Spec.Model, job.ResultDataset, job.RowsDone)
             : throw new InvalidInputException(job.Error ?? "the job was cancelled");

@@ -22,7 +22,7 @@ public static class ClusterUpgradeExtensions
         ArgumentNullException.ThrowIfNull(upgrade);
         if (!await upgrade.KnowsAsync(migration, cancellationToken))
             throw new ConflictException(
-                $"{what} can't be used yet: an upgrade is open, and silos of the last release, which may come back until it is finished, don't know them. When all silos are upgraded and all is well, run 'oml upgrade finish', then try again."
+                $"{what} can't be used yet: a cluster upgrade is in progress, and silos of the previous release, which can rejoin until it is finished, do not support them. Once all silos are upgraded and healthy, run 'oml upgrade finish', then try again."
             );
     }
 }

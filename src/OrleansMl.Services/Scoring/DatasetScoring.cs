@@ -66,7 +66,7 @@ public sealed class DatasetScoring(
         }
         if (chunks.Sum(chunk => chunk.Rows) == 0 && notes is not null)
             throw new InvalidInputException(
-                $"{spec.Model} can answer none of the rows of {manifest.Id}. {string.Join(' ', RowNotes.Sentences(notes))}"
+                $"{spec.Model} cannot make a prediction for any row of {manifest.Id}. {string.Join(' ', RowNotes.Sentences(notes))}"
             );
         return new JobResult
         {

@@ -49,7 +49,7 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
                 .GetGrain<IDatasetGrain>(ask.Dataset)
                 .GetVersionAsync(number, cancellationToken)
             ?? throw new NotFoundException(
-                $"There is no dataset {ask.Dataset}@{(ask.DatasetVersion is { } version ? version : "latest")}: import it first."
+                $"Dataset {ask.Dataset}@{(ask.DatasetVersion is { } version ? version : "latest")} was not found. Import it first."
             );
         var model = await ResolveAsync(ask.Model, ask.Reference, known, cancellationToken);
         using var inputs = await signatures.OfRowsAsync(
@@ -107,10 +107,10 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
         )
             return version;
         if (!ResourceName.IsValid(model))
-            throw new InvalidInputException($"'{model}' is not a model name.");
+            throw new InvalidInputException($"'{model}' is not a valid model name.");
         return ModelRoutes.Resolve(
             await models.FindAsync(model, cancellationToken)
-                ?? throw new NotFoundException($"There is no model '{model}'."),
+                ?? throw new NotFoundException($"Model '{model}' was not found."),
             reference
         );
     }

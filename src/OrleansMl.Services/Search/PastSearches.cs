@@ -56,7 +56,7 @@ public sealed partial class PastSearches(
                 Notes =
                 [
                     .. state.Notes,
-                    $"Tried early what was best on {string.Join(" and ", nearest.Select(search => $"'{search.Dataset}'"))}, as tables like this one.",
+                    $"The search was warm-started with the best hyperparameters found on similar datasets: {string.Join(" and ", nearest.Select(search => $"'{search.Dataset}'"))}.",
                 ],
             };
     }

@@ -39,7 +39,7 @@ public sealed class SearchBeginning(
         var slots = pool.Slots.Count(slot => slot.Accelerator == "cpu");
         if (slots == 0)
             throw new InvalidInputException(
-                "No silo of the cluster trains on a cpu: install the package orleansml-training where a silo is to train, and try again."
+                "No silo in the cluster has a CPU training slot. Install the package orleansml-training on a silo that should train, and try again."
             );
         var source = await FindDataAsync(
             // There may be a newer version since it was submitted.
@@ -99,7 +99,7 @@ public sealed class SearchBeginning(
         return await grains
                 .GetGrain<IDatasetGrain>(reference.Name)
                 .GetVersionAsync(reference.Version, cancellationToken)
-            ?? throw new NotFoundException($"There is no dataset {reference}: import it first.");
+            ?? throw new NotFoundException($"Dataset {reference} was not found. Import it first.");
     }
 
     /// <summary>What is tried: always the same for the same search.</summary>
@@ -114,7 +114,7 @@ public sealed class SearchBeginning(
         var dataset =
             await SearchRows.FindAsync(grains, state, cancellationToken)
             ?? throw new NotFoundException(
-                $"There is no dataset version {state.TrainingSet ?? state.Dataset}."
+                $"Dataset version {state.TrainingSet ?? state.Dataset} was not found."
             );
         return SearchSubject.SpacesOf(
             ask with

@@ -46,8 +46,8 @@ public sealed class SearchEnd(
         if (ranked.Count == 0)
             throw new InvalidInputException(
                 state.Trials.FirstOrDefault(trial => trial.Error is not null) is { } failed
-                    ? $"No trial came to a model. The first: {failed.Error}"
-                    : $"No trial ended within {ask.Budget.TotalSeconds:0} s; give the search a larger budget."
+                    ? $"No trial produced a model. The first error was: {failed.Error}"
+                    : $"No trial finished within {ask.Budget.TotalSeconds:0} s; give the search a larger budget."
             );
         var most =
             FoundConfiguration.CanJoin(spaces) && ask.Constraints.Count == 0 ? ask.Ensemble : 1;

@@ -57,7 +57,7 @@ internal sealed class SearchTrials(
             || JsonSerializer.Deserialize<TrialResult>(done.Result!, ContractsJson.Options)
                 is not { Evaluation: { } evaluation } result
         )
-            return trial with { Error = done.Error ?? "it was cancelled" };
+            return trial with { Error = done.Error ?? "the trial was cancelled" };
         return trial with
         {
             Folds = until,

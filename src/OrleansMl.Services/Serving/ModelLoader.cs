@@ -44,14 +44,14 @@ internal sealed partial class ModelLoader(
     {
         if (engine is not { } runtime || artifacts is null)
             throw new UnavailableException(
-                $"This silo does not serve models (role '{SiloRoles.Serve}'); ask another for {version}."
+                $"This silo does not serve models (role '{SiloRoles.Serve}'); send requests for {version} to another silo."
             );
         var record =
             await GoneSilos.AskAsync(() =>
                 grains
                     .GetGrain<IModelGrain>(version.Name)
                     .GetVersionAsync(version.Version, CancellationToken.None)
-            ) ?? throw new NotFoundException($"There is no model version {version}.");
+            ) ?? throw new NotFoundException($"Model version {version} was not found.");
         if (
             !await GoneSilos.AskAsync(() =>
                 grains
@@ -60,7 +60,7 @@ internal sealed partial class ModelLoader(
             )
         )
             throw new UnavailableException(
-                $"Model version {version} was unloaded by an operator; load it to have it served again."
+                $"Model version {version} was unloaded by an operator; load it to serve it again."
             );
         // Not by the routes: one that is just being read may wait for this load.
         var serving = await GoneSilos.AskAsync(() =>
@@ -142,7 +142,7 @@ internal sealed partial class ModelLoader(
         catch (OperationCanceledException e) when (deadline.IsCancellationRequested)
         {
             throw new UnavailableException(
-                $"The file of model version {record.Id}, artifact {record.Onnx}, did not come from the artifact store within {limit} ({PredictorOptions.Section}:{nameof(PredictorOptions.FetchTimeout)}).",
+                $"The file of model version {record.Id} (artifact {record.Onnx}) could not be fetched from the artifact store within {limit} ({PredictorOptions.Section}:{nameof(PredictorOptions.FetchTimeout)}).",
                 e
             );
         }

@@ -141,7 +141,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             return _entries.TryGetValue(version, out var entry)
                 ? Residence(version, entry)
                 : throw new UnavailableException(
-                    $"Model version {version} was let go again at once: silo {_silo} has more to serve than its memory budget holds."
+                    $"Model version {version} was evicted right after loading: the models in use on silo {_silo} exceed its memory budget."
                 );
     }
 
@@ -231,7 +231,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     {
         if (!Available)
             throw new UnavailableException(
-                $"This silo does not serve models (role '{SiloRoles.Serve}'); ask another for {version}."
+                $"This silo does not serve models (role '{SiloRoles.Serve}'); send requests for {version} to another silo."
             );
         while (true)
         {
@@ -272,7 +272,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         error is NotFoundException
             ? new NotFoundException(error.Message)
             : new UnavailableException(
-                $"Model version {version} could not be loaded: {error.Message} It is tried again in {rest.TotalSeconds:0.#} s."
+                $"Model version {version} could not be loaded: {error.Message} Loading can be retried in {rest.TotalSeconds:0.#} s."
             )
             {
                 RetryAfter = rest,
@@ -329,7 +329,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     {
         if (bytes > _options.MaxSessionBytes)
             throw new UnavailableException(
-                $"it takes {bytes:N0} bytes of memory, and silo {_silo} has {_options.MaxSessionBytes:N0} for all models ({PredictorOptions.Section}:{nameof(PredictorOptions.MaxSessionBytes)})."
+                $"the model needs {bytes:N0} bytes of memory, but the budget of silo {_silo} for all models is {_options.MaxSessionBytes:N0} ({PredictorOptions.Section}:{nameof(PredictorOptions.MaxSessionBytes)})."
             );
     }
 

@@ -25,7 +25,7 @@ public static class ServingPolicyChecks
             .. policy is { Watch.Quality: not null, Traffic: null }
                 ?
                 [
-                    "watch.quality: expected the section traffic beside it, an empty one is enough: it gives predictions their ids.",
+                    "watch.quality: requires a traffic section, which gives predictions their ids; an empty section is enough.",
                 ]
                 : Array.Empty<string>(),
             .. LimitPolicyChecks.ProblemsOfModel(policy.Limits),

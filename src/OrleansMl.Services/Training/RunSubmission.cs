@@ -71,7 +71,11 @@ public sealed class RunSubmission(
         if (reuse && spec.Topic is null && await FindAsync(spec, cancellationToken) is { } before)
             return before with
             {
-                Notes = [.. before.Notes, $"Trained before, by this run, as {before.Version}."],
+                Notes =
+                [
+                    .. before.Notes,
+                    $"Reusing this earlier run, which trained {before.Version} with the same configuration and data.",
+                ],
             };
         var waits = await FindHindranceAsync(cancellationToken);
         var run = await grain.SubmitAsync(
@@ -126,7 +130,7 @@ public sealed class RunSubmission(
             ? []
             :
             [
-                "No silo of the cluster trains, so the run waits for one: install the package orleansml-training where a silo is to train.",
+                "No silo in the cluster can train, so the run stays queued. Install the package orleansml-training on a silo that should train.",
             ];
     }
 

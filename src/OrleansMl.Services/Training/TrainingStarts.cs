@@ -37,17 +37,17 @@ public sealed class TrainingStarts(
         var model =
             await grain.GetAsync(cancellationToken)
             ?? throw new NotFoundException(
-                $"There is no model '{reference.Model}', which start_from names."
+                $"Model '{reference.Model}', named in start_from, was not found."
             );
         var id = ModelRoutes.Resolve(model, reference.Reference);
         var version =
             await grain.GetVersionAsync(id.Version, cancellationToken)
-            ?? throw new NotFoundException($"There is no model version {id}.");
+            ?? throw new NotFoundException($"Model version {id} was not found.");
         if (version.Weights is not { } weights)
             throw new InvalidInputException(
                 version.Pipeline is null
-                    ? $"{id} was imported, and no training can go on from it: its weights belong to a network of another program. Name a version that was trained here."
-                    : $"{id} is a pipeline, which has no weights; name one of its models."
+                    ? $"{id} was imported and cannot be fine-tuned, because its network was built by another program. Specify a version trained in this cluster."
+                    : $"{id} is a pipeline and has no weights. Specify one of its models."
             );
         using var lease = await local.AcquireAsync(version.Onnx, cancellationToken);
         var (plan, onnx) = (ReadPlan(lease.Path), version.Onnx);
@@ -57,7 +57,7 @@ public sealed class TrainingStarts(
             plan =
                 await PlanAgainAsync(version, cancellationToken)
                 ?? throw new InvalidInputException(
-                    $"How the network of {id} was planned can't be found out any more: {version.Lineage.Dataset} is gone. Name a later version."
+                    $"The network architecture of {id} cannot be reconstructed, because its dataset {version.Lineage.Dataset} no longer exists. Specify a later version."
                 );
             onnx = await StoreAsync(lease.Path, plan, cancellationToken);
         }

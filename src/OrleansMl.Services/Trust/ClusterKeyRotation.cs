@@ -56,11 +56,11 @@ public sealed class ClusterKeyRotation(
         var begins = read[0].CreatedAt + options.Value.ActivationDelay;
         if (read.Count > 1 && begins > time.GetUtcNow())
             throw new ConflictException(
-                $"Key '{read[0].Id}' was made at {read[0].CreatedAt:O} and signs from {begins:O}: rotate after that."
+                $"Key '{read[0].Id}' was created at {read[0].CreatedAt:O} and starts signing at {begins:O}; rotate after that time."
             );
         var made =
             await keys.AddAsync(read[0].Id, cancellationToken)
-            ?? throw new ConflictException("Another silo rotated the key meanwhile.");
+            ?? throw new ConflictException("Another silo rotated the key at the same time.");
         ring.Apply(await keys.ReadAsync(cancellationToken));
         return new ClusterKeyAnswer
         {
@@ -80,7 +80,7 @@ public sealed class ClusterKeyRotation(
             RotateAction,
             $"cluster-key/{newest}",
             AuditOutcome.Asked,
-            $"older than ClusterTokens:RotationDays, {days}",
+            $"the key is older than ClusterTokens:RotationDays ({days})",
             Request: $"{RotateAction}/{newest}"
         );
         await audit.RecordAsync(entry, cancellationToken);
@@ -104,7 +104,7 @@ public sealed class ClusterKeyRotation(
             RetireAction,
             $"cluster-key/{id}",
             AuditOutcome.Asked,
-            $"no token of it can be valid, {by} signs",
+            $"all tokens signed with this key have expired; the signing key is now {by}",
             Request: $"{RetireAction}/{id}"
         );
         await audit.RecordAsync(entry, cancellationToken);

@@ -115,7 +115,7 @@ internal sealed partial class GrainCallGuard(
     {
         if (RequestContext.Get(GrainCallHeaders.Token) is not string text)
             throw new AccessRefusedException(
-                $"Calls of {context.InterfaceName}.{context.MethodName} from outside the silos need a token: ask for one by POST /api/v1/cluster-tokens, and give the client UseOrleansMlToken(…)."
+                $"Calls to {context.InterfaceName}.{context.MethodName} from outside the silos require a token. Request one with POST /api/v1/cluster-tokens, and pass it to the client with UseOrleansMlToken(…)."
             );
         return tokens.Verify(text, cluster.Value.ClusterId);
     }
@@ -155,13 +155,13 @@ internal sealed partial class GrainCallGuard(
             ? "this call"
             : $"{asked.GetInterfaceName()}.{asked.GetMethodName()}";
         if (access.Any == Permission.None)
-            return $"{what} is closed to clients: use the gateway's HTTP or gRPC.";
+            return $"{what} is not available to clients: use the gateway's HTTP or gRPC API.";
         if ((token.Claims.Permissions & access.Any) == Permission.None)
-            return $"'{name}' may not call {what}: it takes one of the roles {RolePermissions.RolesWith(access.Any)}.";
+            return $"'{name}' may not call {what}: it requires one of the roles {RolePermissions.RolesWith(access.Any)}.";
         if (token.Models.All || access.Scope is ClientScope.None or ClientScope.Checked)
             return null;
         if (access.Scope == ClientScope.All)
-            return $"'{name}' is limited to the models {token.Models}, and {what} may tell of any: it takes a token for all models.";
+            return $"'{name}' is limited to the models {token.Models}, but {what} can access any model and requires a token for all models.";
         var key = target.Key.ToString().AsSpan();
         var at = key.IndexOf('@');
         return token.Models.Permit(at < 0 ? key : key[..at])

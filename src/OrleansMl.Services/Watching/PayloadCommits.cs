@@ -18,7 +18,7 @@ internal sealed class PayloadCommits(IGrainFactory grains, IDatasetShardWriter? 
     public async Task WriteAsync(PayloadPart part, CancellationToken cancellationToken)
     {
         if (writer is null)
-            throw new InvalidInputException("This process writes no shards.");
+            throw new InvalidInputException("This process cannot write dataset shards.");
         var written = await writer.WriteAsync(
             part.Table.Schema,
             part.Table.ToBatch(),

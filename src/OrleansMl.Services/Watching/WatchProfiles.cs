@@ -40,7 +40,7 @@ internal sealed class WatchProfiles(IModelSource models, IGrainFactory grains)
         var policy = serving.Policy.Watch ?? Unwatched;
         var record =
             await models.FindVersionAsync(version, cancellationToken)
-            ?? throw new NotFoundException($"There is no model version {version}.");
+            ?? throw new NotFoundException($"Model version {version} was not found.");
         var profile = ProfileBuilder.Build(
             record,
             await FindAsync(policy.Reference ?? record.Lineage.Dataset, cancellationToken),

@@ -30,7 +30,7 @@ public abstract class WorkKind(string name, WorkKindRules options)
     public static WorkKind Find(IEnumerable<WorkKind> kinds, string name, bool fromOutside) =>
         kinds.FirstOrDefault(kind => kind.Name == name && (kind.IsOpen || !fromOutside))
         ?? throw new InvalidInputException(
-            $"kind: expected {string.Join(", ", kinds.Where(k => k.IsOpen).Select(k => k.Name).DefaultIfEmpty("none, as the silos know no kind that is open to apps"))}, got '{name}'."
+            $"kind: expected {string.Join(", ", kinds.Where(k => k.IsOpen).Select(k => k.Name).DefaultIfEmpty("a task kind that clients may submit (the silos have none)"))}, got '{name}'."
         );
 
     /// <exception cref="InvalidInputException">The document is wrong; the details have each error's place.</exception>

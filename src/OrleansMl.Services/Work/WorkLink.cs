@@ -68,8 +68,8 @@ internal sealed class WorkLink(IWorkItem item, int attempt, IArtifactStore store
         IsRefused = true;
         throw new OperationCanceledException(
             directive is AttemptDirective.Cancel
-                ? "The work was cancelled."
-                : "A newer attempt has the work."
+                ? "The task was cancelled."
+                : "A newer attempt has taken over the task."
         );
     }
 

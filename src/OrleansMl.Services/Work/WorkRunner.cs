@@ -101,10 +101,12 @@ internal sealed partial class WorkRunner(
         lock (_lock)
         {
             if (_stopping.IsCancellationRequested)
-                throw new UnavailableException("The silo is leaving and takes no work.");
+                throw new UnavailableException(
+                    "The silo is leaving the cluster and accepts no tasks."
+                );
             if (_running.Values.Any(other => other.Slots.Intersect(slots).Any()))
                 throw new ConflictException(
-                    $"Of {string.Join(", ", slots)} one has other work than {work}."
+                    $"Cannot start {work}: one of the slots {string.Join(", ", slots)} is running another task."
                 );
             _running.Add(work, running);
         }
@@ -156,7 +158,7 @@ internal sealed partial class WorkRunner(
                 var kind =
                     kinds.FirstOrDefault(kind => kind.Name == start.Kind)
                     ?? throw new InvalidInputException(
-                        $"This silo knows no work of the kind '{start.Kind}'."
+                        $"This silo does not support tasks of kind '{start.Kind}'."
                     );
                 await link.CompleteAsync(
                     await kind.RunAsync(scope.ServiceProvider, start, link, running.Stop.Token)

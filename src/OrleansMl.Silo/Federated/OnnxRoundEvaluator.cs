@@ -33,7 +33,9 @@ internal sealed class OnnxRoundEvaluator(
     )
     {
         if (!DatasetSplits.TryParse(split, out var wanted))
-            throw new InvalidInputException($"'{split}' is no split; expected test, for example.");
+            throw new InvalidInputException(
+                $"'{split}' is not a valid split; expected a split such as test."
+            );
         var inputs = DatasetInputs.Of(signature, dataset.Schema);
         var targets = heads.Select(head => ScoredHead.Of(head, dataset.Schema)).ToList();
         var files = new List<IArtifactLease>();

@@ -103,7 +103,7 @@ internal sealed class ScoredHead
         outputs.FirstOrDefault(output => output.Name == name) is { Datatype: "FP32" } found
             ? MemoryMarshal.Cast<byte, float>(found.Data.Span)
             : throw new InvalidInputException(
-                $"The model has no output '{name}' of 32-bit floats to be scored; it has {string.Join(", ", outputs.Select(static o => $"'{o.Name}' {o.Datatype}"))}."
+                $"The model has no float32 output '{name}' to evaluate; its outputs are {string.Join(", ", outputs.Select(static o => $"'{o.Name}' {o.Datatype}"))}."
             );
 
     private int ClassOf(ColumnBatch truth, int row)
@@ -112,7 +112,7 @@ internal sealed class ScoredHead
         return name is not null && _classes.TryGetValue(name, out var index)
             ? index
             : throw new InvalidInputException(
-                $"Column '{Column.Name}' has {(name is null ? "a row without a value" : $"the value '{name}'")}, which is none of the {_classes.Count} classes that the model knows."
+                $"Column '{Column.Name}' has {(name is null ? "a missing value" : $"the value '{name}'")}, which is not one of the model's {_classes.Count} classes."
             );
     }
 
@@ -134,5 +134,7 @@ internal sealed class ScoredHead
         truth.Missing is { } missing && missing[row];
 
     private InvalidInputException NoValue() =>
-        new($"Column '{Column.Name}' has a row without a number to compare the model with.");
+        new(
+            $"Column '{Column.Name}' has a row without a numeric value to compare the prediction with."
+        );
 }

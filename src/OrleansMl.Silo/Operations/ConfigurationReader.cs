@@ -181,10 +181,10 @@ internal sealed class ConfigurationReader(IConfiguration configuration)
         if (type == typeof(double) || type == typeof(float) || type == typeof(decimal))
             return "a number";
         if (type == typeof(TimeSpan))
-            return "a time as hh:mm:ss";
+            return "a duration as hh:mm:ss";
         return type == typeof(Uri)
             ? "an address"
-            : string.Create(CultureInfo.InvariantCulture, $"a whole number ({type.Name})");
+            : string.Create(CultureInfo.InvariantCulture, $"an integer ({type.Name})");
     }
 
     private static string Unknown(string path, string key, IEnumerable<string> known)

@@ -34,7 +34,7 @@ internal sealed class DataDirectory : IDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new ConfigurationException([
-                $"Silo:DataDirectory: expected a folder that this silo owns alone, got '{path}': {e.Message}",
+                $"Silo:DataDirectory: expected a folder used only by this silo, got '{path}': {e.Message}",
             ]);
         }
     }

@@ -14,7 +14,7 @@ internal sealed class DatabaseCheck(IDatabaseHealth database) : IHealthCheck
     {
         var status = await database.CheckAsync(cancellationToken);
         return status.Available
-            ? HealthCheckResult.Healthy("The database answers.")
+            ? HealthCheckResult.Healthy("The database is reachable.")
             : HealthCheckResult.Degraded(status.Detail);
     }
 }

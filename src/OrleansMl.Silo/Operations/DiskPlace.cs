@@ -31,7 +31,7 @@ internal sealed record DiskPlace(string Name, string Path)
         try
         {
             if (!Directory.Exists(Path))
-                return (0, $"the folder '{Path}' ({Name}) is gone; make it again");
+                return (0, $"the folder '{Path}' ({Name}) no longer exists; recreate it");
             var drive = new DriveInfo(Path);
             var free = drive.AvailableFreeSpace;
             var wanted = Math.Min(minFreeBytes, drive.TotalSize / LeastShare);
@@ -40,7 +40,7 @@ internal sealed record DiskPlace(string Name, string Path)
                     free,
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"the disk of '{Path}' ({Name}) has {free} bytes free, {wanted} are wanted ({SiloOptions.Section}:{nameof(SiloOptions.MinFreeBytes)}); free some"
+                        $"the disk of '{Path}' ({Name}) has {free} bytes free, but {wanted} are required ({SiloOptions.Section}:{nameof(SiloOptions.MinFreeBytes)}); free up disk space"
                     )
                 );
             Try();
@@ -48,7 +48,7 @@ internal sealed record DiskPlace(string Name, string Path)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return (0, $"nothing can be written into '{Path}' ({Name}): {e.Message}");
+            return (0, $"the folder '{Path}' ({Name}) is not writable: {e.Message}");
         }
     }
 

@@ -23,14 +23,14 @@ internal static class ListenAddress
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
             throw new InvalidInputException(
-                $"{place} is in use: another program listens there. Stop it ('oml down' ends a silo), or choose another address by {setting}.",
+                $"{place} is in use by another program. Stop that program ('oml down' stops a silo), or choose another address with {setting}.",
                 e
             );
         }
         catch (SocketException e)
         {
             throw new InvalidInputException(
-                $"The system refuses to listen at {place}: {e.Message}. Choose another address by {setting}.",
+                $"Cannot listen on {place}: {e.Message}. Choose another address with {setting}.",
                 e
             );
         }

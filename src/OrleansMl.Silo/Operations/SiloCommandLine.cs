@@ -9,19 +9,19 @@ internal sealed class SiloCommandLine
 
         usage: OrleansMl.Silo [--config FILE] [OPTION VALUE | --Section:Key VALUE]…
 
-          --config FILE          JSON configuration; environment and command line win over it
+          --config FILE          JSON configuration; the environment and command line override it
           --name NAME            Silo:Name, unique in the cluster
           --roles A,B            Silo:Roles: gateway, serve, train (default: all)
-          --url URL              Silo:Url, where HTTP listens (default http://127.0.0.1:8080; port 0 takes a free one)
-          --grpc-url URL         Silo:GrpcUrl, where gRPC listens in clear text (default: nowhere; port 0 takes a free one)
-          --data DIR             Silo:DataDirectory, owned by this process alone (default ./oml-data)
-          --slots A,B            Silo:Slots, devices that train: cpu:0, cuda:0, … (default cpu:0)
+          --url URL              Silo:Url, the HTTP address (default http://127.0.0.1:8080; port 0 picks a free port)
+          --grpc-url URL         Silo:GrpcUrl, the plaintext gRPC address (default: none; port 0 picks a free port)
+          --data DIR             Silo:DataDirectory, used only by this process (default ./oml-data)
+          --slots A,B            Silo:Slots, training devices: cpu:0, cuda:0, … (default cpu:0)
           --Section:Key VALUE    any other key, for example --Workers:Threads 2
-          --check                checks the configuration and ends
+          --check                validate the configuration and exit
           --help, --version
 
-        The environment gives keys as OML_Section__Key, for example OML_Silo__Name=silo-2.
-        Exit codes: 0 stopped on request, 1 failed, 2 wrong configuration or command line.
+        Set keys in the environment as OML_Section__Key, for example OML_Silo__Name=silo-2.
+        Exit codes: 0 stopped on request, 1 failed, 2 invalid configuration or command line.
 
         examples:
           OrleansMl.Silo

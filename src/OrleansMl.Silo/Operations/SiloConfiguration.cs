@@ -51,7 +51,7 @@ internal sealed class SiloConfiguration
         {
             if (!File.Exists(file))
                 throw new ConfigurationException([
-                    $"--config: expected a JSON file, found no '{file}'.",
+                    $"--config: expected a JSON file, but '{file}' was not found.",
                 ]);
             builder.AddJsonFile(Path.GetFullPath(file), optional: false, reloadOnChange: false);
         }
@@ -152,10 +152,10 @@ internal sealed class SiloConfiguration
                 ? $"{section}:{nameof(Security.Tls)}:{nameof(Security.Tls.Certificate)}: expected a file for {SiloOptions.Section}:{nameof(Silo.Url)} {Silo.Url}, got none."
                 : $"{SiloOptions.Section}:{nameof(Silo.Url)}: expected https with {section}:{nameof(Security.Tls)}:{nameof(Security.Tls.Certificate)}, got '{Silo.Url}'.";
         if (Silo.GrpcUrl?.StartsWith("https:", StringComparison.OrdinalIgnoreCase) == true)
-            yield return $"{SiloOptions.Section}:{nameof(Silo.GrpcUrl)}: expected http, got '{Silo.GrpcUrl}': with TLS, {nameof(Silo.Url)} takes gRPC too.";
+            yield return $"{SiloOptions.Section}:{nameof(Silo.GrpcUrl)}: expected http, got '{Silo.GrpcUrl}': with TLS, {nameof(Silo.Url)} also serves gRPC.";
         var cluster = Security.ClusterTls;
         if (cluster.IsConfigured() == string.IsNullOrEmpty(cluster.Authority))
-            yield return $"{section}:{nameof(Security.ClusterTls)}: expected {nameof(cluster.Certificate)} and {nameof(cluster.Authority)}, or neither, got one of them.";
+            yield return $"{section}:{nameof(Security.ClusterTls)}: expected both {nameof(cluster.Certificate)} and {nameof(cluster.Authority)} or neither, got only one.";
     }
 
     // Rules over more than one section.
@@ -178,13 +178,13 @@ internal sealed class SiloConfiguration
             Silo.Kubernetes
             && Storage.Database.Provider == OrleansMl.Storage.Operations.DatabaseProvider.Sqlite
         )
-            yield return $"Storage:Database:Provider: expected PostgreSql with {SiloOptions.Section}:{nameof(Silo.Kubernetes)}, got Sqlite, which serves one process alone.";
+            yield return $"Storage:Database:Provider: expected PostgreSql with {SiloOptions.Section}:{nameof(Silo.Kubernetes)}, got Sqlite, which supports only one process.";
         if (
             IPAddress.TryParse(Silo.AdvertisedAddress, out var address)
             && !IPAddress.IsLoopback(address)
             && Storage.Database.Provider == OrleansMl.Storage.Operations.DatabaseProvider.Sqlite
         )
-            yield return $"Storage:Database:Provider: expected PostgreSql for a silo that others reach at {Silo.AdvertisedAddress}, got Sqlite, which serves one process alone.";
+            yield return $"Storage:Database:Provider: expected PostgreSql for a silo that others reach at {Silo.AdvertisedAddress}, got Sqlite, which supports only one process.";
     }
 
     private string? RefusalOf(string url)

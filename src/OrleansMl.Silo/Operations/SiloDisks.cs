@@ -95,8 +95,8 @@ internal sealed partial class SiloDisks(
         Task.FromResult(
             Problem is { } problem
                 // What is loaded is answered all the same.
-                ? HealthCheckResult.Degraded($"It takes no runs: {problem}.")
-                : HealthCheckResult.Healthy("There is room on its disks.")
+                ? HealthCheckResult.Degraded($"The silo accepts no training runs: {problem}.")
+                : HealthCheckResult.Healthy("The silo has enough free disk space.")
         );
 
     /// <inheritdoc/>

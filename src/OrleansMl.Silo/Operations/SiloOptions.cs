@@ -111,17 +111,17 @@ internal sealed class SiloOptions
         if (GrpcUrl is not null && !IsHttpAddress(GrpcUrl))
             yield return $"{Section}:{nameof(GrpcUrl)}: expected http://ADDRESS:PORT with an IP address, localhost or '+', for example http://127.0.0.1:8081, got '{GrpcUrl}'.";
         else if (GrpcUrl is not null && PortOf(GrpcUrl) != 0 && PortOf(GrpcUrl) == PortOf(Url))
-            yield return $"{Section}:{nameof(GrpcUrl)}: expected another port than {nameof(Url)}, got {PortOf(GrpcUrl)} for both.";
+            yield return $"{Section}:{nameof(GrpcUrl)}: expected a different port from {nameof(Url)}, got {PortOf(GrpcUrl)} for both.";
         if (GrpcUrl is not null && !Roles.Contains(SiloRoles.Gateway))
-            yield return $"{Section}:{nameof(GrpcUrl)}: expected none without the role {SiloRoles.Gateway}, got '{GrpcUrl}'.";
+            yield return $"{Section}:{nameof(GrpcUrl)}: can only be set with the role {SiloRoles.Gateway}, got '{GrpcUrl}'.";
         if (!IPAddress.TryParse(AdvertisedAddress, out var advertised))
             yield return $"{Section}:{nameof(AdvertisedAddress)}: expected an IP address, got '{AdvertisedAddress}'.";
         else if (!Kubernetes && !IPAddress.IsLoopback(advertised) && !TrustedNetwork && !clusterTls)
-            yield return $"{Section}:{nameof(AdvertisedAddress)}: expected a loopback address, got '{AdvertisedAddress}': traffic between silos has no authentication, so another address needs mutual TLS by Security:ClusterTls, or {Section}:{nameof(TrustedNetwork)}=true, which states that only this cluster's machines can reach it.";
+            yield return $"{Section}:{nameof(AdvertisedAddress)}: expected a loopback address, got '{AdvertisedAddress}'. Traffic between silos is not authenticated, so any other address requires mutual TLS (Security:ClusterTls), or {Section}:{nameof(TrustedNetwork)}=true to confirm that only this cluster's machines can reach it.";
         if (Kubernetes && !TrustedNetwork && !clusterTls)
-            yield return $"{Section}:{nameof(TrustedNetwork)}: expected true with {Section}:{nameof(Kubernetes)}, or mutual TLS by Security:ClusterTls; true states that a network policy keeps other pods from the silo ports, got false.";
+            yield return $"{Section}:{nameof(TrustedNetwork)}: expected true with {Section}:{nameof(Kubernetes)}, got false. Set it to true to confirm that a network policy blocks other pods from the silo ports, or configure mutual TLS (Security:ClusterTls).";
         if (GatewayPort is { } port && port != 0 && port == SiloPort)
-            yield return $"{Section}:{nameof(GatewayPort)}: expected another port than {nameof(SiloPort)}, got {GatewayPort} for both.";
+            yield return $"{Section}:{nameof(GatewayPort)}: expected a different port from {nameof(SiloPort)}, got {GatewayPort} for both.";
         if (Labels.Count > 32)
             yield return $"{Section}:{nameof(Labels)}: expected at most 32, got {Labels.Count}.";
         foreach (var label in Labels.Keys.Where(label => !ResourceName.IsValid(label)))

@@ -53,6 +53,6 @@ internal static class SiloTelemetry
         Meter.CreateGauge<long>(
             "oml.disk.free",
             "By",
-            "Free bytes where the silo writes, by place"
+            "Free disk space in bytes, by storage location"
         );
 }

@@ -214,7 +214,7 @@ internal sealed partial class AttemptReporter
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Run {Run}, attempt {Attempt}: a report failed, starting try {Try}: {Error}"
+        "Run {Run}, attempt {Attempt}: a report failed, retrying (try {Try}): {Error}"
     )]
     private partial void LogRetry(TrainingRunId run, int attempt, int @try, string error);
 

@@ -10,7 +10,7 @@ internal sealed record AttemptVerdict(AttemptOutcome Outcome, string Error, bool
 {
     /// <summary>A newer attempt holds the run.</summary>
     public static AttemptVerdict Stale { get; } =
-        new(AttemptOutcome.LeaseLost, "A newer attempt holds the run.", Tell: false);
+        new(AttemptOutcome.LeaseLost, "A newer attempt has taken over the run.", Tell: false);
 
     /// <summary>The run was cancelled.</summary>
     public static AttemptVerdict Cancelled { get; } =
@@ -18,5 +18,8 @@ internal sealed record AttemptVerdict(AttemptOutcome Outcome, string Error, bool
 
     /// <summary>The silo left before the worker had begun or ended.</summary>
     public static AttemptVerdict SiloLeft { get; } =
-        new(AttemptOutcome.LeaseLost, "The silo left before the worker wrote a checkpoint.");
+        new(
+            AttemptOutcome.LeaseLost,
+            "The silo left the cluster before the worker wrote a checkpoint."
+        );
 }

@@ -40,7 +40,7 @@ internal sealed partial class SharedPartWork(
             await grains
                 .GetGrain<IDatasetGrain>(run.Spec.Dataset.Name)
                 .GetVersionAsync(run.Spec.Dataset.Version, stop)
-            ?? throw new NotFoundException($"There is no dataset version {run.Spec.Dataset}.");
+            ?? throw new NotFoundException($"Dataset version {run.Spec.Dataset} was not found.");
         using var kill = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var scratch = services.Directories.CreateScratch($"{ask.Run}-{ask.Place}", ask.Attempt);
         try
@@ -120,7 +120,7 @@ internal sealed partial class SharedPartWork(
                 }
             }
             throw new InvalidOperationException(
-                $"The worker process ended before the training. {string.Join(' ', process.LogTail.TakeLast(3))}"
+                $"The worker process exited before training finished. {string.Join(' ', process.LogTail.TakeLast(3))}"
             );
         }
         finally

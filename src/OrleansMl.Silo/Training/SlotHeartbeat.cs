@@ -125,7 +125,7 @@ internal sealed partial class SlotHeartbeat(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "This silo serves and doesn't train: install the package orleansml-training, or leave train out of Silo:Roles"
+        "This silo can serve models but cannot train: install the package orleansml-training, or remove train from Silo:Roles"
     )]
     private partial void LogLacking();
 

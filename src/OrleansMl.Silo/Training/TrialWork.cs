@@ -54,7 +54,7 @@ internal sealed class TrialWork(
             await grains
                 .GetGrain<IDatasetGrain>(ask.Dataset.Name)
                 .GetVersionAsync(ask.Dataset.Version, stop)
-            ?? throw new NotFoundException($"There is no dataset version {ask.Dataset}.");
+            ?? throw new NotFoundException($"Dataset version {ask.Dataset} was not found.");
         using var kill = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var scratch = _services.Directories.CreateScratch(work.Id, work.Attempt);
         try
@@ -150,7 +150,7 @@ internal sealed class TrialWork(
             ? new InvalidInputException(full.Error)
             : new InvalidOperationException(
                 verdict()?.Error
-                    ?? $"The worker process ended before the training. {string.Join(' ', process.LogTail.TakeLast(3))}"
+                    ?? $"The worker process exited before training finished. {string.Join(' ', process.LogTail.TakeLast(3))}"
             );
     }
 

@@ -46,11 +46,11 @@ internal sealed class WorkerLink : IDisposable
         await _channel.SendAsync(hello, cancellationToken);
         if (await _channel.ReceiveAsync(cancellationToken) is not WorkerHello answer)
             throw new WorkerProtocolException(
-                "Expected the worker's hello as its first message, got something else."
+                "The worker's first message was not the expected hello message."
             );
         if (answer.Version != WorkerProtocol.Version)
             throw new WorkerProtocolException(
-                $"The worker speaks protocol version {answer.Version}, this silo {WorkerProtocol.Version}: install both from the same release."
+                $"The worker uses protocol version {answer.Version}, but this silo uses {WorkerProtocol.Version}: install both from the same release."
             );
     }
 

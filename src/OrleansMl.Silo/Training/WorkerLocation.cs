@@ -17,7 +17,7 @@ internal static class WorkerLocation
             return File.Exists(path)
                 ? path
                 : throw new InvalidOperationException(
-                    $"Workers:Path: expected the worker program, found no file '{path}'."
+                    $"Workers:Path: the worker program '{path}' was not found."
                 );
         }
         string[] candidates = [.. Candidates(baseDirectory)];

@@ -71,11 +71,11 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
             var target = Find(slot);
             if (_draining)
                 throw new UnavailableException(
-                    $"Slot '{slot}' takes no attempts: its silo is leaving the cluster."
+                    $"Slot '{slot}' accepts no attempts: its silo is leaving the cluster."
                 );
             if (Problem is { } problem)
                 throw new UnavailableException(
-                    $"Slot '{slot}' takes no attempts for now: {problem}."
+                    $"Slot '{slot}' is temporarily unavailable: {problem}."
                 );
             var deviceFree = Task.CompletedTask;
             if (target.Session is { } current)
@@ -91,7 +91,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
                     // A newer attempt of the same run proves that the one at work is stale.
                     if (current.Assignment.Run != assignment.Run)
                         throw new ConflictException(
-                            $"Slot '{slot}' works on attempt {current.Assignment.Attempt} of run '{current.Assignment.Run}': expected an idle slot for run '{assignment.Run}'."
+                            $"Slot '{slot}' is busy with attempt {current.Assignment.Attempt} of run '{current.Assignment.Run}': expected an idle slot for run '{assignment.Run}'."
                         );
                     current.Kill(AttemptVerdict.Stale);
                 }
@@ -137,7 +137,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
         }
         Changed?.Invoke(this, EventArgs.Empty);
         foreach (var (session, _) in open)
-            session.RequestHandOver("The silo left before the worker had started.");
+            session.RequestHandOver("The silo left the cluster before the worker had started.");
         var all = Task.WhenAll(open.Select(entry => entry.Value));
         try
         {

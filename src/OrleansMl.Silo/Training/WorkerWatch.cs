@@ -85,7 +85,7 @@ internal sealed partial class WorkerWatch(
         if (resident > services.MemoryLimitBytes)
             return new AttemptVerdict(
                 AttemptOutcome.OutOfMemory,
-                $"The worker grew to {resident} bytes, its limit is {services.MemoryLimitBytes} (Workers:MemoryLimitBytes): give it more, or train in smaller batches or on fewer rows."
+                $"The worker uses {resident} bytes of memory, above its limit of {services.MemoryLimitBytes} (Workers:MemoryLimitBytes). Raise the limit, or train with smaller batches or fewer rows."
             );
         if (_paused)
             return null;
@@ -99,7 +99,7 @@ internal sealed partial class WorkerWatch(
         return stall > TimeSpan.FromSeconds(_options.StallTimeoutSeconds)
             ? new AttemptVerdict(
                 AttemptOutcome.Hung,
-                $"The worker made no step and reported nothing for {stall.TotalSeconds:F0} s (Workers:StallTimeoutSeconds)."
+                $"The worker completed no training step and reported no progress for {stall.TotalSeconds:F0} s (Workers:StallTimeoutSeconds)."
             )
             : null;
     }

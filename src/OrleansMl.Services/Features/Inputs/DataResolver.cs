@@ -21,7 +21,8 @@ public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = nul
     private const string JoinedSuffix = "-rows";
 
     private TrainingSets Joins =>
-        joins ?? throw new InvalidInputException("features: this server has no feature views.");
+        joins
+        ?? throw new InvalidInputException("features: this server does not support feature views.");
 
     /// <summary>Returns the rows that a configuration trains on. With features, it waits for their join however long that takes.</summary>
     /// <exception cref="NotFoundException">The dataset or a feature view does not exist.</exception>
@@ -118,7 +119,7 @@ public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = nul
                 .GetGrain<IDatasetGrain>(config.Dataset.Name)
                 .GetVersionAsync(config.Dataset.Version, cancellationToken)
             ?? throw new NotFoundException(
-                $"There is no dataset {config.Dataset}, which the configuration names: import it first."
+                $"Dataset {config.Dataset}, named in the configuration, was not found. Import it first."
             );
     }
 

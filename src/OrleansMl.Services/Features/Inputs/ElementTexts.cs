@@ -55,7 +55,7 @@ internal static class ElementTexts
                 return [.. data.ToArray().Select(flag => flag == 0 ? "false" : "true")];
             default:
                 throw new InvalidInputException(
-                    $"'{tensor.Name}' is {tensor.Datatype}, and a key is BYTES, INT64 or INT32."
+                    $"Key '{tensor.Name}': expected datatype BYTES, INT64 or INT32, got {tensor.Datatype}."
                 );
         }
     }

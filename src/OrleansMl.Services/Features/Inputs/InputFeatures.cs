@@ -115,7 +115,7 @@ internal sealed class InputFeatures(
 
         var record =
             await registry.FindVersionAsync(version, cancellationToken)
-            ?? throw new NotFoundException($"There is no model version {version}.");
+            ?? throw new NotFoundException($"Model version {version} was not found.");
         var requirement = await resolver.GetRequirementAsync(record, cancellationToken);
 
         List<string> used =
@@ -156,7 +156,7 @@ internal sealed class InputFeatures(
                 ?? (own is null ? null : tensors.GetValueOrDefault(own.Name))
                 ?? tensors.GetValueOrDefault(ColumnOf(input))
                 ?? throw new InvalidInputException(
-                    $"'{ColumnOf(input)}' is missing, of which {model} computes {string.Join(", ", inputs.Select(i => $"'{i.Name}'"))}."
+                    $"Input '{ColumnOf(input)}' is missing; {model} needs it to compute {string.Join(", ", inputs.Select(i => $"'{i.Name}'"))}."
                 );
             given.Add(tensor with { Name = input.Name });
         }

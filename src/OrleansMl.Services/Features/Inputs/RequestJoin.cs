@@ -36,7 +36,7 @@ internal sealed class RequestJoin(
             .. origin.Keys.Select(key =>
                 Texts(key)
                 ?? throw new InvalidInputException(
-                    $"'{key}' is missing, the key by which the features of {origin.View} are looked up; send it, or the features themselves."
+                    $"Key '{key}' is missing; it is needed to look up the features of {origin.View}. Send the key or the feature values."
                 )
             ),
         ];

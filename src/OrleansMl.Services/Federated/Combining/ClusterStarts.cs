@@ -72,7 +72,7 @@ public static class ClusterStarts
         }
         if (!differs)
             throw new InvalidDataException(
-                $"All weights of the start are 0: {clusters} models made of it would stay equal. Begin with a version that was trained."
+                $"All initial weights are 0, so the {clusters} cluster models would stay identical. Start from a trained version."
             );
     }
 

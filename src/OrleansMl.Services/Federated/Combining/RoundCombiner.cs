@@ -66,18 +66,21 @@ public static class RoundCombiner
         {
             if (input.Updates is not { } updates || updates.Elements != elements)
                 throw new ArgumentException(
-                    $"A robust rule needs the updates one by one, with {elements} elements each; got {input.Updates?.Elements.ToString() ?? "none"}.",
+                    $"Robust aggregation requires individual updates with {elements} elements each; got {input.Updates?.Elements.ToString() ?? "none"}.",
                     nameof(input)
                 );
             if (strategy.Sums > 1 || noise is not null)
                 throw new ArgumentException(
-                    $"A robust rule goes neither with {strategy.Name}'s second set of tensors nor with noise on sums.",
+                    $"Robust aggregation cannot be combined with {strategy.Name}'s second set of tensors or with noise added to sums.",
                     nameof(rule)
                 );
             return;
         }
         if (input.Totals.Updates < 1 || input.Sums.Count == 0)
-            throw new ArgumentException("A round without updates has no end.", nameof(input));
+            throw new ArgumentException(
+                "A round without updates cannot be aggregated.",
+                nameof(input)
+            );
         foreach (var sum in input.Sums)
             if (sum.Elements != elements || sum.Sets != strategy.Sums)
                 throw new ArgumentException(
@@ -191,7 +194,7 @@ public static class RoundCombiner
             {
                 if (!float.IsFinite(after[i]))
                     throw new InvalidDataException(
-                        $"The round's step turns '{NameOf(input.Layout, offset + i)}' into {after[i]}: the training diverges. A smaller learning rate of the devices or of {strategy.Name} may help."
+                        $"Training diverged: '{NameOf(input.Layout, offset + i)}' became {after[i]} in this round. Try a smaller learning rate for the devices or for {strategy.Name}."
                     );
                 var change = (double)after[i] - before[i];
                 squares += change * change;

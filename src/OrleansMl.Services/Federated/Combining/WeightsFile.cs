@@ -56,7 +56,7 @@ public static class WeightsFile
                 && entry.Shape.SequenceEqual(t.Shape)
                     ? entry
                     : throw new InvalidDataException(
-                        $"The file has no '{prefix}{t.Name}' of type {type} and shape [{string.Join(", ", t.Shape)}]."
+                        $"The file has no tensor '{prefix}{t.Name}' of type {type} and shape [{string.Join(", ", t.Shape)}]."
                     )
             ),
         ];

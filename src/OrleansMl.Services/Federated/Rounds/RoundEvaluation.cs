@@ -100,21 +100,21 @@ internal sealed class RoundEvaluation(
     {
         if (evaluator is null)
             throw new InvalidInputException(
-                "evaluation.dataset: this cluster has nothing to score models with; remove it, or let devices score by devices_every."
+                "evaluation.dataset: this cluster does not support server-side evaluation. Remove this key, or evaluate on devices with devices_every."
             );
         var id =
             central.Dataset
-            ?? throw new InvalidInputException("The job's evaluation names no dataset.");
+            ?? throw new InvalidInputException("The job's evaluation does not specify a dataset.");
         var plan =
             await starts.FindPlanAsync(start, cancellationToken)
             ?? throw new InvalidInputException(
-                $"{start.Id} can't be scored: the configuration or dataset that it was trained with isn't there."
+                $"{start.Id} cannot be evaluated: its training configuration or dataset is not available."
             );
         var dataset =
             await grains
                 .GetGrain<IDatasetGrain>(id.Name)
                 .GetVersionAsync(id.Version, cancellationToken)
-            ?? throw new InvalidInputException($"There is no dataset version {id}.");
+            ?? throw new InvalidInputException($"Dataset version {id} was not found.");
         return (evaluator, plan, dataset);
     }
 }

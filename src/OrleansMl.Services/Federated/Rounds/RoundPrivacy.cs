@@ -62,7 +62,7 @@ internal sealed class RoundPrivacy
     {
         if (spec.Privacy is { Type: PrivacyKind.Local, Noise: <= 0 })
             throw new InvalidInputException(
-                "privacy.noise: devices that add their own noise have to be told how much: expected a number above 0, got 0."
+                "privacy.noise: expected a number above 0 when devices add their own noise, got 0."
             );
     }
 
@@ -130,7 +130,7 @@ internal sealed class RoundPrivacy
                 Charges = charges,
             }
             : throw new InvalidOperationException(
-                $"The privacy budget is spent: with this round ε would be {epsilon:0.###}, and {_privacy.Epsilon:0.###} is allowed. Its updates are dropped."
+                $"The privacy budget is exhausted: this round would raise ε to {epsilon:0.###}, above the limit of {_privacy.Epsilon:0.###}. The round's updates are discarded."
             );
     }
 }

@@ -16,8 +16,8 @@ public sealed class DeviceSelector : IOfferSink
     private const string NoRound = "No job has an open round.";
     private const string NoSuchRound = "The job has no open round.";
     private const string NotEligible =
-        "No open round takes this device: they need other labels or capabilities, drew other devices, or let it rest after its last one.";
-    private const string Finished = "The device has done its part in the open round.";
+        "This device is not eligible for any open round: it lacks the required labels or capabilities, was not sampled, or must still wait after its last round.";
+    private const string Finished = "The device has already taken part in the open round.";
     private const string Full = "The open round has enough devices.";
 
     private readonly TimeProvider _time;

@@ -103,7 +103,7 @@ public sealed class FederatedSubmission(IGrainFactory grains, RunSubmission runs
         var model =
             await grains.GetGrain<IModelGrain>(start.Model).GetAsync(cancellationToken)
             ?? throw new NotFoundException(
-                $"There is no model '{start.Model}', which model.start names."
+                $"Model '{start.Model}', named in model.start, was not found."
             );
         return ModelRoutes.Resolve(model, start.Reference);
     }
@@ -130,7 +130,7 @@ public sealed class FederatedSubmission(IGrainFactory grains, RunSubmission runs
                         line,
                         column,
                         "model.config",
-                        $"in it, line {error.Line}, column {error.Column}: {error.Message}"
+                        $"line {error.Line}, column {error.Column} of the configuration: {error.Message}"
                     )),
                 ]
             );
@@ -149,7 +149,7 @@ public sealed class FederatedSubmission(IGrainFactory grains, RunSubmission runs
                 .GetGrain<IDatasetGrain>(reference.Name)
                 .GetVersionAsync(reference.Version, cancellationToken)
             ?? throw new NotFoundException(
-                $"There is no dataset {reference}, which evaluation.dataset names: import it first."
+                $"Dataset {reference}, named in evaluation.dataset, was not found. Import it first."
             );
         return found.Id;
     }

@@ -43,7 +43,7 @@ internal sealed class ModelPreparation(
         RoundPrivacy.Check(spec);
         var id =
             spec.Model.Start
-            ?? throw new InvalidInputException($"'{ask.Job}' has no version to begin with.");
+            ?? throw new InvalidInputException($"Job '{ask.Job}' has no initial model version.");
         var version = await models.FindAsync(id, cancellationToken);
         if (spec.Evaluation is { Dataset: not null } central)
             await evaluation.CheckAsync(version, central, cancellationToken);
@@ -51,7 +51,7 @@ internal sealed class ModelPreparation(
         var plan = await starts.FindPlanAsync(version, cancellationToken);
         if (plan?.Heads.Any(static head => head.Type is FeatureType.Representation) == true)
             throw new InvalidInputException(
-                $"{id} gives a representation, which is learnt in the cluster alone; begin with a model that predicts something."
+                $"{id} outputs a representation, which can only be trained in the cluster, not on devices. Start from a model that predicts a target."
             );
         var model = new DevicePlanModel
         {
@@ -121,7 +121,7 @@ internal sealed class ModelPreparation(
         var bytes = sets * codec.Describe(layout).Sum(static array => array.Bytes);
         if (bytes > devices.Value.MaxUpdateBytes)
             throw new InvalidInputException(
-                $"An update of '{spec.Name}' would have {bytes:N0} bytes, and gateways take {devices.Value.MaxUpdateBytes:N0} ({DeviceOptions.Section}:{nameof(DeviceOptions.MaxUpdateBytes)}): take a shorter update.encoding"
+                $"An update for '{spec.Name}' would be {bytes:N0} bytes, but gateways accept at most {devices.Value.MaxUpdateBytes:N0} ({DeviceOptions.Section}:{nameof(DeviceOptions.MaxUpdateBytes)}). Use a more compact update.encoding"
                     + (spec.Model.Clusters > 1 ? " or fewer model.clusters." : ".")
             );
     }
@@ -146,7 +146,7 @@ internal sealed class ModelPreparation(
         return shared.Count > 0
             ? shared
             : throw new InvalidInputException(
-                $"None of the {source.Header.Entries.Count} tensors of {id} is left to be shared; 'personal' names {string.Join(", ", personal)}."
+                $"All {source.Header.Entries.Count} tensors of {id} are excluded from aggregation; 'personal' lists {string.Join(", ", personal)}."
             );
     }
 

@@ -34,7 +34,7 @@ public static class OnnxWeights
         catch (InvalidDataException error)
         {
             throw new InvalidDataException(
-                $"{Path.GetFileName(model)} is no sound ONNX file: {error.Message}",
+                $"{Path.GetFileName(model)} is not a valid ONNX file: {error.Message}",
                 error
             );
         }
@@ -43,12 +43,12 @@ public static class OnnxWeights
             .. parameters.Select(p =>
                 !found.TryGetValue(p.Name, out var initializer)
                     ? throw new InvalidDataException(
-                        $"{Path.GetFileName(model)} has no constant '{p.Name}' of 32-bit floats: its weights can't be replaced. Models that were trained here have them under their parameters' names."
+                        $"{Path.GetFileName(model)} has no float32 initializer '{p.Name}', so its weights cannot be replaced. Models trained in this cluster store each parameter as an initializer of the same name."
                     )
                 : !initializer.Shape.SequenceEqual(p.Shape)
                 || initializer.Bytes != p.Elements * sizeof(float)
                     ? throw new InvalidDataException(
-                        $"{Path.GetFileName(model)} has '{p.Name}' with the shape [{string.Join(", ", initializer.Shape)}] in {initializer.Bytes} bytes; its weights have [{string.Join(", ", p.Shape)}]."
+                        $"Initializer '{p.Name}' in {Path.GetFileName(model)} has shape [{string.Join(", ", initializer.Shape)}] and {initializer.Bytes} bytes, but the weights have shape [{string.Join(", ", p.Shape)}]."
                     )
                 : initializer
             ),
@@ -83,7 +83,7 @@ public static class OnnxWeights
                 || !entry.Shape.SequenceEqual(parameter.Shape)
             )
                 throw new InvalidDataException(
-                    $"{Path.GetFileName(weights)} has no '{parameter.Name}' of type F32 and shape [{string.Join(", ", parameter.Shape)}]."
+                    $"{Path.GetFileName(weights)} has no tensor '{parameter.Name}' of type F32 and shape [{string.Join(", ", parameter.Shape)}]."
                 );
             for (long offset = 0; offset < place.Bytes; offset += block.Length)
             {

@@ -23,14 +23,14 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
             await grains
                 .GetGrain<IModelGrain>(id.Name)
                 .GetVersionAsync(id.Version, cancellationToken)
-            ?? throw new NotFoundException($"There is no model version {id}.");
+            ?? throw new NotFoundException($"Model version {id} was not found.");
         return version switch
         {
             { Pipeline: not null } => throw new InvalidInputException(
-                $"{id} is a pipeline, which has no weights; begin with one of its models."
+                $"{id} is a pipeline and has no weights. Start from one of its models."
             ),
             { Weights: null } => throw new InvalidInputException(
-                $"{id} was imported without weights; begin with a version that was trained here."
+                $"{id} was imported without weights. Start from a version trained in this cluster."
             ),
             _ => version,
         };
@@ -63,7 +63,7 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
         );
         if (!same)
             throw new InvalidDataException(
-                $"The model file of {version.Id} holds other numbers than its weights do; new weights can't be written into it."
+                $"The values in the model file of {version.Id} differ from its stored weights, so new weights cannot be written into it."
             );
     }
 

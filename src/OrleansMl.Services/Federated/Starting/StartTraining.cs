@@ -36,7 +36,7 @@ internal static class StartTraining
             );
         if (run.Spec.Config != config)
             throw new InvalidInputException(
-                $"run '{run.Id}', which should make the first weights, is there already with another configuration; choose another name for the job."
+                $"training run '{run.Id}', which creates the initial weights, already exists with a different configuration. Choose another name for the job."
             );
         return run switch
         {
@@ -46,7 +46,7 @@ internal static class StartTraining
                     or TrainingRunPhase.Failed
                     or TrainingRunPhase.Cancelled
             } => throw new InvalidInputException(
-                $"run '{run.Id}', which should make the first weights, is {run.Phase} and made none. {run.Error}"
+                $"training run '{run.Id}' ended in phase {run.Phase} without producing the initial weights. {run.Error}"
             ),
             _ => null,
         };

@@ -30,7 +30,7 @@ internal sealed class FoldingService(IOptions<FederatedOptions> options) : IDisp
         {
             Interlocked.Decrement(ref _checks);
             throw new OverloadedException(
-                $"{most} updates wait to be checked on this silo; send yours again in a moment."
+                $"{most} updates are already queued for validation on this silo; send the update again shortly."
             );
         }
         return RunAsync(

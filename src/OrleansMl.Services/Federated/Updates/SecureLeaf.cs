@@ -203,7 +203,7 @@ internal sealed partial class SecureLeaf : IDisposable
         if (server.Open is { } open)
             return (
                 null,
-                $"{_group.Name}: the round's time was over in the step {open}. Nothing was revealed."
+                $"{_group.Name}: the round timed out during step {open}. No updates were revealed."
             );
         try
         {
@@ -232,15 +232,15 @@ internal sealed partial class SecureLeaf : IDisposable
             },
             StepOutcome.OtherContent => UpdateCheck.Refuse(
                 UpdateRefusals.Duplicate,
-                $"Device {device} sent another message for the step {step} of {_group.Name} before; that one counts."
+                $"Device {device} already sent a different message for step {step} of {_group.Name}; the first message is kept."
             ),
             StepOutcome.TooEarly => UpdateCheck.Refuse(
                 UpdateRefusals.Format,
-                $"The step {step} of {_group.Name} isn't open yet, or not part of its mode: ask for what it needs first."
+                $"Step {step} of {_group.Name} is not open yet, or is not used in this secure aggregation mode. Request the step's input first."
             ),
             _ => UpdateCheck.Refuse(
                 UpdateRefusals.RoundClosed,
-                $"Device {device} comes too late for the step {step} of {_group.Name}, or missed the one before; the others go on."
+                $"Device {device} is too late for step {step} of {_group.Name}, or missed the previous step; the other devices continue without it."
             ),
         };
 
@@ -249,7 +249,7 @@ internal sealed partial class SecureLeaf : IDisposable
 
     [LoggerMessage(
         Level = LogLevel.Debug,
-        Message = "{Group}: the step {Step} ended with {Devices} devices. {Failure}"
+        Message = "{Group}: step {Step} ended with {Devices} devices. {Failure}"
     )]
     private static partial void LogStepEnded(
         ILogger logger,

@@ -60,7 +60,7 @@ internal sealed class SecureSteps(IGrainFactory grains, RoundForms forms) : ISec
         catch (Exception error) when (error is OrleansException or TimeoutException)
         {
             throw new UnavailableException(
-                $"A silo of round {task.Round} of '{task.Job}' is away; another takes its place within seconds. Repeat the call.",
+                $"A silo that handles round {task.Round} of '{task.Job}' is unavailable; another silo will take over within seconds. Retry the request.",
                 error
             );
         }

@@ -129,7 +129,7 @@ internal static class UpdateCheck
                     null,
                     Refuse(
                         UpdateRefusals.NotFinite,
-                        "The update's control has values that are infinite or not a number."
+                        "The update's control variate contains infinite or NaN values."
                     )
                 )
             : Fits(form, second, facts.Coefficient2) ? (facts, null)
@@ -147,7 +147,7 @@ internal static class UpdateCheck
     private static UpdateAnswer TooLarge(FloatFigures figures) =>
         Refuse(
             UpdateRefusals.OutOfRange,
-            $"The update changes a value by {figures.Largest:G4}, which is more than the round can add up; expected changes of a training that converges."
+            $"The update changes a value by {figures.Largest:G4}, which is too large for the round to aggregate. Check whether training diverged on the device."
         );
 
     private static UpdateFacts ReadFacts(IReadOnlyDictionary<string, string> metadata)
@@ -167,7 +167,7 @@ internal static class UpdateCheck
                 Metrics = metrics,
             }
             : throw new InvalidDataException(
-                $"The update tells {metrics.Count} metrics; expected at most {MostMetrics}."
+                $"The update reports {metrics.Count} metrics; expected at most {MostMetrics}."
             );
     }
 
@@ -185,6 +185,6 @@ internal static class UpdateCheck
                 $"The update's '{name}' is '{text}'; expected a number of at most {MostMetric:N0} in magnitude."
             );
 
-    private static InvalidDataException Wrong(string name, string came) =>
-        new($"The update's metadata has {came} as '{name}'; expected a whole number.");
+    private static InvalidDataException Wrong(string name, string actual) =>
+        new($"'{name}' in the update's metadata: expected an integer, got {actual}.");
 }

@@ -46,7 +46,7 @@ internal sealed class UpdateIntake(
         catch (Exception error) when (error is OrleansException or TimeoutException)
         {
             throw new UnavailableException(
-                $"A silo of round {task.Round} of '{task.Job}' is away; another takes its place within seconds. Send the update again.",
+                $"A silo that handles round {task.Round} of '{task.Job}' is unavailable; another silo will take over within seconds. Send the update again.",
                 error
             );
         }
@@ -68,7 +68,7 @@ internal sealed class UpdateIntake(
                 if (task.Round < open.Brief.Oldest)
                     return UpdateCheck.Refuse(
                         UpdateRefusals.PlanOutdated,
-                        $"The update began with the weights of round {task.Round}; round {open.Plan.Round} takes those from round {open.Brief.Oldest} on."
+                        $"The update is based on the weights of round {task.Round}, but round {open.Plan.Round} only accepts updates based on round {open.Brief.Oldest} or later."
                     );
                 (form, buffered) = (open, true);
             }
@@ -85,7 +85,7 @@ internal sealed class UpdateIntake(
         // The next buffer takes it.
         return buffered && answer.Refusal == UpdateRefusals.RoundClosed
             ? throw new UnavailableException(
-                $"'{task.Job}' is between two buffers; send the update again."
+                $"Job '{task.Job}' has closed its update buffer and not yet opened the next one; send the update again."
             )
             {
                 RetryAfter = BetweenBuffers,

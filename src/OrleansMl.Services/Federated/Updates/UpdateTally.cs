@@ -84,7 +84,7 @@ internal sealed partial class UpdateTally(
         }
         if (_folds.Count != rows.Count)
             throw new InvalidOperationException(
-                $"Leaf {leaf} of round {form.Plan.Round} of '{form.Plan.Job}' summed {_folds.Count} updates, its ledger has {rows.Count}."
+                $"Leaf {leaf} of round {form.Plan.Round} of '{form.Plan.Job}' summed {_folds.Count} updates, but its ledger lists {rows.Count}."
             );
         return _sum!;
     }

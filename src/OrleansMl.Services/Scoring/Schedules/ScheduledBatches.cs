@@ -17,7 +17,7 @@ internal sealed class ScheduledBatches(IGrainFactory grains, ScoringPlanner plan
         var grain = grains.GetGrain<IInferenceJobGrain>(job);
         var known = await grain.GetAsync(cancellationToken);
         if (known is not null && known.Spec.SubmittedBy != by)
-            throw new ConflictException($"The id '{job}' is another job's.");
+            throw new ConflictException($"The id '{job}' is already used by another job.");
         // What was submitted before stands, even if the schedule says something else since.
         var spec =
             known?.Spec ?? await planner.PlanAsync(grains, ask, known, by, cancellationToken);

@@ -242,7 +242,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
             throw Stopping();
         if (_queue.Count >= Rules.QueueLimit)
             throw new OverloadedException(
-                $"{Rules.QueueLimit} calls wait for model version {_version} on this silo already; try again later."
+                $"{Rules.QueueLimit} requests are already queued for model version {_version} on this silo; try again later."
             )
             {
                 RetryAfter = Drain(call),
@@ -262,7 +262,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         );
         if (end > call.Deadline)
             throw new UnavailableException(
-                $"Model version {_version} can't answer within the call's timeout of {Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms: {calls} calls wait before it, and the earliest answer is in {Milliseconds(end - call.ArrivedAt):0.###} ms."
+                $"Model version {_version} cannot respond within the request's timeout of {Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms: {calls} requests are queued ahead of it, and the response would take at least {Milliseconds(end - call.ArrivedAt):0.###} ms."
             )
             {
                 RetryAfter = Drain(call),
@@ -453,7 +453,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
             Fail(
                 call,
                 new UnavailableException(
-                    $"Model version {_version} did not get to the call within its timeout of {Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms."
+                    $"The request timed out after {Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms in the queue of model version {_version}."
                 )
                 {
                     IsTimeout = true,
@@ -469,5 +469,6 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
 
     private double Milliseconds(long ticks) => ticks * 1e3 / _time.TimestampFrequency;
 
-    private static UnavailableException Stopping() => new("This silo is stopping; ask another.");
+    private static UnavailableException Stopping() =>
+        new("This silo is stopping; use another silo.");
 }

@@ -181,7 +181,7 @@ public sealed class ResponseCache : IDisposable
         catch (TimeoutException error)
         {
             throw new UnavailableException(
-                $"Model version {version} did not answer an equal call, for which this one waited, within its timeout of {parameters.TimeoutMicroseconds / 1e3:0.###} ms.",
+                $"The request timed out after {parameters.TimeoutMicroseconds / 1e3:0.###} ms while waiting for model version {version} to respond to an identical request.",
                 error
             );
         }

@@ -54,12 +54,12 @@ internal sealed class ExplanationRuns(
         var width = TensorElement.Elements(tensor) / values.Length;
         if (width < 1 || tensor.Shape.Count == 0 || tensor.Shape[0] != values.Length)
             throw new InvalidInputException(
-                $"model {version}: the output '{output}' has no row for each row of the request ([{string.Join(", ", tensor.Shape)}] for {values.Length}), so that it can't be explained."
+                $"model {version}: output '{output}' cannot be explained, because it does not have one row per request row (shape [{string.Join(", ", tensor.Shape)}] for {values.Length} rows)."
             );
         var element = Target ??= Largest(tensor.Datatype, data, width);
         if (element < 0 || element >= width)
             throw new InvalidInputException(
-                $"model {version}: explain.target: expected 0 to {width - 1} of the output '{output}', got {element}."
+                $"model {version}: explain.target: expected 0 to {width - 1} for output '{output}', got {element}."
             );
         for (var i = 0; i < values.Length; i++)
             values[i] = TensorElement.Number(tensor.Datatype, data, (i * width) + element);

@@ -142,7 +142,7 @@ public sealed class ModelExplainer(
         {
             if (input.Shape[0] != first.Shape[0])
                 throw new InvalidInputException(
-                    $"explain: expected inputs of as many rows, which are explained one by one, got {first.Shape[0]} of '{first.Name}' and {input.Shape[0]} of '{input.Name}'."
+                    $"explain: all inputs must have the same number of rows, got {first.Shape[0]} for '{first.Name}' and {input.Shape[0]} for '{input.Name}'."
                 );
         }
         return (int)first.Shape[0];
@@ -169,12 +169,12 @@ public sealed class ModelExplainer(
                     ?? numbers.FirstOrDefault()
                 )?.Name
                 ?? throw new InvalidInputException(
-                    $"model {version}: it has no output of numbers to explain."
+                    $"model {version}: the model has no numeric output to explain."
                 );
         return numbers.Exists(o => o.Name == explain.Output)
             ? explain.Output
             : throw new InvalidInputException(
-                $"model {version}: explain.output: expected an output of numbers ({string.Join(", ", numbers.Select(o => $"'{o.Name}'"))}), got '{explain.Output}'."
+                $"model {version}: explain.output: expected a numeric output ({string.Join(", ", numbers.Select(o => $"'{o.Name}'"))}), got '{explain.Output}'."
             );
     }
 
@@ -191,7 +191,7 @@ public sealed class ModelExplainer(
             );
         if (players > limits.MaxPlayers)
             throw new InvalidInputException(
-                $"explain: expected at most {limits.MaxPlayers} features, elements and patches a row ({ExplanationOptions.Section}:{nameof(limits.MaxPlayers)}), got {players}; ask for a larger patch."
+                $"explain: expected at most {limits.MaxPlayers} features, elements and patches per row ({ExplanationOptions.Section}:{nameof(limits.MaxPlayers)}), got {players}; use a larger patch."
             );
         var each =
             explain.Method == ExplanationMethod.Occlusion ? players + 2L
@@ -199,7 +199,7 @@ public sealed class ModelExplainer(
             : ((long)explain.Samples * (players - 1)) + 2;
         if (rows * each > limits.MaxEvaluations)
             throw new InvalidInputException(
-                $"explain: expected at most {limits.MaxEvaluations} evaluations ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)}), got {rows * each} for {rows} rows of {players} features; ask for fewer rows or samples, or a larger patch."
+                $"explain: expected at most {limits.MaxEvaluations} evaluations ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)}), got {rows * each} for {rows} rows of {players} features; use fewer rows or samples, or a larger patch."
             );
     }
 

@@ -32,7 +32,7 @@ public sealed class TreeExplainer(IModelSource source, ILocalArtifacts artifacts
             || await ReadPlanAsync(record, cancellationToken) is not { Trees: not null } plan
         )
             throw new InvalidInputException(
-                $"model {version}: exact Shapley values are there of boosted trees alone; ask for the method 'shapley-sampling'."
+                $"model {version}: exact Shapley values are only available for boosted trees; use the method 'shapley-sampling'."
             );
         using var lease = await artifacts.AcquireAsync(weights, cancellationToken);
         var file = SafetensorsFile.Read(lease.Path);

@@ -42,7 +42,7 @@ public sealed class PipelinePlans(IModelSource source)
                 )
             )
                 throw new UnavailableException(
-                    $"The pipeline {version} no longer fits its models: {Text(errors)} Save it anew, or move the models' aliases back."
+                    $"Pipeline {version} is no longer compatible with its models: {Text(errors)} Save the pipeline again, or move the models' aliases back."
                 );
         }
         if (_plans.Count >= MaxRemembered)
@@ -76,7 +76,7 @@ public sealed class PipelinePlans(IModelSource source)
             var record = await source.FindVersionAsync(version, cancellationToken);
             if (record?.Pipeline is not null)
                 throw new InvalidInputException(
-                    $"{model} is a pipeline, and a pipeline's steps are models; put its steps here in its place."
+                    $"{model} is a pipeline, and pipelines cannot be nested; list its steps here instead."
                 );
             return record?.Signature;
         }

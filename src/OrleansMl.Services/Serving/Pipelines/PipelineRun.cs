@@ -155,7 +155,7 @@ internal sealed class PipelineRun(
         return left > 0
             ? new InferenceParameters { Priority = asked.Priority, TimeoutMicroseconds = left }
             : throw new UnavailableException(
-                $"step '{step}' was not begun: the request's timeout of {asked.TimeoutMicroseconds} µs is over."
+                $"step '{step}' was not started: the request's timeout of {asked.TimeoutMicroseconds} µs has expired."
             )
             {
                 IsTimeout = true,
@@ -171,11 +171,11 @@ internal sealed class PipelineRun(
             return output.Shape.Count > 0 && output.Shape[0] == count
                 ? output
                 : throw new InvalidInputException(
-                    $"{response.Model}@{response.Version} gave '{name}' of [{string.Join(", ", output.Shape)}] for {count} rows."
+                    $"{response.Model}@{response.Version} returned '{name}' with shape [{string.Join(", ", output.Shape)}] for {count} rows."
                 );
         }
         throw new InvalidInputException(
-            $"{response.Model}@{response.Version} has no output '{name}', which it had when the pipeline was saved; save the pipeline anew, or move the alias back."
+            $"{response.Model}@{response.Version} has no output '{name}', which the model had when the pipeline was saved; save the pipeline again, or move the alias back."
         );
     }
 

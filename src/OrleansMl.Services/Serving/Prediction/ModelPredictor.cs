@@ -154,7 +154,7 @@ public sealed class ModelPredictor(
     )
     {
         if (sequences is null)
-            throw new UnavailableException("This server keeps no sequences.");
+            throw new UnavailableException("This server does not support sequences.");
         var response = await sequences.StepAsync(route, request, cancellationToken);
         var answered = route with
         {
@@ -177,7 +177,9 @@ public sealed class ModelPredictor(
         try
         {
             if (explainer is null)
-                throw new InvalidInputException("explain: this server explains no answers.");
+                throw new InvalidInputException(
+                    "explain: this server does not support explanations."
+                );
             var explanation = await explainer.ExplainAsync(
                 route,
                 request,

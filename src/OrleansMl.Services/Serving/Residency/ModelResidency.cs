@@ -84,7 +84,7 @@ internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, R
     {
         var up = silos.Up();
         if (up.Count == 0)
-            throw new UnavailableException($"No silo serves: there is none to {what}.");
+            throw new UnavailableException($"Cannot {what}: no serving silo is available.");
         var asked = up.Select(silo => (silo.Name, Answer: call(silos.At(silo)))).ToList();
         var answers = new List<T>();
         List<string> failed = [];
@@ -102,7 +102,7 @@ internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, R
         return failed.Count == 0
             ? answers
             : throw new UnavailableException(
-                $"Could not {what} on {failed.Count} of {up.Count} silos: {string.Join(" ", failed)} Ask again."
+                $"Could not {what} on {failed.Count} of {up.Count} silos: {string.Join(" ", failed)} Try again."
             );
     }
 
@@ -112,7 +112,7 @@ internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, R
             await grains
                 .GetGrain<IModelGrain>(version.Name)
                 .GetVersionAsync(version.Version, cancellationToken)
-            ?? throw new NotFoundException($"There is no model version {version}.");
+            ?? throw new NotFoundException($"Model version {version} was not found.");
     }
 
     private IModelResidencyGrain Grain(ModelVersionId version) =>

@@ -79,8 +79,8 @@ internal sealed partial class ServingSilos(
         if (up.Count == 0)
             throw new UnavailableException(
                 but is null
-                    ? $"No silo of the cluster has the role '{SiloRoles.Serve}', which {version} needs; start one and ask again."
-                    : $"Silo {but.Name} went down with the call of {version}, and no other serves; ask again."
+                    ? $"No silo in the cluster has the role '{SiloRoles.Serve}', which {version} needs; start one and try again."
+                    : $"Silo {but.Name} went down during the request to {version}, and no other serving silo is available; try again."
             );
         AskAll(up);
         return up[
@@ -117,7 +117,9 @@ internal sealed partial class ServingSilos(
     {
         var silo =
             Up().FirstOrDefault(silo => silo.Name == name)
-            ?? throw new SiloUnreachableException("it is not up, or does not serve.");
+            ?? throw new SiloUnreachableException(
+                "the silo is not running, or does not serve models."
+            );
         try
         {
             return await call(At(silo));

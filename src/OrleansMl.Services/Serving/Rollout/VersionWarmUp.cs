@@ -29,7 +29,7 @@ public sealed class VersionWarmUp(
     {
         var record =
             await source.FindVersionAsync(version, cancellationToken)
-            ?? throw new NotFoundException($"There is no model version {version}.");
+            ?? throw new NotFoundException($"Model version {version} was not found.");
         // A pipeline is no file: its steps are versions of their own, which serve already.
         if (record.Pipeline is not null)
             return;
@@ -63,11 +63,11 @@ public sealed class VersionWarmUp(
         }
         if (refusals.Count > 0)
             throw new ConflictException(
-                $"Model version {version} is not ready to serve, and nothing was changed. {string.Join(' ', refusals.Concat(silent))} Mend that, or force the change."
+                $"Model version {version} is not ready to serve, and nothing was changed. {string.Join(' ', refusals.Concat(silent))} Fix the problem, or force the change."
             );
         if (silent.Count > 0)
             throw new UnavailableException(
-                $"Not every silo answered when model version {version} was loaded, and nothing was changed. {string.Join(' ', silent)} If it went down, the cluster notices within seconds: ask again."
+                $"Not every silo responded while model version {version} was being loaded, and nothing was changed. {string.Join(' ', silent)} The cluster detects a failed silo within seconds; try again."
             );
     }
 
@@ -82,7 +82,7 @@ public sealed class VersionWarmUp(
     {
         var snapshot =
             await source.FindAsync(model, cancellationToken)
-            ?? throw new NotFoundException($"There is no model '{model}'.");
+            ?? throw new NotFoundException($"Model '{model}' was not found.");
         var versions = TrafficPolicyChecks
             .References(traffic)
             .Select(reference => ModelRoutes.Resolve(snapshot, reference))

@@ -47,7 +47,7 @@ public sealed partial class ModelRoutes(
         }
         return ResourceName.IsValid(model)
             ? new(FetchAsync(model, cancellationToken))
-            : throw new InvalidInputException($"'{model}' is not a model name.");
+            : throw new InvalidInputException($"'{model}' is not a valid model name.");
     }
 
     /// <summary>Returns a snapshot that knows a version by its number, if the registry has it. The cached one lags while a new version is warmed up.</summary>
@@ -97,7 +97,7 @@ public sealed partial class ModelRoutes(
             return number >= 1 && number <= model.LatestVersion
                 ? new(model.Name, number)
                 : throw new NotFoundException(
-                    $"There is no model version {model.Name}@{reference}; the newest is {model.LatestVersion}."
+                    $"Model version {model.Name}@{reference} was not found; the latest is {model.LatestVersion}."
                 );
         return model.Aliases.TryGetValue(reference, out var aliased)
             ? new(model.Name, aliased)
@@ -192,7 +192,7 @@ public sealed partial class ModelRoutes(
     private NotFoundException Unknown(string model, ModelRoute route)
     {
         _routes.TryRemove(new(model, route));
-        return new NotFoundException($"Request for unknown model: there is no model '{model}'.");
+        return new NotFoundException($"Request for unknown model: '{model}' was not found.");
     }
 
     private async Task RefreshAnewAsync(string model, ModelRoute route)

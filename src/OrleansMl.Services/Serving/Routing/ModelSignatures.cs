@@ -85,7 +85,7 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
     {
         var record =
             await source.FindVersionAsync(version, cancellationToken)
-            ?? throw new NotFoundException($"There is no model version {version}.");
+            ?? throw new NotFoundException($"Model version {version} was not found.");
         if (_signatures.Count >= MaxRemembered)
             _signatures.Clear();
         var signature = TrainedColumns.SignatureOf(record);

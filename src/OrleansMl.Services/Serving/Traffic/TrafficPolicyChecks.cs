@@ -25,10 +25,10 @@ public static class TrafficPolicyChecks
             + (traffic.Bandit is null ? 0 : 1);
         if (modes > 1)
             problems.Add(
-                "traffic: expected at most one of split, canary and bandit: each shares out the same calls."
+                "traffic: expected at most one of split, canary and bandit, because each of them routes the same requests."
             );
         if (traffic.Split is null || traffic.Aliases is null)
-            problems.Add("traffic: split and aliases can't be null; leave them out.");
+            problems.Add("traffic: split and aliases can't be null; omit them instead.");
         if (!Enum.IsDefined(traffic.Outcome))
             problems.Add($"traffic.outcome: expected binary or number, got {traffic.Outcome}.");
         if (traffic.Aliases?.Count > MaxAliases)
@@ -48,7 +48,7 @@ public static class TrafficPolicyChecks
         {
             if (shares.Count > MaxArms)
                 problems.Add(
-                    $"traffic.split: expected at most {MaxArms} shares, got {shares.Count}."
+                    $"traffic.split: expected at most {MaxArms} entries, got {shares.Count}."
                 );
             for (var i = 0; i < shares.Count; i++)
             {
@@ -60,16 +60,16 @@ public static class TrafficPolicyChecks
                 Reference($"traffic.split[{i}].version", share.Version);
             }
             if (shares.Count > 0 && !shares.Any(share => share?.Weight > 0))
-                problems.Add("traffic.split: expected a weight above 0, got none.");
+                problems.Add("traffic.split: expected at least one weight above 0, got none.");
             if (shares.Select(share => share?.Version).Distinct().Count() != shares.Count)
-                problems.Add("traffic.split: a version is named twice.");
+                problems.Add("traffic.split: a version is listed twice.");
         }
 
         void Canary(CanaryPolicy canary)
         {
             Reference("traffic.canary.version", canary.Version);
             if (!ResourceName.IsValid(canary.Alias))
-                problems.Add($"traffic.canary.alias: '{canary.Alias}' is not an alias.");
+                problems.Add($"traffic.canary.alias: '{canary.Alias}' is not a valid alias.");
             var steps = canary.Steps ?? [];
             if (steps.Count is < 1 or > MaxSteps)
                 problems.Add(
@@ -79,7 +79,7 @@ public static class TrafficPolicyChecks
             {
                 if (!(steps[i] > (i == 0 ? 0 : steps[i - 1]) && steps[i] <= 1))
                     problems.Add(
-                        $"traffic.canary.steps[{i}]: expected more than the step before and at most 1, got {steps[i]}."
+                        $"traffic.canary.steps[{i}]: expected a fraction greater than the previous step and at most 1, got {steps[i]}."
                     );
             }
         }
@@ -98,14 +98,14 @@ public static class TrafficPolicyChecks
             for (var i = 0; i < versions.Count; i++)
                 Reference($"traffic.bandit.versions[{i}]", versions[i]);
             if (versions.Distinct().Count() != versions.Count)
-                problems.Add("traffic.bandit.versions: a version is named twice.");
+                problems.Add("traffic.bandit.versions: a version is listed twice.");
         }
 
         void Reference(string key, string? reference)
         {
             if (string.IsNullOrEmpty(reference) || reference.Length > ResourceName.MaxLength)
                 problems.Add(
-                    $"{key}: expected a version's number, an alias or 'latest', got '{reference}'."
+                    $"{key}: expected a version number, an alias or 'latest', got '{reference}'."
                 );
         }
     }
@@ -124,12 +124,12 @@ public static class TrafficPolicyChecks
         if (traffic.Canary is not { } canary)
             yield break;
         if (!model.Aliases.TryGetValue(canary.Alias, out var stable))
-            yield return $"traffic.canary.alias: model '{model.Name}' has no alias '{canary.Alias}'; point it at the version to take over from first.";
+            yield return $"traffic.canary.alias: model '{model.Name}' has no alias '{canary.Alias}'; first assign it to the version that the canary should replace.";
         else if (
             Missing(model, canary.Version) is null
             && ModelRoutes.Resolve(model, canary.Version).Version == stable
         )
-            yield return $"traffic.canary.version: '{canary.Version}' is version {stable}, which has the alias '{canary.Alias}' already.";
+            yield return $"traffic.canary.version: '{canary.Version}' is version {stable}, which already has the alias '{canary.Alias}'.";
     }
 
     /// <summary>What is wrong with the versions among which it shares out calls: a call that fits one must fit all.</summary>
