@@ -138,23 +138,23 @@ internal sealed partial class ErrorMiddleware(
         {
             404 => (
                 ErrorCodes.RouteNotFound,
-                $"There is no {request.Method} {request.Path}; /docs lists the routes."
+                $"No route matches {request.Method} {request.Path}. See /docs for the list of routes."
             ),
             405 => (
                 ErrorCodes.MethodNotAllowed,
-                $"{request.Path} does not take {request.Method}, only {context.Response.Headers.Allow}."
+                $"Method {request.Method} is not allowed for {request.Path}. Allowed methods: {context.Response.Headers.Allow}."
             ),
-            413 => (ErrorCodes.BodyTooLarge, "The body is larger than this route takes."),
+            413 => (ErrorCodes.BodyTooLarge, "The request body exceeds the size limit of this route."),
             415 => (
                 ErrorCodes.UnsupportedMediaType,
-                $"The content type '{request.ContentType}' is not taken here."
+                $"The content type '{request.ContentType}' is not supported by this route."
             ),
             416 => (
                 ErrorCodes.RangeNotSatisfiable,
                 $"The range '{request.Headers.Range}' is outside the file."
             ),
-            >= 500 => (ErrorCodes.Internal, "The gateway failed at this request."),
-            _ => (ErrorCodes.InvalidRequest, $"The request was refused with status {status}."),
+            >= 500 => (ErrorCodes.Internal, "An internal error occurred while the gateway processed the request."),
+            _ => (ErrorCodes.InvalidRequest, $"The request was rejected with status {status}."),
         };
         return new ErrorAnswer(
             status,

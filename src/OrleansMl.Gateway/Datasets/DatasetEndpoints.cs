@@ -181,7 +181,7 @@ internal static class DatasetEndpoints
     {
         // A repeated "delete the latest" would delete the one before it.
         if (version == Latest)
-            throw RequestException.Invalid("A version to delete is named by its number.");
+            throw RequestException.Invalid("Specify the version to delete by its number.");
         var manifest = await FindAsync(name, version, context);
         await context
             .Grain<IDatasetGrain>(name)
@@ -203,17 +203,17 @@ internal static class DatasetEndpoints
                 int.TryParse(version, out var parsed) && parsed >= 1
                     ? parsed
                     : throw RequestException.Invalid(
-                        $"'{version}' is no version of dataset '{name}': expected a number from 1 or '{Latest}'."
+                        $"'{version}' is not a valid version of dataset '{name}': expected a positive integer or '{Latest}'."
                     );
         return await context
                 .Grain<IDatasetGrain>(name)
                 .GetVersionAsync(number, context.RequestAborted)
             ?? throw new NotFoundException(
                 number is null
-                    ? $"dataset '{name}' has no versions."
-                    : $"There is no dataset version {name}@{number}."
+                    ? $"Dataset '{name}' has no versions."
+                    : $"Dataset version {name}@{number} was not found."
             );
     }
 
-    private static NotFoundException Missing(string name) => new($"There is no dataset '{name}'.");
+    private static NotFoundException Missing(string name) => new($"Dataset '{name}' was not found.");
 }

@@ -60,7 +60,7 @@ internal sealed class DatasetImports(
             {
                 if (lifetime.ApplicationStopping.IsCancellationRequested)
                     throw new UnavailableException(
-                        $"This silo is leaving. The import goes on as work '{seen.Id}'; the same request again waits for it."
+                        $"This silo is shutting down. The import continues as task '{seen.Id}'; repeat the same request to wait for it."
                     );
                 if (seen.Progress is { } progress)
                     tell?.Invoke(
@@ -82,7 +82,7 @@ internal sealed class DatasetImports(
                     grains
                         .GetGrain<IDatasetGrain>(made.Name)
                         .GetVersionAsync(made.Version, cancellationToken),
-                $"{made} was imported, and deleted since."
+                $"Dataset {made} was imported but has since been deleted."
             );
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -112,7 +112,7 @@ internal sealed class DatasetImports(
         }
     }
 
-    private Task<T> AskAsync<T>(Func<Task<T?>> ask, string gone = "The import is gone.")
+    private Task<T> AskAsync<T>(Func<Task<T?>> ask, string gone = "The import task no longer exists.")
         where T : class =>
         Patience.CallAsync(
             async () => await ask() ?? throw new NotFoundException(gone),

@@ -7,5 +7,5 @@ internal sealed class ExportSlots(IOptions<GatewayOptions> options)
     : QueuedSlots(
         options.Value.MaxConcurrentExports,
         options.Value.MaxQueuedExports,
-        $"{options.Value.MaxConcurrentExports} exports are running and {options.Value.MaxQueuedExports} are waiting, the limits of {GatewayOptions.Section}:{nameof(GatewayOptions.MaxConcurrentExports)} and {GatewayOptions.Section}:{nameof(GatewayOptions.MaxQueuedExports)}. Retry later."
+        $"The export limit has been reached: {options.Value.MaxConcurrentExports} are running ({GatewayOptions.Section}:{nameof(GatewayOptions.MaxConcurrentExports)}) and {options.Value.MaxQueuedExports} are queued ({GatewayOptions.Section}:{nameof(GatewayOptions.MaxQueuedExports)}). Retry later."
     );

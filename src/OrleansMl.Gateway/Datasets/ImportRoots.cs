@@ -14,7 +14,7 @@ internal static class ImportRoots
     {
         if (options.ImportRoots.Count == 0)
             throw new NotFoundException(
-                $"Importing from paths of the server is off: upload the files, or set {GatewayOptions.Section}:{nameof(options.ImportRoots)}."
+                $"Importing from server paths is disabled. Upload the files, or set {GatewayOptions.Section}:{nameof(options.ImportRoots)}."
             );
         if (paths.Count == 0 || paths.Count > options.MaxUploadFiles)
             throw RequestException.Invalid(
@@ -29,7 +29,7 @@ internal static class ImportRoots
     {
         if (options.ImportRoots.Count == 0)
             throw new NotFoundException(
-                $"Importing from paths of the server is off: set {GatewayOptions.Section}:{nameof(options.ImportRoots)}."
+                $"Importing from server paths is disabled. Set {GatewayOptions.Section}:{nameof(options.ImportRoots)} to enable it."
             );
         var roots = options.ImportRoots.Select(Follow).OfType<string>().ToList();
         var places = Path.IsPathFullyQualified(pattern)
@@ -65,7 +65,7 @@ internal static class ImportRoots
             || !File.Exists(real)
         )
             throw new NotFoundException(
-                $"There is no file '{path}' under the folders of {GatewayOptions.Section}:{nameof(GatewayOptions.ImportRoots)}."
+                $"File '{path}' was not found in the directories listed in {GatewayOptions.Section}:{nameof(GatewayOptions.ImportRoots)}."
             );
         return new ImportFile(Path.GetFileName(path), null, real);
     }

@@ -7,5 +7,5 @@ internal sealed class ImportSlots(IOptions<GatewayOptions> options)
     : QueuedSlots(
         options.Value.MaxConcurrentImports,
         options.Value.MaxQueuedImports,
-        $"{options.Value.MaxConcurrentImports} imports are running and {options.Value.MaxQueuedImports} are waiting, the limits of {GatewayOptions.Section}:{nameof(GatewayOptions.MaxConcurrentImports)} and {GatewayOptions.Section}:{nameof(GatewayOptions.MaxQueuedImports)}. Retry later."
+        $"The import limit has been reached: {options.Value.MaxConcurrentImports} are running ({GatewayOptions.Section}:{nameof(GatewayOptions.MaxConcurrentImports)}) and {options.Value.MaxQueuedImports} are queued ({GatewayOptions.Section}:{nameof(GatewayOptions.MaxQueuedImports)}). Retry later."
     );

@@ -50,7 +50,7 @@ internal sealed class ImportStep(
             var there =
                 await Patience.CallAsync(() => dataset.GetVersionAsync(null, stop), time, stop)
                 ?? throw new InvalidInputException(
-                    $"there is no file to begin with: {string.Join(", ", ask.Files)}"
+                    $"no files were found for the first import: {string.Join(", ", ask.Files)}"
                 );
             return new StepResult(Result(there, files: 0), WasThere: true)
             {
@@ -110,7 +110,7 @@ internal sealed class ImportStep(
         if (found.Exists(file => file.FirstLine > 0 || file.IsRewritten))
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
-                "Imports of files that changed",
+                "Imports of modified files",
                 stop
             );
 
@@ -173,9 +173,9 @@ internal sealed class ImportStep(
         )
         {
             if (file.FirstLine > 0)
-                yield return $"{file.Name} grew and was read from line {file.FirstLine}";
+                yield return $"{file.Name} has grown since its last import and was read from line {file.FirstLine}";
             else if (file.IsRewritten)
-                yield return $"{file.Name} was imported before with other content, and was read whole";
+                yield return $"{file.Name} has changed since its last import and was read again in full";
         }
     }
 

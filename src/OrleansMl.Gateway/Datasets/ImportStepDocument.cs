@@ -25,7 +25,7 @@ internal sealed record ImportStepDocument
     public bool Append { get; init; } = true;
 
     [Key("Column kinds that override the inferred ones.", Unset = "inferred")]
-    [Count(1, 2_000, Keys = "columns' names")]
+    [Count(1, 2_000, Keys = "column names")]
     public IReadOnlyDictionary<string, ColumnKind> Columns { get; init; } =
         new Dictionary<string, ColumnKind>();
 
@@ -33,14 +33,14 @@ internal sealed record ImportStepDocument
         "The time column: validation and test rows are later than the training rows.",
         Unset = "the dataset's setting"
     )]
-    [Text("a column's name", 200)]
+    [Text("a column name", 200)]
     public string? Time { get; init; }
 
     [Key(
         "The group column: all rows of an entity stay in one split.",
         Unset = "the dataset's setting"
     )]
-    [Text("a column's name", 200)]
+    [Text("a column name", 200)]
     public string? Group { get; init; }
 
     /// <summary>Returns the split policy to import with; null leaves it to the importer.</summary>

@@ -66,7 +66,7 @@ internal static class MultipartParts
         return last.Length is > 0 and <= 255
             ? last.ToString()
             : throw RequestException.Invalid(
-                $"A filename has 1 to 255 characters, got {last.Length}."
+                $"Expected a filename of 1 to 255 characters, got {last.Length}."
             );
     }
 
@@ -84,7 +84,7 @@ internal static class MultipartParts
         return boundary is { Length: > 0 and <= MaxBoundary }
             ? boundary
             : throw RequestException.Invalid(
-                $"The content type's boundary: expected 1 to {MaxBoundary} characters, got {boundary?.Length ?? 0}."
+                $"Expected a multipart boundary of 1 to {MaxBoundary} characters in the Content-Type header, got {boundary?.Length ?? 0}."
             );
     }
 

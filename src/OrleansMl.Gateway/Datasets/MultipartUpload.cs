@@ -39,7 +39,7 @@ internal static class MultipartUpload
         await MultipartParts.ReadAsync(context, ReadPartAsync);
         if (files.Count == 0)
             throw RequestException.Invalid(
-                "The upload has no files: send each as a part with a filename."
+                "The upload contains no files. Send each file as a multipart part with a filename."
             );
         options = ImportKeys.With(options ?? new DatasetImportOptions(), request.Query);
         foreach (var (key, value) in fields)
@@ -60,7 +60,7 @@ internal static class MultipartUpload
             {
                 if (files.Count == limits.MaxUploadFiles)
                     throw RequestException.Invalid(
-                        $"The upload has more files than the {limits.MaxUploadFiles} that {GatewayOptions.Section}:{nameof(limits.MaxUploadFiles)} allows."
+                        $"The upload exceeds the limit of {limits.MaxUploadFiles} files ({GatewayOptions.Section}:{nameof(limits.MaxUploadFiles)})."
                     );
                 await using var upload = new UploadStream(
                     section.Body,
@@ -114,7 +114,7 @@ internal static class MultipartUpload
         catch (JsonException e)
         {
             throw RequestException.Invalid(
-                $"The field '{OptionsField}' is wrong at {e.Path ?? "its beginning"}: {e.Message}"
+                $"The field '{OptionsField}' is invalid at {e.Path ?? "its start"}: {e.Message}"
             );
         }
     }

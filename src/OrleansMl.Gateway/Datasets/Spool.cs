@@ -53,7 +53,7 @@ internal sealed partial class Spool : IDisposable
         var free = new DriveInfo(_folder).AvailableFreeSpace;
         if (free - bytes < _options.MinFreeBytes)
             throw RequestException.StorageFull(
-                $"The disk for uploads, with '{_root}', has {free} bytes free; {bytes} more would leave less than the {_options.MinFreeBytes} that {GatewayOptions.Section}:{nameof(GatewayOptions.MinFreeBytes)} keeps. Free space or set {GatewayOptions.Section}:{nameof(GatewayOptions.SpoolDirectory)} to a larger disk."
+                $"Not enough disk space for uploads in '{_root}': {free} bytes are free, and writing {bytes} more would leave less than the minimum of {_options.MinFreeBytes} ({GatewayOptions.Section}:{nameof(GatewayOptions.MinFreeBytes)}). Free up space or set {GatewayOptions.Section}:{nameof(GatewayOptions.SpoolDirectory)} to a larger disk."
             );
     }
 

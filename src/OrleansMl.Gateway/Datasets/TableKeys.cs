@@ -59,5 +59,5 @@ internal static class TableKeys
     private static int Number(string key, string value) =>
         int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw RequestException.Invalid($"{key}: expected a whole number, got '{value}'.");
+            : throw RequestException.Invalid($"{key}: expected an integer, got '{value}'.");
 }

@@ -122,7 +122,7 @@ internal static class OperationDescription
             "default",
             new OpenApiResponse
             {
-                Description = "An error, see its code",
+                Description = "An error; the code field identifies its type",
                 Content = new Dictionary<string, OpenApiMediaType>
                 {
                     [Json] = new()

@@ -104,7 +104,7 @@ internal sealed class EventReading(
     {
         if (group.Kind != GroupKind.Consumer)
             throw new ConflictException(
-                $"Group '{group.Group}' of topic '{group.Topic}' is consumed by the cluster itself ({group.Kind}): make a group of your own."
+                $"Group '{group.Group}' of topic '{group.Topic}' is consumed by the cluster itself ({group.Kind}). Create a separate consumer group."
             );
     }
 

@@ -111,7 +111,7 @@ internal static class TopicEndpoints
         var request = await RequestBodies.ReadJsonAsync<PublishRequest>(context);
         if (request.Events is not { Count: > 0 and <= EventChecks.MaxBatch })
             throw RequestException.Invalid(
-                $"events: expected 1 to {EventChecks.MaxBatch} at once, got {request.Events?.Count ?? 0}."
+                $"events: expected 1 to {EventChecks.MaxBatch} events per request, got {request.Events?.Count ?? 0}."
             );
         var receipts = await log.PublishAsync(
             topic,

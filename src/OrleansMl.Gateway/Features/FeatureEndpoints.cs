@@ -99,7 +99,7 @@ internal static class FeatureEndpoints
         var version = QueryReading.OptionalInteger(context.Request, "version", 1, int.MaxValue);
         return await Grain(view, context).GetAsync(version, context.RequestAborted)
             ?? throw new NotFoundException(
-                $"There is no feature view '{view}{(version is null ? "" : $"@{version}")}'."
+                $"Feature view '{view}{(version is null ? "" : $"@{version}")}' was not found."
             );
     }
 
@@ -149,7 +149,7 @@ internal static class FeatureEndpoints
             JsonValueKind.String => value.GetString(),
             JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => value.GetRawText(),
             _ => throw RequestException.Invalid(
-                $"A key is {value.ValueKind.ToString().ToLowerInvariant()}: expected a text, a number, true or false."
+                $"Expected each key to be a string, a number or a boolean, got {value.ValueKind.ToString().ToLowerInvariant()}."
             ),
         };
 

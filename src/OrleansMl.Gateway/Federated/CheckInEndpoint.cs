@@ -61,7 +61,7 @@ internal sealed class CheckInEndpoint(
     {
         Require(
             rates.TakeOfAll(),
-            "This silo takes no more check-ins of devices a second; try again later."
+            "This silo has reached its rate limit for device check-ins. Try again later."
         );
         var device = DeviceCaller.Of(context);
         var ask = new DeviceRequest(
@@ -82,7 +82,7 @@ internal sealed class CheckInEndpoint(
         else
             Require(
                 rates.TakeOfDevice(device.Number, context.Connection.RemoteIpAddress),
-                $"Device {device.Number} checks in more often than it was asked to; it is told when to come back."
+                $"Device {device.Number} is checking in too often. Wait for the retry interval before checking in again."
             );
         metrics.CheckedIn(answer.IsAccepted);
         return answer;
@@ -92,7 +92,7 @@ internal sealed class CheckInEndpoint(
     {
         if (request.Protocol != Protocol)
             throw DeviceRefusal.PlanOutdated(
-                $"protocol: this server speaks version {Protocol}, got {request.Protocol}."
+                $"protocol: this server supports version {Protocol}, got {request.Protocol}."
             );
         if (request.WaitSeconds is < 0 or > MaxWaitSeconds)
             throw RequestException.Invalid(

@@ -44,7 +44,7 @@ internal sealed class DeviceAccess(
         var wait = rates.TakeOfNetwork(context.Connection.RemoteIpAddress);
         if (wait > TimeSpan.Zero)
             throw DeviceRefusal.TooMany(
-                $"Too many requests of devices come from this network; try again in {wait.TotalSeconds:0.###} s.",
+                $"Too many device requests from this network. Try again in {wait.TotalSeconds:0.###} s.",
                 wait
             );
         // Only before a silo's first reading, which is before it takes requests.
@@ -66,7 +66,7 @@ internal sealed class DeviceAccess(
                         "expired"
                     )
                     : DeviceRefusal.Unauthorized(
-                        "A device's token is needed, as 'Authorization: Bearer omld_…', and this cluster must know it: register, with the same secret if the device was registered before.",
+                        "A valid device token is required, sent as 'Authorization: Bearer omld_…'. Register the device to get one, using the same secret if it was registered before.",
                         "unknown"
                     );
             caller = new DeviceCaller(claims);

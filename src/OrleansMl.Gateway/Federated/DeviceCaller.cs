@@ -13,7 +13,7 @@ internal sealed class DeviceCaller(DeviceClaims claims)
         (
             context.Features.Get<DeviceCaller>()
             ?? throw new InvalidOperationException(
-                "A device's route runs without its filter, DeviceAccess."
+                "A device route was invoked without the DeviceAccess filter."
             )
         ).Claims;
 }

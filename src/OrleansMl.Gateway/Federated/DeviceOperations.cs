@@ -28,7 +28,7 @@ internal sealed class DeviceOperations(
     {
         var device =
             await registry.FindAsync(number, context.RequestAborted)
-            ?? throw new NotFoundException($"There is no device {number}.");
+            ?? throw new NotFoundException($"Device {number} was not found.");
         var sets = await registry.ListLabelSetsAsync(context.RequestAborted);
         return new DeviceDescription(
             device,

@@ -74,11 +74,11 @@ internal sealed class DeviceRegistrar(
             {
                 TokenVerdict.Good => claims,
                 TokenVerdict.Expired => throw DeviceRefusal.Unauthorized(
-                    $"The enrolment token expired at {claims!.Expires:O}: an operator issues another.",
+                    $"The enrolment token expired at {claims!.Expires:O}. Request a new one from an operator.",
                     "enrolment_expired"
                 ),
                 _ => throw DeviceRefusal.Unauthorized(
-                    "The enrolment token is not known here: an operator issues one.",
+                    "The enrolment token is not recognized by this cluster. Request a new one from an operator.",
                     "enrolment"
                 ),
             };
@@ -95,7 +95,7 @@ internal sealed class DeviceRegistrar(
                 return null;
         }
         throw DeviceRefusal.Unauthorized(
-            "A device that is not known yet shows an enrolment token, as 'Authorization: Bearer omle_…'; an operator issues them.",
+            "A new device must send an enrolment token as 'Authorization: Bearer omle_…'. Request one from an operator.",
             "enrolment"
         );
     }

@@ -39,11 +39,11 @@ internal sealed class DeviceTasks(
         var verdict = tokens.VerifyTask(name, out var task);
         if (verdict == TokenVerdict.Unknown)
             throw DeviceRefusal.NotSelected(
-                "This cluster gave no such task, or has replaced its key since: check in."
+                "This task was not issued by this cluster, or the cluster's key has since been rotated. Check in for a new task."
             );
         if (task.Device != device)
             throw DeviceRefusal.NotSelected(
-                $"The task is another device's than {device}: check in for one."
+                $"The task was not assigned to device {device}. Check in for a new task."
             );
         return verdict == TokenVerdict.Good ? task : throw Closed(task);
     }
@@ -70,7 +70,7 @@ internal sealed class DeviceTasks(
             ?? throw new DeviceRefusal(
                 StatusCodes.Status503ServiceUnavailable,
                 Operations.ErrorCodes.Unavailable,
-                $"This silo has not heard of round {task.Round} of '{task.Job}' yet: try again, or another silo.",
+                $"Round {task.Round} of '{task.Job}' is not yet known to this silo. Try again, or use another silo.",
                 retryAfter: Soon
             );
     }
@@ -84,7 +84,7 @@ internal sealed class DeviceTasks(
                 throw Closed(task);
             case TaskStanding.Outdated:
                 throw DeviceRefusal.PlanOutdated(
-                    $"'{task.Job}' takes no updates made from round {task.Round} any more: check in for newer weights.",
+                    $"Job '{task.Job}' no longer accepts updates based on round {task.Round}. Check in for newer weights.",
                     selector.WaitAfter(task)
                 );
         }
@@ -92,7 +92,7 @@ internal sealed class DeviceTasks(
 
     private DeviceRefusal Closed(in TaskClaims task) =>
         DeviceRefusal.RoundClosed(
-            $"Round {task.Round} of '{task.Job}' is over: drop the work and check in.",
+            $"Round {task.Round} of '{task.Job}' has ended. Discard the task and check in again.",
             selector.WaitAfter(task)
         );
 }

@@ -68,7 +68,7 @@ internal sealed partial class FederatedEvents(
                         .GetGrain<IFederatedJobGrain>(seen.Spec.Name)
                         .WaitAsync(seen.Revision, cancellationToken)
                     ?? throw new NotFoundException(
-                        $"There is no federated job '{seen.Spec.Name}' any more."
+                        $"Federated job '{seen.Spec.Name}' no longer exists."
                     );
                 if (next.Revision != seen.Revision)
                     return next;

@@ -51,7 +51,7 @@ internal static class FederatedJobEndpoints
             .InArea("Federated jobs")
             .Needs(Permission.Read, ModelScope.Checked)
             .WithSummary(
-                "Show what a federated job's definition specifies, without changing anything"
+                "Preview a federated job's definition without changing anything"
             )
             .WithName("checkFederatedJob")
             .Accepts<string>("application/json", DocumentText.Types);
@@ -122,7 +122,7 @@ internal static class FederatedJobEndpoints
         QueryReading.Name(job, "federated job");
         var found =
             await context.Grain<IFederatedJobGrain>(job).GetAsync(context.RequestAborted)
-            ?? throw new NotFoundException($"There is no federated job '{job}'.");
+            ?? throw new NotFoundException($"Federated job '{job}' was not found.");
         Caller.RequireModel(context, found.Spec.Model.RegisterAs);
         return found;
     }
@@ -160,7 +160,7 @@ internal static class FederatedJobEndpoints
         );
         if (spec.Name != job)
             throw RequestException.Invalid(
-                $"name: the address names the job '{job}', the definition '{spec.Name}'."
+                $"name: the URL specifies the job '{job}', but the definition specifies '{spec.Name}'."
             );
         return await context
             .Grain<IFederatedJobGrain>(job)
@@ -208,7 +208,7 @@ internal static class FederatedJobEndpoints
         )
             ? revision
             : throw RequestException.Invalid(
-                $"If-Match: expected a job's revision as \"12\", got '{shown}'."
+                $"If-Match: expected a job revision such as \"12\", got '{shown}'."
             );
     }
 

@@ -65,7 +65,7 @@ internal sealed class StepEndpoint(
     private ISecureSteps Steps =>
         steps.LastOrDefault()
         ?? throw new UnavailableException(
-            "This silo takes no part in secure aggregation; try another."
+            "This silo does not participate in secure aggregation. Try another silo."
         );
 
     private TaskClaims Require(
@@ -83,7 +83,7 @@ internal sealed class StepEndpoint(
         return tasks.RequireRound(claims).Plan.Secure is not null
             ? claims
             : throw RequestException.Invalid(
-                $"Round {claims.Round} of '{claims.Job}' is not aggregated securely: send the update alone."
+                $"Round {claims.Round} of '{claims.Job}' does not use secure aggregation. Send only the update."
             );
     }
 }

@@ -32,7 +32,7 @@ internal sealed class UpdateEndpoint(DeviceTasks tasks, UpdateReceiver receiver)
             throw new RequestException(
                 StatusCodes.Status411LengthRequired,
                 ErrorCodes.InvalidRequest,
-                "An update is sent with its Content-Length."
+                "An update upload requires a Content-Length header."
             );
         var range = ReadRange(request, length);
         RequestBodies.LiftServerLimit(context);
@@ -52,7 +52,7 @@ internal sealed class UpdateEndpoint(DeviceTasks tasks, UpdateReceiver receiver)
             ? new DeviceRefusal(
                 StatusCodes.Status416RangeNotSatisfiable,
                 ErrorCodes.RangeNotSatisfiable,
-                $"{progress.Received} bytes of the update are here, and '{range}' goes on elsewhere: send the rest from there."
+                $"The range '{range}' does not continue the upload: {progress.Received} bytes of the update have been received. Resume from that offset."
             ).Answer(context)
             : JsonAnswer.Of(new PartReceived(progress.Received), StatusCodes.Status202Accepted);
     }

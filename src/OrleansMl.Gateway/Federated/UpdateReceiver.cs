@@ -89,7 +89,7 @@ internal sealed class UpdateReceiver(
                 );
                 if (count == 0)
                     throw RequestException.Invalid(
-                        $"The body ends after {read} of {length} bytes."
+                        $"The request body is incomplete: received {read} of {length} bytes."
                     );
                 hash.AppendData(buffer, read, count);
                 read += count;
@@ -191,7 +191,7 @@ internal sealed class UpdateReceiver(
             throw Refuse(
                 task,
                 UpdateRefusals.Checksum,
-                $"The body's SHA-256 is {body.Content}, announced was {announced}: send it again.",
+                $"Checksum mismatch: the body's SHA-256 is {body.Content}, expected {announced}. Send the update again.",
                 body.Bytes
             );
         var round = selector.Find(task.Job, task.Round);
@@ -225,7 +225,7 @@ internal sealed class UpdateReceiver(
             throw new DeviceRefusal(
                 StatusCodes.Status413PayloadTooLarge,
                 ErrorCodes.BodyTooLarge,
-                $"An update of round {task.Round} of '{task.Job}' has at most {limit} bytes, got {total}."
+                $"Expected an update of at most {limit} bytes for round {task.Round} of '{task.Job}', got {total}."
             );
     }
 }

@@ -46,7 +46,7 @@ internal sealed class UpdateSpool : IDisposable
             old.Dispose();
         if (_updates.Count >= _most)
             throw new OverloadedException(
-                $"{_most} updates of devices are here in part, as many as {DeviceOptions.Section}:{nameof(DeviceOptions.MaxPartialUpdates)} allows; try again later, or another silo."
+                $"This silo has reached its limit of {_most} partially uploaded updates ({DeviceOptions.Section}:{nameof(DeviceOptions.MaxPartialUpdates)}). Try again later, or use another silo."
             );
         _spool.RequireSpace(total);
         var update = new PartialUpdate(task, content, total, _spool.CreateFolder());
@@ -57,7 +57,7 @@ internal sealed class UpdateSpool : IDisposable
         if (Find(task, content) is { } same && same.Total == total)
             return same;
         throw new ConflictException(
-            $"Device {task.Device} begins two updates at once; ask by HEAD how far they are."
+            $"Device {task.Device} started two update uploads at the same time. Send a HEAD request to check their progress."
         );
     }
 

@@ -34,7 +34,7 @@ internal sealed class UpdateTurn(PartialUpdate update, HttpContext context) : ID
             {
                 if (update.Received + read > update.Total)
                     throw RequestException.Invalid(
-                        $"More bytes came than the {update.Total} that were announced."
+                        $"Received more than the declared size of {update.Total} bytes."
                     );
                 // At its place: a write that failed in the middle is written over.
                 await RandomAccess.WriteAsync(

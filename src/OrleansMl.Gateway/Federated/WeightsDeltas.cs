@@ -136,7 +136,7 @@ internal sealed partial class WeightsDeltas(
 
     [LoggerMessage(
         LogLevel.Debug,
-        "The weights {To} differ from {From} by {Bytes} bytes of {Whole}."
+        "The delta from weights {From} to {To} is {Bytes} bytes; the full weights are {Whole} bytes."
     )]
     private partial void LogMade(ArtifactId from, ArtifactId to, long bytes, long whole);
 

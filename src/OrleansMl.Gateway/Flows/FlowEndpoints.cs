@@ -128,7 +128,7 @@ internal static class FlowEndpoints
 
     private static async Task<FlowSnapshot> GetAsync(string flow, HttpContext context) =>
         await Grain(flow, context).GetAsync(context.RequestAborted)
-        ?? throw new NotFoundException($"There is no flow '{flow}'.");
+        ?? throw new NotFoundException($"Flow '{flow}' was not found.");
 
     private static Task<FlowSnapshot> PauseAsync(string flow, bool paused, HttpContext context) =>
         Grain(flow, context).PauseAsync(paused, context.RequestAborted);

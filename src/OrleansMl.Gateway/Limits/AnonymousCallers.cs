@@ -30,7 +30,7 @@ internal sealed class AnonymousCallers(AddressLimits addresses, LimitMetrics met
         metrics.Refused("address");
         return RequestException.Limited(
             ErrorCodes.RateLimited,
-            $"Too many requests without a good key come from this address. Try again in {wait.TotalSeconds:0.###} s.",
+            $"Too many requests without a valid API key from this address. Try again in {wait.TotalSeconds:0.###} s.",
             wait
         );
     }

@@ -86,7 +86,7 @@ internal static class LimitEndpoints
         var ring = await KeyEndpoints.Ring(context).GetAsync(context.RequestAborted);
         var key =
             ring.Keys.FirstOrDefault(known => known.Key.Id == id)?.Key
-            ?? throw new NotFoundException($"There is no key with the id '{id}'.");
+            ?? throw new NotFoundException($"API key with ID '{id}' was not found.");
         return await UsageAsync(
             id,
             $"key/{id}",
@@ -106,7 +106,7 @@ internal static class LimitEndpoints
                 context
             )
             : throw new NotFoundException(
-                $"'{Caller.Name(context)}' has no limits, so that nothing is counted."
+                $"'{Caller.Name(context)}' has no limits, so its usage is not tracked."
             );
 
     private static async Task<UsageAnswer> OfModelAsync(string model, HttpContext context)

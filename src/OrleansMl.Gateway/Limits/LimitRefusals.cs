@@ -20,36 +20,36 @@ internal static class LimitRefusals
         return verdict.Cause switch
         {
             LimitCause.TooManyRows => new InvalidInputException(
-                $"The request has more rows than the {subject.RowBurst:0.#} that {who} may send at once: split it."
+                $"The request exceeds the limit of {subject.RowBurst:0.#} rows per request for {who}. Split it into smaller requests."
             ),
             LimitCause.TooManyBytes => new RequestException(
                 RequestTooLarge,
                 ErrorCodes.BodyTooLarge,
-                $"The body has more bytes than the {subject.ByteBurst:0.#} that {who} may send at once: split the request."
+                $"The request body exceeds the limit of {subject.ByteBurst:0.#} bytes per request for {who}. Split it into smaller requests."
             ),
             LimitCause.Exhausted => RequestException.Limited(
                 ErrorCodes.QuotaExceeded,
-                $"The quota {verdict.Quota} of {who} is used up ({QuotaOf(limits, verdict.Quota)}); it begins anew in {Seconds(verdict.RetryAfter):0} s.",
+                $"The quota {verdict.Quota} for {who} is exhausted ({QuotaOf(limits, verdict.Quota)}). It resets in {Seconds(verdict.RetryAfter):0} s.",
                 verdict.RetryAfter
             ),
             LimitCause.Rows => RequestException.Limited(
                 ErrorCodes.RateLimited,
-                $"The limit of {limits.RowsPerSecond} rows a second of {who} is reached. {wait}",
+                $"The limit of {limits.RowsPerSecond} rows per second for {who} has been reached. {wait}",
                 verdict.RetryAfter
             ),
             LimitCause.Bytes => RequestException.Limited(
                 ErrorCodes.RateLimited,
-                $"The limit of {limits.BytesPerSecond} bytes a second of {who} is reached. {wait}",
+                $"The limit of {limits.BytesPerSecond} bytes per second for {who} has been reached. {wait}",
                 verdict.RetryAfter
             ),
             LimitCause.Concurrent => RequestException.Limited(
                 ErrorCodes.RateLimited,
-                $"The limit of {limits.ConcurrentRequests} requests at a time of {who} is reached: await answers before sending more.",
+                $"The limit of {limits.ConcurrentRequests} concurrent requests for {who} has been reached. Wait for responses before sending more.",
                 verdict.RetryAfter
             ),
             _ => RequestException.Limited(
                 ErrorCodes.RateLimited,
-                $"The limit of {limits.RequestsPerSecond} requests a second of {who} is reached. {wait}",
+                $"The limit of {limits.RequestsPerSecond} requests per second for {who} has been reached. {wait}",
                 verdict.RetryAfter
             ),
         };

@@ -29,7 +29,7 @@ internal static class LineageEndpoints
             )
             .TakesQuery(
                 "from",
-                "Whether to show what was derived from the resource; default false.",
+                "Whether to show downstream instead of upstream lineage; default false.",
                 Microsoft.OpenApi.JsonSchemaType.Boolean
             );
     }
@@ -48,7 +48,7 @@ internal static class LineageEndpoints
             "feature" => Things.OfView(await FindViewAsync(name, context)),
             "work" or "file" => $"{kind}/{QueryReading.Name(name, kind)}",
             _ => throw RequestException.Invalid(
-                $"'{kind}' is no kind of thing: expected data, feature, model, work or file."
+                $"'{kind}' is not a valid resource type: expected data, feature, model, work or file."
             ),
         };
         return await derivations.FollowAsync(
@@ -67,7 +67,7 @@ internal static class LineageEndpoints
         var newest = await context
             .Grain<IDatasetGrain>(name)
             .GetVersionAsync(version: null, context.RequestAborted);
-        return newest?.Id ?? throw new NotFoundException($"There is no dataset '{name}'.");
+        return newest?.Id ?? throw new NotFoundException($"Dataset '{name}' was not found.");
     }
 
     private static async Task<string> FindViewAsync(string name, HttpContext context)
@@ -78,7 +78,7 @@ internal static class LineageEndpoints
             .Grain<IFeatureViewGrain>(QueryReading.Name(name, "feature view"))
             .GetAsync(version: null, context.RequestAborted);
         return newest is null
-            ? throw new NotFoundException($"There is no feature view '{name}'.")
+            ? throw new NotFoundException($"Feature view '{name}' was not found.")
             : $"{newest.Name}@{newest.Version}";
     }
 
@@ -91,6 +91,6 @@ internal static class LineageEndpoints
             .ResolveAsync(at < 0 ? "latest" : text[(at + 1)..], context.RequestAborted);
         return version is { } number
             ? new ModelVersionId(name, number)
-            : throw new NotFoundException($"There is no model version '{text}'.");
+            : throw new NotFoundException($"Model version '{text}' was not found.");
     }
 }

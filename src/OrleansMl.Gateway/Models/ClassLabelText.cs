@@ -61,7 +61,7 @@ internal static class ClassLabelText
         catch (JsonException error)
         {
             throw RequestException.Invalid(
-                $"labels: expected one a line, or a JSON list of texts: {error.Message}"
+                $"labels: expected one label per line, or a JSON list of strings: {error.Message}"
             );
         }
     }

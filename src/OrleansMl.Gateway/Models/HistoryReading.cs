@@ -25,7 +25,7 @@ internal static class HistoryReading
         var grain = grains.GetGrain<IModelGrain>(model);
         var snapshot =
             await grain.GetAsync(cancellationToken)
-            ?? throw new NotFoundException($"There is no model '{model}'.");
+            ?? throw new NotFoundException($"Model '{model}' was not found.");
         var versions = await Task.WhenAll(
             Enumerable
                 .Range(0, Math.Min(limit, snapshot.LatestVersion))

@@ -53,7 +53,7 @@ internal static class ImportedSignature
             )
         )
             throw new InvalidInputException(
-                $"label: {labels} labels were given, and no output of the model has {labels} columns: {string.Join(", ", signature.Outputs.Select(output => $"'{output.Name}' [{string.Join(", ", output.Shape)}]"))}."
+                $"label: {labels} labels were given, but no output of the model has {labels} columns: {string.Join(", ", signature.Outputs.Select(output => $"'{output.Name}' [{string.Join(", ", output.Shape)}]"))}."
             );
     }
 
@@ -63,7 +63,7 @@ internal static class ImportedSignature
         {
             if (!CanMiss(found))
                 throw new InvalidInputException(
-                    $"missing: the input '{name}' is {found.Datatype}; expected one of FP16, BF16, FP32 or FP64, where NaN stands for a missing value, or BYTES, where an empty text does."
+                    $"missing: the input '{name}' is {found.Datatype}; expected FP16, BF16, FP32 or FP64 (where NaN marks a missing value), or BYTES (where an empty string does)."
                 );
         }
         else if (name != All)

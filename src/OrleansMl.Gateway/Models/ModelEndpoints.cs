@@ -171,7 +171,7 @@ internal static class ModelEndpoints
         QueryReading.Name(model, "model");
         if (request.Version < 1)
             throw RequestException.Invalid(
-                $"version: expected a number from 1, got {request.Version}."
+                $"version: expected a positive integer, got {request.Version}."
             );
         // Calls by the alias never meet a version that is not loaded.
         if (!request.Force)
@@ -337,7 +337,7 @@ internal static class ModelEndpoints
         return await ArtifactDownload.SendAsync(
             version.Weights
                 ?? throw new NotFoundException(
-                    $"model version {version.Id} has no weights: it was imported as an ONNX file."
+                    $"Model version {version.Id} has no weights file because it was imported as an ONNX file."
                 ),
             $"{model}-{version.Id.Version}.safetensors",
             artifacts,
@@ -360,7 +360,7 @@ internal static class ModelEndpoints
     {
         QueryReading.Name(model, "model");
         return await context.Grain<IModelGrain>(model).GetAsync(context.RequestAborted)
-            ?? throw new NotFoundException($"There is no model '{model}'.");
+            ?? throw new NotFoundException($"Model '{model}' was not found.");
     }
 
     private static async Task<ModelVersionSnapshot> FindVersionAsync(
@@ -374,7 +374,7 @@ internal static class ModelEndpoints
         return await context
                 .Grain<IModelGrain>(model)
                 .GetVersionAsync(version, context.RequestAborted)
-            ?? throw new NotFoundException($"There is no model version {model}@{version}.");
+            ?? throw new NotFoundException($"Model version {model}@{version} was not found.");
     }
 
     // A number would be taken for a version, "latest" for the newest.
@@ -384,7 +384,7 @@ internal static class ModelEndpoints
         return alias != "latest" && !alias.All(char.IsAsciiDigit)
             ? alias
             : throw RequestException.Invalid(
-                $"'{alias}' can't be an alias: it would be read as a version."
+                $"'{alias}' cannot be used as an alias because it would be interpreted as a version."
             );
     }
 }

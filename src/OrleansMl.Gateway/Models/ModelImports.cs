@@ -50,7 +50,7 @@ internal sealed class ModelImports(
         )
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since010,
-                "Models without inputs, or with inputs that may be left out or have any shape,",
+                "Models with no inputs, optional inputs or inputs of any rank",
                 cancellationToken
             );
         ArtifactInfo stored;
@@ -75,11 +75,11 @@ internal sealed class ModelImports(
         var notes = new List<string>();
         if (sample is null && read.Refusal is { } refusal)
             notes.Add(
-                $"The model could not be tried, as it takes no made-up values: {refusal.TrimEnd('.')}. A sample, a request that it can answer, shows at the next import whether it runs."
+                $"The model could not be test-run because it rejected synthetic inputs: {refusal.TrimEnd('.')}. To verify that it runs, provide a sample request with the next import."
             );
         if (!signature.ClassLabels.SequenceEqual(options.Labels))
             notes.Add(
-                "Some class labels stand for several classes; these have the class's number behind them."
+                "Some class labels are used for more than one class; the class index was appended to those labels."
             );
         return (
             read.Path,

@@ -51,7 +51,7 @@ internal static class ModelUploads
         return files.Count > 0
             ? new ModelUpload(ModelFirst(files), labels, sample)
             : throw RequestException.Invalid(
-                "The upload has no model: send the ONNX file as a part with a filename."
+                "The upload contains no model. Send the ONNX file as a multipart part with a filename."
             );
 
         async Task ReadPartAsync(
@@ -77,14 +77,14 @@ internal static class ModelUploads
             {
                 if (files.Count == limits.MaxUploadFiles)
                     throw RequestException.Invalid(
-                        $"The upload has more files than the {limits.MaxUploadFiles} that {GatewayOptions.Section}:{nameof(limits.MaxUploadFiles)} allows."
+                        $"The upload exceeds the limit of {limits.MaxUploadFiles} files ({GatewayOptions.Section}:{nameof(limits.MaxUploadFiles)})."
                     );
                 await AddAsync(MultipartParts.FileName(disposition), section.Body);
             }
             else
             {
                 throw RequestException.Invalid(
-                    $"The part '{part}' has no filename: expected the model's files, and the parts '{LabelsPart}' and '{SamplePart}' if wanted."
+                    $"The part '{part}' has no filename: expected the model's files and, optionally, the parts '{LabelsPart}' and '{SamplePart}'."
                 );
             }
         }

@@ -106,7 +106,7 @@ internal static class ReviewEndpoints
     ) =>
         await Grain(model, context).GetAsync(context.RequestAborted) is { } there
             ? ModelRoutes.Resolve(there, reference).Version
-            : throw new NotFoundException($"There is no model '{model}'.");
+            : throw new NotFoundException($"Model '{model}' was not found.");
 
     private static IModelGrain Grain(string model, HttpContext context) =>
         context.Grain<IModelGrain>(QueryReading.Name(model, "model"));

@@ -54,7 +54,7 @@ internal sealed class ClusterStatusReader(
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
             throw new UnavailableException(
-                $"The database or the training pool gave no answer within {Patience.TotalSeconds:0} s. GET /health says what is wrong with this silo.",
+                $"The database or the training pool did not respond within {Patience.TotalSeconds:0} s. See GET /health for this silo's problems.",
                 error
             );
         }
@@ -117,7 +117,7 @@ internal sealed class ClusterStatusReader(
             .Metadata.GetValueOrDefault(SiloMetadataKeys.Version);
         if (silos.FirstOrDefault(silo => !IsGone(silo) && silo.Version != release) is { } other)
             throw new ConflictException(
-                $"Silo {other.Name} runs release {other.Version ?? "0.1.0"}, {here.Name} {release}: an upgrade is finished when all silos run the same. Upgrade {other.Name}, or stop it, then declare it again."
+                $"The upgrade cannot be finished until all silos run the same release: silo {other.Name} runs {other.Version ?? "0.1.0"} and {here.Name} runs {release}. Upgrade or stop {other.Name}, then try again."
             );
         await upgrade.FinishAsync(cancellationToken);
     }

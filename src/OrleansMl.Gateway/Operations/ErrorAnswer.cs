@@ -30,7 +30,7 @@ internal sealed record ErrorAnswer(
     private const string BrokenText = "System.Text.Json.Rethrowable";
 
     private const string BrokenTextError =
-        "The JSON body has a text that is no valid Unicode: half a surrogate pair, or bytes that are no UTF-8.";
+        "The JSON body contains a string that is not valid Unicode (an unpaired surrogate or invalid UTF-8 bytes).";
 
     private const int FailoverSeconds = 5;
     private const int BusySeconds = 1;
@@ -113,16 +113,16 @@ internal sealed record ErrorAnswer(
             IOException { InnerException: OverflowException } => Make(
                 400,
                 ErrorCodes.InvalidRequest,
-                $"The body can't be read: {exception.Message}"
+                $"The request body could not be read: {exception.Message}"
             ),
             JsonException { InnerException: InvalidOperationException { Source: BrokenText } } e =>
-                Make(400, ErrorCodes.InvalidRequest, $"{BrokenTextError} It stands at {e.Path}."),
+                Make(400, ErrorCodes.InvalidRequest, $"{BrokenTextError} The string is at {e.Path}."),
             JsonException e => Make(
                 400,
                 ErrorCodes.InvalidRequest,
                 e.Path is { } path
-                    ? $"The JSON body is wrong at {path} (line {e.LineNumber + 1}): {e.Message}"
-                    : $"The JSON body is wrong: {e.Message}"
+                    ? $"The JSON body is invalid at {path} (line {e.LineNumber + 1}): {e.Message}"
+                    : $"The JSON body is invalid: {e.Message}"
             ),
             InvalidOperationException { Source: BrokenText } => Make(
                 400,
@@ -132,24 +132,24 @@ internal sealed record ErrorAnswer(
             TimeoutException => Make(
                 503,
                 ErrorCodes.Timeout,
-                "The cluster did not answer in time; repeat the same command with the same id.",
+                "The cluster did not respond in time. Retry the same command with the same ID.",
                 unavailableSeconds
             ),
             _ when DiskSpace.FindFull(exception) is { } full => Of(
                 RequestException.StorageFull(
-                    $"A disk of the cluster is full: {full} Repeat the request when there is room."
+                    $"A disk in the cluster is full: {full} Retry the request after freeing up space."
                 )
             ),
             _ when IsClusterAway(exception) => Make(
                 503,
                 ErrorCodes.Unavailable,
-                "A part of the cluster or its database is away; repeat the same command with the same id.",
+                "Part of the cluster or its database is unavailable. Retry the same command with the same ID.",
                 unavailableSeconds
             ),
             _ => Make(
                 500,
                 ErrorCodes.Internal,
-                "The gateway failed at this request; its log has the trace id."
+                "An internal error occurred while the gateway processed the request. Search its log for the trace ID."
             ),
         };
 

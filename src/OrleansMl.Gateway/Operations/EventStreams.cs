@@ -16,7 +16,7 @@ internal sealed class EventStreams(IOptions<GatewayOptions> options, TimeProvide
     {
         if (!_slots.Wait(0, context.RequestAborted))
             throw new OverloadedException(
-                $"{options.Value.MaxEventStreams} event streams are open, as many as {GatewayOptions.Section}:{nameof(GatewayOptions.MaxEventStreams)} allows; come back later."
+                $"The limit of {options.Value.MaxEventStreams} open event streams has been reached ({GatewayOptions.Section}:{nameof(GatewayOptions.MaxEventStreams)}). Try again later."
             );
         return new EventStream(
             context,

@@ -89,8 +89,8 @@ internal sealed class GatewayLoad(IOptions<GatewayOptions> options, LimitMetrics
         metrics.Refused(ofRequests ? "load" : "memory");
         return new UnavailableException(
             ofRequests
-                ? $"This silo answers as many requests as it may ({GatewayOptions.Section}:{nameof(GatewayOptions.MaxConcurrentRequests)}); ask another, or try again later."
-                : $"This silo holds as many bytes of requests as it may ({GatewayOptions.Section}:{nameof(GatewayOptions.MaxBytesInFlight)}); ask another, or try again later."
+                ? $"This silo has reached its limit of concurrent requests ({GatewayOptions.Section}:{nameof(GatewayOptions.MaxConcurrentRequests)}). Use another silo, or try again later."
+                : $"This silo has reached its memory limit for requests in flight ({GatewayOptions.Section}:{nameof(GatewayOptions.MaxBytesInFlight)}). Use another silo, or try again later."
         )
         {
             RetryAfter = _retryAfter,

@@ -14,7 +14,7 @@ internal static class ProxyPath
 
     /// <summary>What is expected, for errors.</summary>
     public const string Expected =
-        "a path such as /team/ml: a slash before each part, made of letters, digits, '-', '.', '_' and '~', at most 200 characters";
+        "a path such as /team/ml of at most 200 characters, in which each segment starts with a slash and contains only letters, digits, '-', '.', '_' and '~'";
 
     /// <summary>Whether it is one. Anything else could lead links to another site.</summary>
     public static bool IsValid(string path) =>

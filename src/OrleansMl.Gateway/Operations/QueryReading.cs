@@ -51,7 +51,7 @@ internal static class QueryReading
             int.TryParse(values.ToString(), out var value) && value >= minimum && value <= maximum
             ? value
             : throw RequestException.Invalid(
-                $"{key}: expected a whole number from {minimum} to {maximum}, got '{values}'."
+                $"{key}: expected an integer from {minimum} to {maximum}, got '{values}'."
             );
     }
 

@@ -51,14 +51,14 @@ internal sealed class RequestException(int status, string code, string message) 
         new(
             StatusCodes.Status413PayloadTooLarge,
             ErrorCodes.BodyTooLarge,
-            $"{what} is larger than {limit} bytes, the limit that {GatewayOptions.Section}:{option} sets."
+            $"{what} is larger than {limit} bytes, the limit set by {GatewayOptions.Section}:{option}."
         );
 
     public static RequestException UnsupportedMediaType(string? got, string expected) =>
         new(
             StatusCodes.Status415UnsupportedMediaType,
             ErrorCodes.UnsupportedMediaType,
-            $"The content type '{got}' is not taken here: expected {expected}."
+            $"The content type '{got}' is not supported: expected {expected}."
         );
 
     public static RequestException Unsupported(string message) =>

@@ -122,7 +122,7 @@ internal static class JobEndpoints
         var parsed = InferenceRequestReader.Read(body.Span, new TensorMemory());
         if (parsed.Missing.Count > 0)
             throw RequestException.Invalid(
-                "inputs: a job's request gives every value; null is not taken here."
+                "inputs: null values are not supported in a job's request. Provide every value."
             );
         return Accepted(
             context,
@@ -205,7 +205,7 @@ internal static class JobEndpoints
         var chunks = job.Chunks.Where(chunk => chunk.Artifact is not null).ToList();
         if (job.Spec.Dataset is null || part < 0 || part >= chunks.Count)
             throw new NotFoundException(
-                $"Job '{id}' has no part {part}; it has {(job.Spec.Dataset is null ? 0 : chunks.Count)} now, from 0."
+                $"Job '{id}' has no result part {part}. It currently has {(job.Spec.Dataset is null ? 0 : chunks.Count)} parts, numbered from 0."
             );
         return await ArtifactDownload.SendAsync(
             chunks[part].Artifact!.Value,
@@ -229,7 +229,7 @@ internal static class JobEndpoints
         QueryReading.Name(id, "job");
         var job =
             await context.Grain<IInferenceJobGrain>(id).GetAsync(context.RequestAborted)
-            ?? throw new NotFoundException($"There is no job '{id}'.");
+            ?? throw new NotFoundException($"Job '{id}' was not found.");
         Caller.RequireModel(context, job.Spec.Model.Name);
         return job;
     }

@@ -15,7 +15,7 @@ internal static class BestClasses
     {
         if (datatype is "BYTES" or "BOOL" || rank < 1)
             throw new InvalidInputException(
-                $"output '{name}': classification needs numbers with a class in each column, got {datatype} of {rank} dimensions."
+                $"output '{name}': classification requires a numeric tensor with one column per class, got {datatype} with {rank} dimensions."
             );
     }
 

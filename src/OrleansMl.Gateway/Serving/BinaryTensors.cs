@@ -17,7 +17,7 @@ internal sealed class BinaryTensors(ReadOnlyMemory<byte> bytes, TensorMemory mem
     {
         if (size < 0 || size > _rest.Length)
             throw new InvalidInputException(
-                $"input '{name}': expected binary_data_size to be 0 to {_rest.Length}, the bytes that are left behind the JSON, got {size}."
+                $"input '{name}': expected binary_data_size to be 0 to {_rest.Length} (the bytes remaining after the JSON), got {size}."
             );
         var data = _rest[..(int)size];
         _rest = _rest[(int)size..];
@@ -35,7 +35,7 @@ internal sealed class BinaryTensors(ReadOnlyMemory<byte> bytes, TensorMemory mem
     {
         if (_rest.Length > 0)
             throw new InvalidInputException(
-                $"{_rest.Length} bytes behind the JSON belong to no tensor: each binary input says its own by the parameter binary_data_size."
+                $"{_rest.Length} bytes after the JSON do not belong to any tensor. Each binary input must declare its size in the parameter binary_data_size."
             );
     }
 

@@ -70,7 +70,7 @@ internal sealed class ContentCoding
         new(
             415,
             ErrorCodes.UnsupportedMediaType,
-            $"The content encoding '{name}' is not taken here: expected gzip, deflate or none."
+            $"The content encoding '{name}' is not supported: expected gzip, deflate or none."
         );
 
     /// <summary>Reads compressed bytes.</summary>

@@ -136,7 +136,7 @@ internal static class InferenceBody
             catch (Exception e) when (e is InvalidDataException or IOException)
             {
                 throw new OrleansMl.Contracts.InvalidInputException(
-                    $"The body is no {coding.Name} data, as its Content-Encoding says.",
+                    $"The body is not valid {coding.Name} data, although its Content-Encoding header declares that encoding.",
                     e
                 );
             }

@@ -181,7 +181,7 @@ internal static class InferenceEndpoints
         )
             ? length
             : throw RequestException.Invalid(
-                $"{InferenceAnswer.HeaderLength}: expected the number of bytes of JSON at the body's beginning, got '{header}'."
+                $"{InferenceAnswer.HeaderLength}: expected the length in bytes of the JSON at the start of the body, got '{header}'."
             );
     }
 

@@ -46,7 +46,7 @@ internal static class ParameterReading
             && value <= most
             ? value
             : throw new InvalidInputException(
-                $"{where}: expected the parameter '{name}' to be a whole number from 0 to {most}."
+                $"{where}: expected the parameter '{name}' to be an integer from 0 to {most}."
             );
     }
 }

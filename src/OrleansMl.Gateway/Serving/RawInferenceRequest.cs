@@ -23,7 +23,7 @@ internal static class RawInferenceRequest
         TensorSignature[] inputs = [.. signature.Inputs.Where(input => !input.Optional)];
         if (inputs is not [var input])
             throw Invalid(
-                $"the model has {inputs.Length} inputs, and a raw body is that of a single one; send JSON, with binary tensors behind it if wanted."
+                $"the model has {inputs.Length} inputs, but a raw body can hold only one; send JSON, optionally followed by binary tensors."
             );
         var size =
             TensorDatatypes.SizeOf(input.Datatype)
@@ -77,7 +77,7 @@ internal static class RawInferenceRequest
                 open = i;
             else
                 throw Invalid(
-                    $"input '{input.Name}' of shape [{string.Join(", ", input.Shape)}] has more than one variable dimension beside the batch; send JSON, which says the shape."
+                    $"input '{input.Name}' of shape [{string.Join(", ", input.Shape)}] has more than one variable dimension in addition to the batch dimension; send JSON with an explicit shape."
                 );
         }
         if (open >= 0 && known > 0 && elements % known == 0)
@@ -100,5 +100,5 @@ internal static class RawInferenceRequest
         return element.AsMemory(0, sizeof(uint) + body.Length);
     }
 
-    private static InvalidInputException Invalid(string message) => new($"The raw body: {message}");
+    private static InvalidInputException Invalid(string message) => new($"Invalid raw body: {message}");
 }

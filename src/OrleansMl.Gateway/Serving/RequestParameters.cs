@@ -98,6 +98,6 @@ internal sealed record RequestParameters(InferenceParameters Inference, bool IsO
 
     private static InvalidInputException Refused() =>
         new(
-            $"{Where}: expected the parameter 'sequence_id' to be a whole number from 0 or a text of at most {MaxSequenceIdLength} characters."
+            $"{Where}: expected the parameter 'sequence_id' to be a non-negative integer or a string of at most {MaxSequenceIdLength} characters."
         );
 }

@@ -27,7 +27,7 @@ internal readonly record struct TensorParameters(int Classes, bool? IsBinary, lo
                     || classes < 1
                 )
                     throw new InvalidInputException(
-                        $"{where}: expected 'classification' to be a number of classes from 1."
+                        $"{where}: expected 'classification' to be a number of classes, 1 or more."
                     );
                 read = read with { Classes = classes };
             }

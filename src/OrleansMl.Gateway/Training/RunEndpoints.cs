@@ -56,7 +56,7 @@ internal static class RunEndpoints
             .Accepts<string>("application/json", DocumentText.AllTypes)
             .Produces<TrainingRunSnapshot>(StatusCodes.Status202Accepted);
         runs.MapPost("/check", CheckAsync)
-            .WithSummary("Show what a training configuration would do, without training")
+            .WithSummary("Preview a training configuration without training")
             .Accepts<string>("application/json", DocumentText.AllTypes);
         runs.MapPost("/template", (Delegate)TemplateAsync)
             .Needs(Permission.Read)
@@ -151,7 +151,7 @@ internal static class RunEndpoints
             var request = await RequestBodies.ReadJsonAsync<SubmitRunRequest>(context);
             if (runId is not null && request.RunId is not null && runId != request.RunId)
                 throw RequestException.Invalid(
-                    $"runId is '{runId}' in the address and '{request.RunId}' in the body."
+                    $"runId is '{runId}' in the URL but '{request.RunId}' in the body."
                 );
             return (request.Config, runId ?? request.RunId);
         }
@@ -179,7 +179,7 @@ internal static class RunEndpoints
         catch (DecoderFallbackException e)
         {
             throw RequestException.Invalid(
-                $"The configuration is not UTF-8: byte {e.Index} is invalid. Save it as UTF-8, or send it by 'oml train', which reads other encodings too."
+                $"The configuration is not UTF-8: byte {e.Index} is invalid. Save it as UTF-8, or submit it with 'oml train', which also reads other encodings."
             );
         }
     }
@@ -258,7 +258,7 @@ internal static class RunEndpoints
         QueryReading.Name(id, "training run");
         var run =
             await context.Grain<ITrainingRunGrain>(id).GetAsync(context.RequestAborted)
-            ?? throw new NotFoundException($"There is no training run '{id}'.");
+            ?? throw new NotFoundException($"Training run '{id}' was not found.");
         Caller.RequireModel(context, run.Spec.Model);
         return run;
     }

@@ -34,12 +34,12 @@ internal static class RunTemplates
                 && number > 0
                     ? number
                     : throw new InvalidInputException(
-                        $"'{ask.Dataset}' is no dataset: expected a name, name@3 or name@latest."
+                        $"'{ask.Dataset}' is not a valid dataset reference: expected name, name@3 or name@latest."
                     );
         var dataset =
             await grains.GetGrain<IDatasetGrain>(name).GetVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException(
-                $"There is no dataset '{ask.Dataset}': import it first."
+                $"Dataset '{ask.Dataset}' was not found. Import it first."
             );
         return TrainingTemplate.Write(dataset, ask.Targets ?? []);
     }

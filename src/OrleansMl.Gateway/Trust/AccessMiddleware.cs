@@ -72,7 +72,7 @@ internal sealed class AccessMiddleware(
     {
         if ((caller.Permissions & need.Any) == Permission.None)
             return RequestException.TooLittle(
-                $"'{caller.Id}' may not do this: it takes a key with one of the roles {RolePermissions.RolesWith(need.Any)}."
+                $"'{caller.Id}' is not allowed to perform this operation. It requires a key with one of the roles {RolePermissions.RolesWith(need.Any)}."
             );
         if (caller.Models.All)
             return null;
@@ -85,7 +85,7 @@ internal sealed class AccessMiddleware(
                     context.Request.RouteValues[ModelValue]?.ToString() ?? "of this route"
                 ),
             ModelScope.All => RequestException.TooLittle(
-                $"'{caller.Id}' is limited to the models {caller.Models}, and this tells of all: it takes a key for all models."
+                $"'{caller.Id}' is limited to the models {caller.Models}, but this operation requires a key with access to all models."
             ),
             _ => null,
         };

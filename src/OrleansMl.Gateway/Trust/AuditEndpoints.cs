@@ -81,7 +81,7 @@ internal static class AuditEndpoints
         )
             ? time
             : throw RequestException.Invalid(
-                $"{key}: expected a time as 2026-01-31T12:00:00Z, got '{text}'."
+                $"{key}: expected a timestamp such as 2026-01-31T12:00:00Z, got '{text}'."
             );
     }
 }

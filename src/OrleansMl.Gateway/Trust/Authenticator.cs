@@ -51,7 +51,7 @@ internal sealed class Authenticator(
             return Find(session);
         if (_required)
             throw RequestException.Unauthorized(
-                $"A key is needed: send it as '{HeaderNames.Authorization}: Bearer KEY' or '{KeyHeader}: KEY'."
+                $"An API key is required. Send it as '{HeaderNames.Authorization}: Bearer KEY' or '{KeyHeader}: KEY'."
             );
         Loopback.Require(context);
         return Caller.Local;
@@ -90,10 +90,10 @@ internal sealed class Authenticator(
         var entry = ring.Find(digest);
         if (ring.IsStale)
             throw new UnavailableException(
-                "This silo can't read the cluster's API keys, so that it can't tell whether the key still holds; try again, or another silo."
+                "This silo cannot read the cluster's API keys, so it cannot verify that the key is still valid. Try again, or use another silo."
             );
         if (entry is null)
-            throw RequestException.BadToken("The key is not known here.");
+            throw RequestException.BadToken("The API key is not recognized.");
         var of = entry.Key;
         if (of.RevokedAt is { } revoked)
             throw RequestException.BadToken(
@@ -103,7 +103,7 @@ internal sealed class Authenticator(
             throw RequestException.BadToken(
                 of.ExpiresAt == until
                     ? $"Key '{of.Name}' ({of.Id}) expired at {until:O}."
-                    : $"This secret of key '{of.Name}' ({of.Id}) was replaced, and taken until {until:O}: use the new one."
+                    : $"This secret of key '{of.Name}' ({of.Id}) was rotated and expired at {until:O}. Use the new secret."
             );
         if (entry.Tag is Caller caller)
             return caller;

@@ -54,6 +54,6 @@ internal sealed class Caller(
     /// <summary>403 for a model.</summary>
     public RequestException RefuseModel(string model) =>
         RequestException.TooLittle(
-            $"'{Id}' may not use model '{model}', only {Models}: ask an administrator for a key with that model."
+            $"'{Id}' is not allowed to use model '{model}', only {Models}. Ask an administrator for a key with access to that model."
         );
 }

@@ -110,7 +110,7 @@ internal static class ClusterTokenEndpoints
         return (asked & ~caller.Permissions) == Permission.None
             ? asked
             : throw RequestException.TooLittle(
-                $"'{caller.Id}' may {caller.Permissions.ToString().ToLowerInvariant()}, and asks for a token that may {asked.ToString().ToLowerInvariant()}."
+                $"'{caller.Id}' has the permissions [{caller.Permissions.ToString().ToLowerInvariant()}] and cannot request a token with the permissions [{asked.ToString().ToLowerInvariant()}]."
             );
     }
 

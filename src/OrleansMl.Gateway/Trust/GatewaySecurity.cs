@@ -22,7 +22,7 @@ public static class GatewaySecurity
         {
             if (!options.IsConfigured() && !IsLoopback(url))
                 throw new InvalidOperationException(
-                    $"'{url}' listens beyond loopback, and no keys are configured: set {SecurityOptions.Section}:{nameof(options.ApiKeys)} to the SHA-256 digests of the keys to take, or listen on 127.0.0.1."
+                    $"'{url}' is not a loopback address, and no API keys are configured. Set {SecurityOptions.Section}:{nameof(options.ApiKeys)} to the SHA-256 digests of the keys to accept, or listen on 127.0.0.1."
                 );
         }
     }
@@ -34,7 +34,7 @@ public static class GatewaySecurity
             .Replace("://*", "://0.0.0.0", StringComparison.Ordinal);
         if (!Uri.TryCreate(readable, UriKind.Absolute, out var uri) || uri.Host.Length == 0)
             throw new InvalidOperationException(
-                $"'{url}' is no address to listen at: expected scheme://host:port, for example http://127.0.0.1:8080."
+                $"'{url}' is not a valid listen address: expected scheme://host:port, for example http://127.0.0.1:8080."
             );
         return string.Equals(uri.Host, "localhost", StringComparison.OrdinalIgnoreCase)
             || (

@@ -14,12 +14,12 @@ internal static class Loopback
     {
         if (context.Connection.RemoteIpAddress is { } remote && !IPAddress.IsLoopback(remote))
             throw RequestException.Unauthorized(
-                $"No keys are configured, so that only calls over loopback are taken: set {SecurityOptions.Section}:{nameof(SecurityOptions.ApiKeys)}."
+                $"No API keys are configured, so only loopback requests are accepted. Set {SecurityOptions.Section}:{nameof(SecurityOptions.ApiKeys)}."
             );
         var host = context.Request.Host.Host;
         if (!IsName(host))
             throw RequestException.Forbidden(
-                $"Without keys, the header Host must name loopback, got '{host}'."
+                $"When no API keys are configured, the Host header must be a loopback address, got '{host}'."
             );
         var origin = context.Request.Headers.Origin.ToString();
         if (
@@ -27,7 +27,7 @@ internal static class Loopback
             && !(Uri.TryCreate(origin, UriKind.Absolute, out var site) && IsName(site.Host))
         )
             throw RequestException.Forbidden(
-                $"Without keys, pages of other sites are refused, got Origin '{origin}'."
+                $"When no API keys are configured, cross-origin requests are denied, got Origin '{origin}'."
             );
     }
 

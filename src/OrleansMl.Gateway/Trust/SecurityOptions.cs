@@ -35,7 +35,7 @@ public sealed class SecurityOptions : ICheckedOptions
         for (var i = 0; i < ApiKeys.Count; i++)
         {
             if (!ConfiguredKeys.TryParse(ApiKeys[i], out _))
-                yield return $"{nameof(ApiKeys)}:{i}: expected the SHA-256 digest of a key as 64 hexadecimal digits, with 'name:' before it if wanted.";
+                yield return $"{nameof(ApiKeys)}:{i}: expected the SHA-256 digest of a key as 64 hexadecimal digits, optionally prefixed with 'name:'.";
         }
         foreach (var problem in DeclaredRanges.Problems(Jwt, $"{nameof(Jwt)}:"))
             yield return problem;

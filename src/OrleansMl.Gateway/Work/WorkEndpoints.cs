@@ -52,7 +52,7 @@ internal static class WorkEndpoints
             )
             .TakesQuery(
                 "accelerator",
-                "cpu or cuda: a compute slot of a silo that trains; default: a slot for its kind."
+                "cpu or cuda, to run on a compute slot of a training silo; default: a slot for the task's kind."
             )
             .TakesQuery(
                 "again",
@@ -152,7 +152,7 @@ internal static class WorkEndpoints
         var found =
             files.FirstOrDefault(each => each.Name == file)
             ?? throw new NotFoundException(
-                $"Work '{name}' has no file '{file}'; it has {string.Join(", ", files.Take(MostNamed).Select(each => each.Name).DefaultIfEmpty("none"))}."
+                $"Task '{name}' has no file '{file}'. Available files: {string.Join(", ", files.Take(MostNamed).Select(each => each.Name).DefaultIfEmpty("none"))}."
             );
         return await ArtifactDownload.SendAsync(found.Artifact, found.Name, artifacts, context);
     }
@@ -165,7 +165,7 @@ internal static class WorkEndpoints
                     ? grain.WaitAsync(revision, context.RequestAborted)
                     : grain.GetAsync(context.RequestAborted)
             )
-            ?? throw new NotFoundException($"There is no work '{name}'.");
+            ?? throw new NotFoundException($"Task '{name}' was not found.");
     }
 
     private static IWorkGrain Grain(string id, HttpContext context) =>

@@ -15,12 +15,12 @@ internal sealed class ChunkStream(IAsyncStreamReader<UpdateChunk> chunks) : Stre
 
     public override bool CanWrite => false;
 
-    public override long Length => throw new NotSupportedException("It is known at its end.");
+    public override long Length => throw new NotSupportedException("The length is unknown until the stream ends.");
 
     public override long Position
     {
-        get => throw new NotSupportedException("It is read once.");
-        set => throw new NotSupportedException("It is read once.");
+        get => throw new NotSupportedException("The stream does not support seeking.");
+        set => throw new NotSupportedException("The stream does not support seeking.");
     }
 
     public override async ValueTask<int> ReadAsync(
@@ -41,16 +41,16 @@ internal sealed class ChunkStream(IAsyncStreamReader<UpdateChunk> chunks) : Stre
     }
 
     public override int Read(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("Messages are awaited.");
+        throw new NotSupportedException("The stream supports only asynchronous reads.");
 
     public override void Flush() { }
 
     public override long Seek(long offset, SeekOrigin origin) =>
-        throw new NotSupportedException("It is read once.");
+        throw new NotSupportedException("The stream does not support seeking.");
 
     public override void SetLength(long value) =>
-        throw new NotSupportedException("It is read alone.");
+        throw new NotSupportedException("The stream is read-only.");
 
     public override void Write(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("It is read alone.");
+        throw new NotSupportedException("The stream is read-only.");
 }

@@ -137,7 +137,7 @@ internal sealed class DeviceGrpcService(
                     || request.Offset > (request.From.Length > 0 ? 0 : round.BaseBytes)
                 )
                     throw RequestException.Invalid(
-                        $"offset: expected 0 to {round.BaseBytes}, the weights' size, and 0 together with from; got {request.Offset}."
+                        $"offset: expected 0 to {round.BaseBytes} (the size of the weights), or 0 if 'from' is set; got {request.Offset}."
                     );
                 if (
                     request.From.Length > 0
@@ -175,7 +175,7 @@ internal sealed class DeviceGrpcService(
             {
                 if (!await requestStream.MoveNext(http.RequestAborted))
                     throw RequestException.Invalid(
-                        "No message came: expected the task, its update's hash and size, and data."
+                        "No message was received. Expected the task, the update's hash and size, and its data."
                     );
                 var first = requestStream.Current;
                 if (!ArtifactId.TryParse(first.Sha256, null, out var content))
@@ -194,7 +194,7 @@ internal sealed class DeviceGrpcService(
                 return progress.Answer is { } answer
                     ? new UpdateReply { Round = answer.Round }
                     : throw RequestException.Invalid(
-                        $"The update ends after {progress.Received} of {first.Bytes} bytes."
+                        $"The update is incomplete: received {progress.Received} of {first.Bytes} bytes."
                     );
             }
         );

@@ -233,7 +233,7 @@ internal static class ScheduleEndpoints
         var grain = Grain(schedule, context);
         var found =
             await grain.GetAsync(context.RequestAborted)
-            ?? throw new NotFoundException($"There is no schedule '{schedule}'.");
+            ?? throw new NotFoundException($"Schedule '{schedule}' was not found.");
         Caller.RequireModel(context, found.Spec.Batch.Model);
         return (grain, found);
     }

@@ -28,12 +28,12 @@ internal sealed class DatasetPredictions(
         var caller = Caller.Of(context);
         if (!caller.Permissions.HasFlag(Permission.Read))
             throw RequestException.TooLittle(
-                $"'{caller.Id}' may not read datasets: predicting a dataset takes a key that may both read and predict, such as a trainer's."
+                $"'{caller.Id}' is not allowed to read datasets. Predicting on a dataset requires a key with both read and predict permissions, such as a trainer key."
             );
 
         var name =
             QueryReading.Text(context.Request, "dataset")
-            ?? throw RequestException.Invalid("dataset: expected a dataset's name in the query.");
+            ?? throw RequestException.Invalid("dataset: expected a dataset name in the query string.");
         var split = QueryReading.Text(context.Request, "split");
         if (split is not null && !DatasetSplits.TryParse(split, out _))
             throw RequestException.Invalid(

@@ -47,9 +47,9 @@ internal sealed partial class GrpcErrors(
                 call.Deadline <= time.GetUtcNow().UtcDateTime
                     ? new Status(
                         StatusCode.DeadlineExceeded,
-                        "The call's deadline passed before the answer."
+                        "The call's deadline expired before the response was ready."
                     )
-                    : new Status(StatusCode.Cancelled, "The caller gave the call up.")
+                    : new Status(StatusCode.Cancelled, "The caller cancelled the call.")
             );
         var answer = ErrorAnswer.Of(
             OfReading(error) ?? error,
@@ -123,13 +123,13 @@ internal sealed partial class GrpcErrors(
         error switch
         {
             RpcException { StatusCode: StatusCode.Internal } framing => RequestException.Invalid(
-                $"The message can't be read: {framing.Status.Detail}"
+                $"The message could not be read: {framing.Status.Detail}"
             ),
             InvalidProtocolBufferException => RequestException.Invalid(
-                $"The message is no valid protobuf: {error.Message}"
+                $"The message is not valid protobuf: {error.Message}"
             ),
             InvalidDataException => RequestException.Invalid(
-                $"The message can't be read: {error.Message}"
+                $"The message could not be read: {error.Message}"
             ),
             IOException { InnerException: null, HResult: UnspecifiedIo }
                 when error.Message.StartsWith("Message too large", StringComparison.Ordinal) =>
@@ -159,7 +159,7 @@ internal sealed partial class GrpcErrors(
         headers["grpc-message"] = Uri.EscapeDataString(
             Shorten(
                 isUnknown
-                    ? $"The call {context.Request.Path} is not offered: there is no shared memory, no trace and no log setting over the network; docs/reference/open-inference-grpc.md lists the calls."
+                    ? $"The method {context.Request.Path} is not implemented. Shared memory, trace settings and log settings are not available over the network; see docs/reference/open-inference-grpc.md for the supported methods."
                     : answer.Body.Error
             )
         );

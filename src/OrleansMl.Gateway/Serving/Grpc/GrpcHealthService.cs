@@ -16,7 +16,7 @@ internal sealed class GrpcHealthService(ServerHealth health) : Health.HealthBase
     {
         if (request.Service is not ("" or Inference))
             throw new RpcException(
-                new Status(StatusCode.NotFound, $"There is no service '{request.Service}'.")
+                new Status(StatusCode.NotFound, $"Service '{request.Service}' was not found.")
             );
         return Task.FromResult(Answer(health.Status == SiloStatus.Active));
     }

@@ -65,7 +65,7 @@ internal static class InferParameters
         return classes >= 1
             ? (int)classes
             : throw new InvalidInputException(
-                $"output '{output}': expected 'classification' to be a number of classes from 1."
+                $"output '{output}': expected 'classification' to be a number of classes, 1 or more."
             );
     }
 
@@ -78,7 +78,7 @@ internal static class InferParameters
     {
         if (parameters.ContainsKey("shared_memory_region"))
             throw RequestException.Unsupported(
-                $"{tensor}: shared memory is not offered; send and take tensors in the message."
+                $"{tensor}: shared memory is not supported; send and receive tensors in the message."
             );
     }
 
@@ -93,7 +93,7 @@ internal static class InferParameters
         return number >= 0 && number <= most
             ? number
             : throw new InvalidInputException(
-                $"{where}: expected the parameter '{name}' to be a whole number from 0 to {most}."
+                $"{where}: expected the parameter '{name}' to be an integer from 0 to {most}."
             );
     }
 
@@ -108,7 +108,7 @@ internal static class InferParameters
         value.ParameterChoiceCase == Choice.StringParam
             ? value.StringParam
             : throw new InvalidInputException(
-                $"{Where}: expected the parameter '{name}' to be text."
+                $"{Where}: expected the parameter '{name}' to be a string."
             );
 
     // Clients send 0 or an empty text with requests of no sequence.
@@ -124,7 +124,7 @@ internal static class InferParameters
                 when value.StringParam.Length <= RequestParameters.MaxSequenceIdLength =>
                 value.StringParam,
             _ => throw new InvalidInputException(
-                $"{Where}: expected the parameter 'sequence_id' to be a whole number from 0 or a text of at most {RequestParameters.MaxSequenceIdLength} characters."
+                $"{Where}: expected the parameter 'sequence_id' to be a non-negative integer or a string of at most {RequestParameters.MaxSequenceIdLength} characters."
             ),
         };
 }

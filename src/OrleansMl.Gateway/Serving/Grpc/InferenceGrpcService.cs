@@ -247,7 +247,7 @@ internal sealed class InferenceGrpcService(
     {
         if (name.Length > 0)
             throw new NotFoundException(
-                $"There is no repository '{name}': there is one, without a name."
+                $"Repository '{name}' was not found. This server has a single, unnamed repository."
             );
     }
 

@@ -27,7 +27,7 @@ internal static class ModelInferReader
             );
         if (raw.Count > 0 && raw.Count != message.Inputs.Count)
             throw new InvalidInputException(
-                $"raw_input_contents: expected one for each of {message.Inputs.Count} inputs, got {raw.Count}."
+                $"raw_input_contents: expected one entry for each of the {message.Inputs.Count} inputs, got {raw.Count}."
             );
         var inputs = new InferenceTensor[message.Inputs.Count];
         for (var i = 0; i < inputs.Length; i++)

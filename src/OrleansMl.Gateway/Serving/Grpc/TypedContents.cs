@@ -28,8 +28,8 @@ internal static class TypedContents
             FieldOf(datatype)
             ?? throw new InvalidInputException(
                 datatype is "FP16" or "BF16"
-                    ? $"input '{name}': {datatype} has no typed contents; send raw_input_contents."
-                    : $"input '{name}': expected a datatype of {TensorElements.AllNames}, or BF16 raw, got '{datatype}'."
+                    ? $"input '{name}': {datatype} cannot be sent as typed contents; use raw_input_contents."
+                    : $"input '{name}': expected a datatype of {TensorElements.AllNames}, or BF16 as raw contents, got '{datatype}'."
             );
         foreach (var (other, count) in Counts(contents))
         {
@@ -119,7 +119,7 @@ internal static class TypedContents
                 break;
             default:
                 throw new InvalidInputException(
-                    $"output '{tensor.Name}': {tensor.Datatype} has no typed contents; ask without binary_data_output=false."
+                    $"output '{tensor.Name}': {tensor.Datatype} cannot be returned as typed contents; remove binary_data_output=false from the request."
                 );
         }
         return contents;
@@ -146,7 +146,7 @@ internal static class TypedContents
         {
             if (dimension < 0 || (dimension > 0 && elements > int.MaxValue / dimension))
                 throw new InvalidInputException(
-                    $"input '{name}': expected dimensions from 0 with at most {int.MaxValue} elements, got shape [{string.Join(", ", shape)}]."
+                    $"input '{name}': expected non-negative dimensions and at most {int.MaxValue} elements, got shape [{string.Join(", ", shape)}]."
                 );
             elements *= dimension;
         }
@@ -191,7 +191,7 @@ internal static class TypedContents
             var narrow = TNarrow.CreateTruncating(elements[i]);
             if (TWide.CreateTruncating(narrow) != elements[i])
                 throw new InvalidInputException(
-                    $"input '{name}': element {i} is {elements[i]}, which {datatype} can't hold."
+                    $"input '{name}': element {i} is {elements[i]}, which is out of range for {datatype}."
                 );
             target[i] = narrow;
         }
@@ -209,7 +209,7 @@ internal static class TypedContents
             size += sizeof(uint) + element.Length;
         if (size > Array.MaxLength)
             throw new InvalidInputException(
-                $"input '{name}': its elements take {size} bytes, more than one array holds."
+                $"input '{name}': its elements take {size} bytes, which exceeds the maximum array size."
             );
         var copy = Rent((int)size, memory);
         var rest = copy.Span;

@@ -55,7 +55,7 @@ internal static class InferenceRequestReader
     {
         ref var reader = ref cursor.Reader;
         if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject)
-            throw Invalid("The body: expected a JSON object with 'inputs'.");
+            throw Invalid("Expected the body to be a JSON object with 'inputs'.");
         string? id = null;
         List<InferenceTensor>? inputs = null;
         List<RequestedOutput>? outputs = null;
@@ -184,14 +184,14 @@ internal static class InferenceRequestReader
         if (reader.TokenType == JsonTokenType.Null)
             return null;
         if (reader.TokenType != JsonTokenType.String)
-            throw Invalid($"{where}: expected text, got {reader.TokenType}.");
+            throw Invalid($"{where}: expected a string, got {reader.TokenType}.");
         try
         {
             return reader.GetString();
         }
         catch (InvalidOperationException)
         {
-            throw Invalid($"{where}: the text is no valid UTF-8.");
+            throw Invalid($"{where}: the string is not valid UTF-8.");
         }
     }
 

@@ -111,7 +111,7 @@ internal static class InputTensorReader
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
         {
             if (reader.TokenType != JsonTokenType.Number || !reader.TryGetInt64(out var dimension))
-                throw Invalid($"inputs[{index}].shape: expected whole numbers.");
+                throw Invalid($"inputs[{index}].shape: expected integers.");
             if (rank == shape.Length)
                 throw Invalid(
                     $"inputs[{index}].shape: expected at most {InferenceRequestReader.MaxRank} dimensions."

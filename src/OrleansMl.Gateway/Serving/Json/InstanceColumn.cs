@@ -29,7 +29,7 @@ internal sealed class InstanceColumn
         _size =
             TensorElements.SizeOf(_datatype)
             ?? throw new InvalidInputException(
-                $"input '{Name}': its datatype {_datatype} can't be given as JSON."
+                $"input '{Name}': datatype {_datatype} cannot be sent as JSON."
             );
         _memory = memory;
         _unseen = unseen;
@@ -221,7 +221,7 @@ internal sealed class InstanceColumn
             {
                 if (first.TokenType != JsonTokenType.StartArray)
                     throw new InvalidInputException(
-                        $"input '{Name}': expected nested arrays of shape [{string.Join(", ", _input.Signature.Shape.Skip(1))}] (-1: any number), got {first.TokenType}."
+                        $"input '{Name}': expected nested arrays of shape [{string.Join(", ", _input.Signature.Shape.Skip(1))}] (-1 means any size), got {first.TokenType}."
                     );
                 inner[i] = Count(first);
             }

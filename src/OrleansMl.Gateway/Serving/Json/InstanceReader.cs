@@ -89,7 +89,7 @@ internal static class InstanceReader
         if (reader.TokenType == JsonTokenType.Null)
             return null;
         if (reader.TokenType != JsonTokenType.StartObject)
-            throw new InvalidInputException("The body: expected 'parameters' to be an object.");
+            throw new InvalidInputException("Expected 'parameters' in the body to be an object.");
         ExplanationRequest? explain = null;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
@@ -126,5 +126,5 @@ internal static class InstanceReader
         new(utf8, new JsonReaderOptions { MaxDepth = InferenceRequestReader.MaxDepth });
 
     private static InvalidInputException Expected() =>
-        new($"The body: expected an object with the array '{Instances}'.");
+        new($"Expected the body to be an object with the array '{Instances}'.");
 }

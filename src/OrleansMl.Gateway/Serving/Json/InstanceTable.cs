@@ -133,7 +133,7 @@ internal sealed class InstanceTable
             input = _inputs.FindByInputName(key);
         if (input < 0)
             throw new InvalidInputException(
-                $"{InstanceReader.Instances}[{index}]: there is no input '{reader.GetString()}'; expected {Names()}."
+                $"{InstanceReader.Instances}[{index}]: unknown input '{reader.GetString()}'; expected {Names()}."
             );
         if (place < _order.Length)
             (_order[place], _names[place]) = (input, name!);

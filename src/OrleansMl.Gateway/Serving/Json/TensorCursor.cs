@@ -131,7 +131,7 @@ internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, strin
             "INT32" => (BinaryPrimitives.ReadInt32LittleEndian(_rest), 4),
             "INT64" => (BinaryPrimitives.ReadInt64LittleEndian(_rest), 8),
             _ => throw new InvalidOperationException(
-                $"A tensor of datatype '{_datatype}' has no whole numbers."
+                $"A tensor of datatype '{_datatype}' does not contain integers."
             ),
         };
         Advance(size);
@@ -153,7 +153,7 @@ internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, strin
         return Utf8.IsValid(text)
             ? text
             : throw new InvalidInputException(
-                $"output '{_name}': the model gave bytes that are no UTF-8 text, which JSON can't carry. Ask for them as binary data: of /v2/models/MODEL/infer by \"parameters\": {{\"binary_data_output\": true}}, of a job's result by the header Accept: {InferenceAnswer.OctetStream}."
+                $"output '{_name}': the model returned bytes that are not valid UTF-8 and cannot be represented in JSON. Request binary output: set \"parameters\": {{\"binary_data_output\": true}} for /v2/models/MODEL/infer, or send the header Accept: {InferenceAnswer.OctetStream} for a job's result."
             );
     }
 

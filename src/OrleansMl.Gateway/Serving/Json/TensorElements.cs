@@ -139,7 +139,7 @@ internal static class TensorElements
                 { AllowsMissing: false } input
             )
                 throw new InvalidInputException(
-                    $"input '{tensor}': expected {Describe(datatype)} values, got null at element {index}; {(input.Dimensions is null ? NoMissing(datatype) : $"the model was imported without missing values of it; if it takes them, import it with missing: {tensor}")}."
+                    $"input '{tensor}': expected {Describe(datatype)} values, got null at element {index}; {(input.Dimensions is null ? NoMissing(datatype) : $"the model was imported without missing-value support for this input; if it accepts missing values, import it with missing: {tensor}")}."
                 );
         }
     }
@@ -147,8 +147,8 @@ internal static class TensorElements
     /// <summary>Why an input of the datatype takes no missing value.</summary>
     public static string NoMissing(string datatype) =>
         datatype is "FP32" or "FP64" or "INT64" or "BYTES"
-            ? "the model was trained without missing values of it"
-            : $"a missing value can't be given as {datatype}, fill it in";
+            ? "the model was trained without missing values in this input"
+            : $"{datatype} cannot represent a missing value, so provide a value";
 
     /// <summary>The error for a token that is no value of the datatype.</summary>
     public static InvalidInputException Refuse(
@@ -165,12 +165,12 @@ internal static class TensorElements
                 token.ValueSpan[..Math.Min(MaxShown, token.ValueSpan.Length)]
             ),
             JsonTokenType.String =>
-                $"the text \"{System.Text.Encoding.UTF8.GetString(token.ValueSpan[..Math.Min(MaxShown, token.ValueSpan.Length)])}\"",
+                $"the string \"{System.Text.Encoding.UTF8.GetString(token.ValueSpan[..Math.Min(MaxShown, token.ValueSpan.Length)])}\"",
             JsonTokenType.True => "true",
             JsonTokenType.False => "false",
             JsonTokenType.Null => "null",
             JsonTokenType.StartObject => "an object",
-            _ => "something else",
+            _ => "an unsupported value",
         };
         return new InvalidInputException(
             (

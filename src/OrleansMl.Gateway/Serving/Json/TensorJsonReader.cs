@@ -37,7 +37,7 @@ internal ref struct TensorJsonReader
             TensorElements.SizeOf(datatype)
             ?? throw new InvalidInputException(
                 datatype == "BF16"
-                    ? $"input '{name}': JSON can't carry the datatype BF16; send it in binary, with binary_data_size."
+                    ? $"input '{name}': datatype BF16 cannot be sent as JSON; send it as binary data, with binary_data_size."
                     : $"input '{name}': expected a datatype of {TensorElements.AllNames}, got '{datatype}'."
             );
         _expected = 1;
@@ -57,7 +57,7 @@ internal ref struct TensorJsonReader
         var bytes = _expected * (_size > 0 ? _size : TextGuess);
         if (bytes > Array.MaxLength)
             throw new InvalidInputException(
-                $"input '{name}': shape {Write(shape)} has more elements than one request can carry."
+                $"input '{name}': shape {Write(shape)} has more elements than a single request can contain."
             );
         _target = memory.Rent((int)bytes);
     }
@@ -126,7 +126,7 @@ internal ref struct TensorJsonReader
                     // Inner arrays are there only when data is nested; the outermost one's count follows from the whole.
                     if (level > 0 && children[level] != _shape[level])
                         throw Misshapen(
-                            $"{children[level]} values at nesting level {level + 1} where {_shape[level]} belong"
+                            $"{children[level]} values at nesting level {level + 1} instead of {_shape[level]}"
                         );
                     if (level-- == 0)
                         return Finish();
@@ -145,7 +145,7 @@ internal ref struct TensorJsonReader
             }
         }
         // Unreachable for whole JSON: the reader itself throws at a cut.
-        throw Misshapen("no end");
+        throw Misshapen("an unterminated array");
     }
 
     private void Append(ref Utf8JsonReader reader)
@@ -188,7 +188,7 @@ internal ref struct TensorJsonReader
 
     private readonly InvalidInputException Misshapen(string got) =>
         new(
-            $"input '{_name}': expected {_expected} values, flat or nested as shape {Write(_shape)} says, got {got}."
+            $"input '{_name}': expected {_expected} values, flat or nested in shape {Write(_shape)}, got {got}."
         );
 
     private static string Write(ReadOnlySpan<long> shape) =>

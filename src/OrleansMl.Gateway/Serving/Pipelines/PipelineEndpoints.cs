@@ -83,13 +83,13 @@ internal static class PipelineEndpoints
         QueryReading.Name(pipeline, "pipeline");
         var grain = context.Grain<IModelGrain>(pipeline);
         if (await grain.GetAsync(context.RequestAborted) is not { IsPipeline: true } snapshot)
-            throw new NotFoundException($"There is no pipeline '{pipeline}'.");
+            throw new NotFoundException($"Pipeline '{pipeline}' was not found.");
         var version = ModelRoutes.Resolve(
             snapshot,
             QueryReading.Text(context.Request, "reference") ?? ""
         );
         return await grain.GetVersionAsync(version.Version, context.RequestAborted)
-            ?? throw new NotFoundException($"There is no pipeline {version}.");
+            ?? throw new NotFoundException($"Pipeline {version} was not found.");
     }
 
     private static async Task<string> ReadAsync(HttpContext context)

@@ -73,7 +73,7 @@ internal sealed class ModelRepository(
     {
         if (parameter is not "version" && !(parameter is "unload_dependents" && isFalse))
             throw new InvalidInputException(
-                $"failed to load: the parameter '{parameter}' is not taken with this value: a model's files and configuration come from the registry alone, and dependents are unloaded by their own names; import a version, or set /api/v1/models/MODEL/serving."
+                $"failed to load: the parameter '{parameter}' is not supported with this value. Model files and configuration are loaded only from the registry, and dependent models must be unloaded by name. Import a version, or set /api/v1/models/MODEL/serving."
             );
     }
 
@@ -102,7 +102,7 @@ internal sealed class ModelRepository(
             );
             if (versions.Count > limit)
                 throw new InvalidInputException(
-                    $"The repository has more than {limit} versions, the limit that {GatewayOptions.Section}:{nameof(GatewayOptions.MaxRepositoryIndex)} sets: list models page by page at /api/v1/models."
+                    $"The repository has more than {limit} versions, the limit set by {GatewayOptions.Section}:{nameof(GatewayOptions.MaxRepositoryIndex)}. Use the paginated list at /api/v1/models."
                 );
             if (page.Count < Page)
                 break;

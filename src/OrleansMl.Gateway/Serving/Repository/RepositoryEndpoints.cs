@@ -270,7 +270,7 @@ internal static class RepositoryEndpoints
         return parameters.TryGetProperty("version", out var version)
             ? version.ValueKind == JsonValueKind.String
                 ? version.GetString()!
-                : throw RequestException.Invalid("parameters.version: expected text.")
+                : throw RequestException.Invalid("parameters.version: expected a string.")
             : "";
     }
 
@@ -288,6 +288,6 @@ internal static class RepositoryEndpoints
         if (document.RootElement.ValueKind == JsonValueKind.Object)
             return document;
         document.Dispose();
-        throw new InvalidInputException("The body: expected a JSON object.");
+        throw new InvalidInputException("Expected the body to be a JSON object.");
     }
 }

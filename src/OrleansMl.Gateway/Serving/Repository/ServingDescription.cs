@@ -25,7 +25,7 @@ internal sealed class ServingDescription(
         var version = ModelRoutes.Resolve(snapshot.Model, reference);
         return ModelConfiguration.Of(
             await source.FindVersionAsync(version, cancellationToken)
-                ?? throw new NotFoundException($"There is no model version {version}."),
+                ?? throw new NotFoundException($"Model version {version} was not found."),
             snapshot
         );
     }

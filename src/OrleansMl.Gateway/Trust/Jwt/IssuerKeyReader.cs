@@ -42,7 +42,7 @@ internal sealed class IssuerKeyReader : IDisposable
             return info.Length <= MaxBytes
                 ? await File.ReadAllTextAsync(file, cancellationToken)
                 : throw new InvalidDataException(
-                    $"'{file}' has {info.Length} bytes, the most are {MaxBytes}."
+                    $"'{file}' is {info.Length} bytes; the maximum is {MaxBytes}."
                 );
         }
         var discovery = $"{issuer.Authority!.TrimEnd('/')}/.well-known/openid-configuration";
@@ -50,7 +50,7 @@ internal sealed class IssuerKeyReader : IDisposable
         var named = Text(document.RootElement, "issuer");
         if (named != issuer.IssuerName)
             throw new InvalidDataException(
-                $"{discovery} is about the issuer '{named}', expected '{issuer.IssuerName}'."
+                $"{discovery} specifies the issuer '{named}', expected '{issuer.IssuerName}'."
             );
         var address = Text(document.RootElement, "jwks_uri");
         if (!JwtIssuerOptions.IsTrusted(address))
@@ -76,7 +76,7 @@ internal sealed class IssuerKeyReader : IDisposable
         catch (Exception error) when (error is ArgumentException or JsonException)
         {
             throw new InvalidDataException(
-                $"The keys are no JSON Web Key Set: {error.Message}",
+                $"The issuer's keys are not a valid JSON Web Key Set: {error.Message}",
                 error
             );
         }
@@ -84,7 +84,7 @@ internal sealed class IssuerKeyReader : IDisposable
         return keys.Count > 0
             ? keys
             : throw new InvalidDataException(
-                $"None of the {set.Keys.Count} keys can be used: expected RSA keys of {MinRsaBits} bits or more, or EC keys, for signatures."
+                $"None of the {set.Keys.Count} keys can be used: expected RSA signing keys of {MinRsaBits} bits or more, or EC signing keys."
             );
     }
 
@@ -113,7 +113,7 @@ internal sealed class IssuerKeyReader : IDisposable
         catch (JsonException error)
         {
             throw new InvalidDataException(
-                $"The issuer's description is no JSON: {error.Message}",
+                $"The issuer's discovery document is not valid JSON: {error.Message}",
                 error
             );
         }
@@ -124,5 +124,5 @@ internal sealed class IssuerKeyReader : IDisposable
         && document.TryGetProperty(name, out var value)
         && value.ValueKind == JsonValueKind.String
             ? value.GetString()!
-            : throw new InvalidDataException($"The issuer's description has no text '{name}'.");
+            : throw new InvalidDataException($"The issuer's discovery document has no string field '{name}'.");
 }

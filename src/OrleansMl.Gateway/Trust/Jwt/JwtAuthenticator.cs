@@ -82,7 +82,7 @@ internal sealed class JwtAuthenticator : IDisposable
     {
         if (text.Length > MaxLength)
             throw RequestException.BadToken(
-                $"The token has {text.Length} characters, the most are {MaxLength}."
+                $"The token has {text.Length} characters; the maximum is {MaxLength}."
             );
         JsonWebToken token;
         try
@@ -91,12 +91,12 @@ internal sealed class JwtAuthenticator : IDisposable
         }
         catch (Exception error) when (error is ArgumentException or SecurityTokenException)
         {
-            throw RequestException.BadToken("The token can't be read.");
+            throw RequestException.BadToken("The token is malformed.");
         }
         // What is not signed yet only chooses among the configured issuers.
         if (!_issuers.TryGetValue(token.Issuer, out var issuer))
             throw RequestException.BadToken(
-                "The token's issuer (iss) is none of those that are configured here."
+                "The token's issuer (iss) is not one of the configured issuers."
             );
         var (caller, until, generation) = await issuer.ValidateAsync(token, cancellationToken);
         if (_good.Count >= _limit)

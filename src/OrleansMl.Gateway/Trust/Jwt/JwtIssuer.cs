@@ -75,7 +75,7 @@ internal sealed partial class JwtIssuer(
         }
         if (keys is null || IsStale)
             throw new UnavailableException(
-                $"The keys of issuer '{name}' can't be read, so that its tokens can't be checked; try again, or use an API key."
+                $"The keys of issuer '{name}' could not be read, so its tokens cannot be verified. Try again, or use an API key."
             );
         SecurityKey[] candidates = [.. keys.For(token.Kid)];
         if (candidates.Length == 0)
@@ -115,7 +115,7 @@ internal sealed partial class JwtIssuer(
         using var head = JsonDocument.Parse(Base64UrlEncoder.DecodeBytes(token.EncodedHeader));
         if (head.RootElement.TryGetProperty("crit", out _))
             throw RequestException.BadToken(
-                "The token's header has 'crit', which names extensions that must be understood; none is."
+                "The token's header contains 'crit', but critical extensions are not supported."
             );
         // Other kinds of tokens are signed by the same keys: a logout or a proof of possession is no access.
         if (
@@ -140,18 +140,18 @@ internal sealed partial class JwtIssuer(
         error switch
         {
             SecurityTokenInvalidAlgorithmException =>
-                $"The token is signed by '{token.Alg}': issuer '{name}' takes {string.Join(", ", options.Algorithms)}.",
+                $"The token is signed with '{token.Alg}', but issuer '{name}' allows only {string.Join(", ", options.Algorithms)}.",
             SecurityTokenInvalidAudienceException =>
-                $"The token is for '{string.Join(", ", token.Audiences)}', expected {string.Join(" or ", options.Audiences)}.",
+                $"The token's audience is '{string.Join(", ", token.Audiences)}', expected {string.Join(" or ", options.Audiences)}.",
             SecurityTokenNoExpirationException
             or SecurityTokenInvalidLifetimeException when token.ValidTo == default =>
                 "The token has no expiry (exp).",
             SecurityTokenInvalidLifetimeException => token.ValidTo <= time.GetUtcNow().UtcDateTime
                 ? $"The token expired at {token.ValidTo:O}."
-                : $"The token is valid from {token.ValidFrom:O} on.",
+                : $"The token is not valid before {token.ValidFrom:O}.",
             SecurityTokenSignatureKeyNotFoundException or SecurityTokenInvalidSignatureException =>
-                "The token's signature is wrong.",
-            _ => $"The token is not good ({error?.GetType().Name}).",
+                "The token's signature is invalid.",
+            _ => $"The token is invalid ({error?.GetType().Name}).",
         };
 
     private Caller Read(JsonElement claims, DateTimeOffset until)
@@ -159,7 +159,7 @@ internal sealed partial class JwtIssuer(
         var subject = Texts(claims, options.NameClaim).FirstOrDefault();
         if (string.IsNullOrEmpty(subject))
             throw RequestException.BadToken(
-                $"The token has no text '{options.NameClaim}', which names who asks."
+                $"The token has no string claim '{options.NameClaim}', which identifies the caller."
             );
         var roles = Texts(claims, options.RoleClaim)
             .SelectMany(text => text.Split(' ', StringSplitOptions.RemoveEmptyEntries))

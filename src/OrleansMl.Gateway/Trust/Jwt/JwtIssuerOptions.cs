@@ -75,11 +75,11 @@ public sealed class JwtIssuerOptions
         if (!ResourceName.IsValid(name))
             yield return $"expected a name of lower-case letters, digits, '.', '_' and '-', got '{name}'.";
         if (string.IsNullOrEmpty(Authority) == string.IsNullOrEmpty(KeysFile))
-            yield return $"{nameof(Authority)}: expected either it or {nameof(KeysFile)}, got {(string.IsNullOrEmpty(Authority) ? "none" : "both")}.";
+            yield return $"{nameof(Authority)}: expected exactly one of {nameof(Authority)} and {nameof(KeysFile)}, got {(string.IsNullOrEmpty(Authority) ? "none" : "both")}.";
         if (!string.IsNullOrEmpty(Authority) && !IsTrusted(Authority))
             yield return $"{nameof(Authority)}: expected an https address, or http on loopback, got '{Authority}'.";
         if (IssuerName.Length == 0)
-            yield return $"{nameof(Issuer)}: expected what the claim iss is, got none.";
+            yield return $"{nameof(Issuer)}: expected the value of the iss claim, got none.";
         if (Audiences.Count == 0 || Audiences.Any(string.IsNullOrWhiteSpace))
             yield return $"{nameof(Audiences)}: expected one or more, got '{string.Join(", ", Audiences)}'.";
         foreach (var algorithm in Algorithms.Where(algorithm => !Known.Contains(algorithm)))
