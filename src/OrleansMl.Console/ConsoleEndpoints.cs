@@ -55,7 +55,7 @@ public static class ConsoleEndpoints
             "/{**path}",
             Task (HttpContext context) =>
                 throw new Contracts.NotFoundException(
-                    $"There is no page {context.Request.Path} in the console."
+                    $"Page {context.Request.Path} was not found in the console."
                 )
         );
     }
@@ -66,7 +66,7 @@ public static class ConsoleEndpoints
     {
         var take =
             endpoint.RequestDelegate
-            ?? throw new InvalidOperationException($"{endpoint.DisplayName} takes no requests.");
+            ?? throw new InvalidOperationException($"{endpoint.DisplayName} has no request delegate.");
         endpoint.RequestDelegate = context =>
             context
                 .RequestServices.GetRequiredService<IHostApplicationLifetime>()

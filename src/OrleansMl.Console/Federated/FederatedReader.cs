@@ -30,7 +30,7 @@ internal sealed class FederatedReader(
         QueryReading.Name(name, "federated job");
         var job =
             await grains.GetGrain<IFederatedJobGrain>(name).GetAsync(cancellationToken)
-            ?? throw new NotFoundException($"There is no federated job '{name}'.");
+            ?? throw new NotFoundException($"Federated job '{name}' was not found.");
         var model = job.Spec.Model.RegisterAs;
         return viewer.Models.Permit(model) ? job : throw viewer.RefuseModel(model);
     }

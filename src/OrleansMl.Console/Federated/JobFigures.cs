@@ -55,13 +55,13 @@ internal static class JobFigures
     public static string Describe(string step) =>
         step switch
         {
-            RoundSteps.Task => "got the task",
-            RoundSteps.Weights => "asked for the weights",
+            RoundSteps.Task => "received the task",
+            RoundSteps.Weights => "requested the weights",
             RoundSteps.Keys => "sent keys",
-            RoundSteps.Shares => "sent shares of their secrets",
+            RoundSteps.Shares => "sent secret shares",
             RoundSteps.Sent => "sent an update",
-            RoundSteps.Update => "had it accepted",
-            RoundSteps.Consistency => "signed who is left",
+            RoundSteps.Update => "update accepted",
+            RoundSteps.Consistency => "signed the list of remaining devices",
             RoundSteps.Unmask => "helped to unmask the sum",
             _ => step,
         };

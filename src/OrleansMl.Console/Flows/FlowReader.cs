@@ -14,7 +14,7 @@ internal sealed class FlowReader(IGrainFactory grains)
     /// <exception cref="NotFoundException">There is none of this name.</exception>
     public async Task<FlowSnapshot> FindAsync(string flow, CancellationToken cancellationToken) =>
         await Grain(flow).GetAsync(cancellationToken)
-        ?? throw new NotFoundException($"There is no flow '{flow}'.");
+        ?? throw new NotFoundException($"Flow '{flow}' was not found.");
 
     /// <summary>What one of its runs has done; null: nothing yet.</summary>
     public async Task<FlowRun?> FindRunAsync(string run, CancellationToken cancellationToken)

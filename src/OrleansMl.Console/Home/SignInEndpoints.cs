@@ -49,7 +49,7 @@ internal static class SignInEndpoints
             context,
             target,
             context.Request.Query["ended"].Count > 0
-                ? "Your session has ended. Sign in again to go on."
+                ? "Your session has expired. Sign in again to continue."
                 : null
         );
     }
@@ -71,12 +71,12 @@ internal static class SignInEndpoints
         {
             if (key.Length is 0 or > MaxKey)
                 throw RequestException.Unauthorized(
-                    key.Length == 0 ? "Type your key." : "This is longer than any key."
+                    key.Length == 0 ? "Enter your API key." : "The value is too long to be an API key."
                 );
             caller = authenticator.Find(digest);
             if ((caller.Permissions & Permission.Read) == Permission.None)
                 throw RequestException.Forbidden(
-                    $"The key of '{caller.Id}' may not read, which the console takes: ask for one with another role."
+                    $"The key of '{caller.Id}' lacks the read permission that the console requires. Request a key with a different role."
                 );
         }
         catch (RequestException refusal)

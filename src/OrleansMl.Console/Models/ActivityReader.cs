@@ -69,7 +69,7 @@ internal sealed class ActivityReader(
             .GroupBy(residence => residence.Version.Name)
             .ToDictionary(
                 model => model.Key,
-                model => $"{model.First().Version} does not load: {model.First().Reason}"
+                model => $"{model.First().Version} failed to load: {model.First().Reason}"
             );
         return
         [

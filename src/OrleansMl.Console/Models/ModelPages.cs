@@ -97,7 +97,7 @@ internal static class ModelPages
         && value >= minimum
             ? value
             : throw RequestException.Invalid(
-                $"{field}: expected a whole number from {minimum}, got '{form[field]}'."
+                $"{field}: expected an integer of at least {minimum}, got '{form[field]}'."
             );
 
     private static string Text(IFormCollection form, string field)

@@ -73,7 +73,7 @@ internal sealed class ModelReader(
         if (!viewer.Models.Permit(model))
             throw viewer.RefuseModel(model);
         return await grains.GetGrain<IModelGrain>(model).GetAsync(cancellationToken)
-            ?? throw new NotFoundException($"There is no model '{model}'.");
+            ?? throw new NotFoundException($"Model '{model}' was not found.");
     }
 
     /// <summary>One of its versions.</summary>
@@ -87,7 +87,7 @@ internal sealed class ModelReader(
     {
         await FindAsync(viewer, model, cancellationToken);
         return await grains.GetGrain<IModelGrain>(model).GetVersionAsync(version, cancellationToken)
-            ?? throw new NotFoundException($"There is no model version {model}@{version}.");
+            ?? throw new NotFoundException($"Model version {model}@{version} was not found.");
     }
 
     /// <summary>What the versions of a model that the viewer may see can.</summary>

@@ -46,7 +46,7 @@ internal sealed class RunReader(
         QueryReading.Name(id, "training run");
         var run =
             await grains.GetGrain<ITrainingRunGrain>(id).GetAsync(cancellationToken)
-            ?? throw new NotFoundException($"There is no training run '{id}'.");
+            ?? throw new NotFoundException($"Training run '{id}' was not found.");
         return viewer.Models.Permit(run.Spec.Model)
             ? run
             : throw viewer.RefuseModel(run.Spec.Model);

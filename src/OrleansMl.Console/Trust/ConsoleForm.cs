@@ -25,7 +25,7 @@ internal static class ConsoleForm
         catch (AntiforgeryValidationException)
         {
             throw RequestException.Invalid(
-                "The form is too old, or your browser refuses the console's cookies: open the page again and repeat. Nothing was changed."
+                "The form has expired, or your browser blocks the console's cookies. Reload the page and try again. Nothing was changed."
             );
         }
         return await context.Request.ReadFormAsync(context.RequestAborted);

@@ -83,7 +83,7 @@ internal sealed class ConsoleSessions(
         if (Read(session) is { } digest)
             return authenticator.Find(digest);
         return authenticator.IsRequired
-            ? throw RequestException.Unauthorized("The session has ended: sign in again.")
+            ? throw RequestException.Unauthorized("The session has expired. Sign in again.")
             : Caller.Local;
     }
 

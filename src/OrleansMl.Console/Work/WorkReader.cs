@@ -12,7 +12,7 @@ internal sealed class WorkReader(IGrainFactory grains)
     /// <exception cref="NotFoundException">There is none of this id.</exception>
     public async Task<WorkSnapshot> FindAsync(string id, CancellationToken cancellationToken) =>
         await grains.GetGrain<IWorkGrain>(QueryReading.Name(id, "work")).GetAsync(cancellationToken)
-        ?? throw new NotFoundException($"There is no work '{id}'.");
+        ?? throw new NotFoundException($"Task '{id}' was not found.");
 
     /// <summary>Cancels or resumes it.</summary>
     public Task<WorkSnapshot> ChangeAsync(
