@@ -25,8 +25,8 @@ tests:
         exp_alerts:
           - exp_labels: { model: churn, severity: critical }
             exp_annotations:
-              summary: '10% of the calls of churn fail.'
-              action: 'Call it once: the answer says what is wrong. If a new version fails, point the alias back: oml model alias churn champion VERSION.'
+              summary: '10% of requests to churn are failing.'
+              action: 'Send a test request and read the error in the response. If a new version is failing, roll the alias back: oml model alias churn champion VERSION.'
 
   - name: A model is slow when it takes three times as long as on the day before
     interval: 1m
@@ -57,8 +57,8 @@ tests:
         exp_alerts:
           - exp_labels: { model: churn, severity: warning }
             exp_annotations:
-              summary: 'The slowest hundredth of the calls of churn takes more than 49.9ms, three times its normal.'
-              action: 'oml model stats churn tells waiting from running. If it waits, add silos that serve; if it runs longer, compare versions and sizes of requests.'
+              summary: 'The p99 latency of churn is 49.9ms, more than three times its usual value.'
+              action: 'Run oml model stats churn to compare queue time with inference time. If queue time is high, add serving silos; if inference time has grown, compare model versions and request sizes.'
 
   - name: The first event of a counter counts, and what was there before the first look does not
     interval: 1m
@@ -80,8 +80,8 @@ tests:
         exp_alerts:
           - exp_labels: { instance: a, phase: Failed, severity: warning }
             exp_annotations:
-              summary: 'A training run failed for good.'
-              action: 'oml runs ls --status failed, then oml runs show RUN: it has each attempt''s error. oml runs resume RUN goes on from its last checkpoint.'
+              summary: 'A training run failed and will not be retried.'
+              action: 'Find the run with oml runs ls --status failed. oml runs show RUN shows each attempt''s error, and oml runs resume RUN resumes it from its latest checkpoint.'
       - eval_time: 32m
         alertname: ModelDoesNotLoad
         exp_alerts: []

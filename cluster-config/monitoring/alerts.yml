@@ -15,8 +15,8 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $value | humanizePercentage }} of the calls of {{ $labels.model }} fail.'
-          action: 'Call it once: the answer says what is wrong. If a new version fails, point the alias back: oml model alias {{ $labels.model }} champion VERSION.'
+          summary: '{{ $value | humanizePercentage }} of requests to {{ $labels.model }} are failing.'
+          action: 'Send a test request and read the error in the response. If a new version is failing, roll the alias back: oml model alias {{ $labels.model }} champion VERSION.'
       - alert: ModelIsSlow
         # Compares with the same model's previous day; without that history, the alert does not fire.
         expr: >-
@@ -25,22 +25,22 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'The slowest hundredth of the calls of {{ $labels.model }} takes more than {{ $value | humanizeDuration }}, three times its normal.'
-          action: 'oml model stats {{ $labels.model }} tells waiting from running. If it waits, add silos that serve; if it runs longer, compare versions and sizes of requests.'
+          summary: 'The p99 latency of {{ $labels.model }} is {{ $value | humanizeDuration }}, more than three times its usual value.'
+          action: 'Run oml model stats {{ $labels.model }} to compare queue time with inference time. If queue time is high, add serving silos; if inference time has grown, compare model versions and request sizes.'
       - alert: CallsAreRefused
         expr: sum by (cause) (rate(oml_gateway_refused_total{cause=~"load|memory"}[5m])) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Silos refuse {{ $value | humanize }} requests a second for want of room ({{ $labels.cause }}).'
-          action: 'Add silos with the role gateway, or raise Gateway:MaxConcurrentRequests (load) or Gateway:MaxBytesInFlight (memory) where they have memory left.'
+          summary: 'Silos are rejecting {{ $value | humanize }} requests per second because they are overloaded ({{ $labels.cause }}).'
+          action: 'Add silos with the role gateway, or raise Gateway:MaxConcurrentRequests (load) or Gateway:MaxBytesInFlight (memory) on silos with free memory.'
       - alert: CallsWait
         expr: min_over_time(oml_serving_queue_depth[5m]) > 50
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value }} calls and more wait for a model on {{ $labels.instance }} all the time.'
-          action: 'Add silos that serve; past the queue''s limit callers are refused.'
+          summary: 'At least {{ $value }} requests are continuously queued for a model on {{ $labels.instance }}.'
+          action: 'Add serving silos. Requests are rejected once the queue is full.'
       - alert: ModelDoesNotLoad
         expr: >-
           increase(oml_predictor_loads_total{result="failed"}[15m]) > 0
@@ -48,15 +48,15 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} could not load a model version.'
-          action: 'Its log names the version and the reason. oml model index lists what is not loaded, and why.'
+          action: 'Check the silo''s log for the version and the reason. oml model index lists the versions that are not loaded, with reasons.'
       - alert: ModelWatchRaised
         expr: >-
           increase(oml_watch_alerts_total{change="raised"}[15m]) > 0
           or (oml_watch_alerts_total{change="raised"} unless oml_watch_alerts_total{change="raised"} offset 15m) > 0 and on (instance) up offset 15m
         labels: { severity: warning }
         annotations:
-          summary: 'A watched model''s data or answers have left the bounds of its policy.'
-          action: 'The console''s first page shows which; oml model alerts MODEL lists them.'
+          summary: 'A monitored model''s inputs or predictions have crossed a threshold of its monitoring policy.'
+          action: 'Find the model on the console''s overview page, then list its alerts with oml model alerts MODEL.'
 
   - name: orleansml-training
     rules:
@@ -66,20 +66,20 @@ groups:
           or (oml_training_runs_total{phase="Failed"} unless oml_training_runs_total{phase="Failed"} offset 15m) > 0 and on (instance) up offset 15m
         labels: { severity: warning }
         annotations:
-          summary: 'A training run failed for good.'
-          action: 'oml runs ls --status failed, then oml runs show RUN: it has each attempt''s error. oml runs resume RUN goes on from its last checkpoint.'
+          summary: 'A training run failed and will not be retried.'
+          action: 'Find the run with oml runs ls --status failed. oml runs show RUN shows each attempt''s error, and oml runs resume RUN resumes it from its latest checkpoint.'
       - alert: TrainingWorkersDie
         expr: sum by (outcome) (increase(oml_training_attempts_total{outcome=~"Crashed|OutOfMemory|Hung"}[1h])) > 2
         labels: { severity: warning }
         annotations:
-          summary: 'Workers ended {{ $value | humanize }} times in an hour: {{ $labels.outcome }}.'
-          action: 'OutOfMemory: raise Workers:MemoryLimitBytes or train on a silo with more. Else oml runs show RUN has the end of the worker''s output.'
+          summary: 'Training workers terminated abnormally {{ $value | humanize }} times in the last hour: {{ $labels.outcome }}.'
+          action: 'For OutOfMemory, raise Workers:MemoryLimitBytes or train on a silo with more memory. Otherwise, see the worker''s last output with oml runs show RUN.'
       - alert: TrainingRunsWait
         expr: sum(min_over_time(oml_training_queue[30m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value }} training runs have waited for half an hour.'
-          action: 'oml status shows the slots. If none is free, add silos that train; if some are, the runs ask for an accelerator or labels that no slot has.'
+          summary: 'At least {{ $value }} training runs have been in the queue throughout the last 30 minutes.'
+          action: 'Check the slots with oml status. If none is free, add training silos; otherwise, the runs require an accelerator or labels that no slot has.'
 
   - name: orleansml-silos
     rules:
@@ -88,27 +88,27 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} does not answer Prometheus.'
-          action: 'If it was not stopped on purpose, read the end of its log and start it again. If it runs, the key of the scrape job may have been revoked.'
+          summary: '{{ $labels.instance }} is not responding to Prometheus scrapes.'
+          action: 'If it was not stopped on purpose, check the end of its log and restart it. If it is running, the scrape job''s API key may have been revoked.'
       - alert: SiloHasProblem
         expr: oml_health_problem == 1
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} finds something wrong with its {{ $labels.check }}.'
-          action: 'GET /health of that silo, or its log, says what. While a database or a disk is away it goes on with what it can do without.'
+          summary: '{{ $labels.instance }} is failing its {{ $labels.check }} health check.'
+          action: 'See GET /health on that silo, or its log, for details. While a database or disk is unavailable, the silo continues the operations that do not need it.'
       - alert: InferenceThreadsBusy
         expr: avg_over_time(oml_serving_threads_utilization[15m]) > 0.9
         labels: { severity: warning }
         annotations:
-          summary: 'The inference threads of {{ $labels.instance }} are busy for {{ $value | humanizePercentage }} of the time.'
-          action: 'Add silos that serve, or give this one more processors and Onnx threads.'
+          summary: 'The inference threads of {{ $labels.instance }} are busy {{ $value | humanizePercentage }} of the time.'
+          action: 'Add serving silos, or give this silo more CPU cores and Onnx threads.'
       - alert: CertificateEnds
         expr: (oml_certificate_expiry_seconds - time()) / 86400 < 14
         labels: { severity: critical }
         annotations:
-          summary: 'The certificate of {{ $labels.use }} on {{ $labels.instance }} ends in {{ $value | humanize }} days.'
-          action: 'Write the renewed certificate over its file: the silo reads it again by itself.'
+          summary: 'The {{ $labels.use }} certificate on {{ $labels.instance }} expires in {{ $value | humanize }} days.'
+          action: 'Overwrite the certificate file with the renewed certificate. The silo reloads it automatically.'
 
   - name: orleansml-events
     rules:
@@ -119,13 +119,13 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.group }} is {{ $value }} events behind in {{ $labels.topic }}, and falls back.'
-          action: 'oml topic groups {{ $labels.topic }} shows whether it is paused or repeats an event that fails. Else add silos that serve, up to the topic''s partitions.'
+          summary: 'Consumer group {{ $labels.group }} is {{ $value }} events behind on topic {{ $labels.topic }}, and its lag is growing.'
+          action: 'oml topic groups {{ $labels.topic }} shows whether the group is paused or is retrying a failing event. Otherwise, add serving silos, up to the topic''s number of partitions.'
       - alert: DeadLetters
         expr: >-
           increase(oml_events_dead_total[15m]) > 0
           or (oml_events_dead_total unless oml_events_dead_total offset 15m) > 0 and on (instance) up offset 15m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.group }} gave up events of {{ $labels.topic }}.'
-          action: 'oml topic dead {{ $labels.topic }} {{ $labels.group }} lists them with their errors; with --retry they are tried again.'
+          summary: 'Consumer group {{ $labels.group }} could not process events of topic {{ $labels.topic }} and stored them as dead letters.'
+          action: 'oml topic dead {{ $labels.topic }} {{ $labels.group }} lists them with their errors; add --retry to process them again.'

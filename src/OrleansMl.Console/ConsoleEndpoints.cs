@@ -66,7 +66,9 @@ public static class ConsoleEndpoints
     {
         var take =
             endpoint.RequestDelegate
-            ?? throw new InvalidOperationException($"{endpoint.DisplayName} has no request delegate.");
+            ?? throw new InvalidOperationException(
+                $"{endpoint.DisplayName} has no request delegate."
+            );
         endpoint.RequestDelegate = context =>
             context
                 .RequestServices.GetRequiredService<IHostApplicationLifetime>()

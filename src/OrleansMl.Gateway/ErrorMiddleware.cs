@@ -144,7 +144,10 @@ internal sealed partial class ErrorMiddleware(
                 ErrorCodes.MethodNotAllowed,
                 $"Method {request.Method} is not allowed for {request.Path}. Allowed methods: {context.Response.Headers.Allow}."
             ),
-            413 => (ErrorCodes.BodyTooLarge, "The request body exceeds the size limit of this route."),
+            413 => (
+                ErrorCodes.BodyTooLarge,
+                "The request body exceeds the size limit of this route."
+            ),
             415 => (
                 ErrorCodes.UnsupportedMediaType,
                 $"The content type '{request.ContentType}' is not supported by this route."
@@ -153,7 +156,10 @@ internal sealed partial class ErrorMiddleware(
                 ErrorCodes.RangeNotSatisfiable,
                 $"The range '{request.Headers.Range}' is outside the file."
             ),
-            >= 500 => (ErrorCodes.Internal, "An internal error occurred while the gateway processed the request."),
+            >= 500 => (
+                ErrorCodes.Internal,
+                "An internal error occurred while the gateway processed the request."
+            ),
             _ => (ErrorCodes.InvalidRequest, $"The request was rejected with status {status}."),
         };
         return new ErrorAnswer(

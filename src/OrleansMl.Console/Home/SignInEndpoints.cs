@@ -71,7 +71,9 @@ internal static class SignInEndpoints
         {
             if (key.Length is 0 or > MaxKey)
                 throw RequestException.Unauthorized(
-                    key.Length == 0 ? "Enter your API key." : "The value is too long to be an API key."
+                    key.Length == 0
+                        ? "Enter your API key."
+                        : "The value is too long to be an API key."
                 );
             caller = authenticator.Find(digest);
             if ((caller.Permissions & Permission.Read) == Permission.None)

@@ -58,7 +58,9 @@ internal sealed class ConsoleAssets
     {
         using var stream =
             typeof(ConsoleAssets).Assembly.GetManifestResourceStream(name)
-            ?? throw new InvalidOperationException($"The embedded file {name} is missing from the application.");
+            ?? throw new InvalidOperationException(
+                $"The embedded file {name} is missing from the application."
+            );
         var plain = new byte[stream.Length];
         stream.ReadExactly(plain);
         using var zipped = new MemoryStream();

@@ -215,5 +215,6 @@ internal static class DatasetEndpoints
             );
     }
 
-    private static NotFoundException Missing(string name) => new($"Dataset '{name}' was not found.");
+    private static NotFoundException Missing(string name) =>
+        new($"Dataset '{name}' was not found.");
 }

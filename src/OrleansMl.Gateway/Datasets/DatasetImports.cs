@@ -112,7 +112,10 @@ internal sealed class DatasetImports(
         }
     }
 
-    private Task<T> AskAsync<T>(Func<Task<T?>> ask, string gone = "The import task no longer exists.")
+    private Task<T> AskAsync<T>(
+        Func<Task<T?>> ask,
+        string gone = "The import task no longer exists."
+    )
         where T : class =>
         Patience.CallAsync(
             async () => await ask() ?? throw new NotFoundException(gone),

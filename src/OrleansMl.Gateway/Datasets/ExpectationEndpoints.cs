@@ -86,7 +86,9 @@ internal static class ExpectationEndpoints
     {
         var request = await RequestBodies.ReadJsonAsync<VerdictRequest>(context);
         if (string.IsNullOrWhiteSpace(request.Reason))
-            throw RequestException.Invalid("reason: a reason is required, so that the decision can be reviewed later.");
+            throw RequestException.Invalid(
+                "reason: a reason is required, so that the decision can be reviewed later."
+            );
         var manifest = await DatasetEndpoints.FindAsync(name, version, context);
         var verdict = new DatasetVerdict
         {

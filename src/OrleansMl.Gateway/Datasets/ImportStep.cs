@@ -108,11 +108,7 @@ internal sealed class ImportStep(
         if (found.Count == 0)
             return null;
         if (found.Exists(file => file.FirstLine > 0 || file.IsRewritten))
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Imports of modified files",
-                stop
-            );
+            await upgrade.RequireAsync(IClusterUpgrade.Since020, "Imports of modified files", stop);
 
         var appends = ask.Append && dataset?.Latest is not null;
         List<ImportFile> files = [];

@@ -12,6 +12,9 @@ internal static class TableKeyEndpointExtensions
         TableKeys.Names.Aggregate(
             builder,
             (each, key) =>
-                each.TakesQuery(key, "An option for reading the table; see docs/guides/data/import.md.")
+                each.TakesQuery(
+                    key,
+                    "An option for reading the table; see docs/guides/data/import.md."
+                )
         );
 }

@@ -50,9 +50,7 @@ internal static class FederatedJobEndpoints
             .MapPost("/api/v1/federated/check", CheckAsync)
             .InArea("Federated jobs")
             .Needs(Permission.Read, ModelScope.Checked)
-            .WithSummary(
-                "Preview a federated job's definition without changing anything"
-            )
+            .WithSummary("Preview a federated job's definition without changing anything")
             .WithName("checkFederatedJob")
             .Accepts<string>("application/json", DocumentText.Types);
         jobs.MapGet("/", ListAsync)

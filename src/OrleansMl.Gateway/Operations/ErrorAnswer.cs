@@ -116,7 +116,11 @@ internal sealed record ErrorAnswer(
                 $"The request body could not be read: {exception.Message}"
             ),
             JsonException { InnerException: InvalidOperationException { Source: BrokenText } } e =>
-                Make(400, ErrorCodes.InvalidRequest, $"{BrokenTextError} The string is at {e.Path}."),
+                Make(
+                    400,
+                    ErrorCodes.InvalidRequest,
+                    $"{BrokenTextError} The string is at {e.Path}."
+                ),
             JsonException e => Make(
                 400,
                 ErrorCodes.InvalidRequest,

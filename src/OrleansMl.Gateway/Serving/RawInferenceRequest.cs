@@ -100,5 +100,6 @@ internal static class RawInferenceRequest
         return element.AsMemory(0, sizeof(uint) + body.Length);
     }
 
-    private static InvalidInputException Invalid(string message) => new($"Invalid raw body: {message}");
+    private static InvalidInputException Invalid(string message) =>
+        new($"Invalid raw body: {message}");
 }

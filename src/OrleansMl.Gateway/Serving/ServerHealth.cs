@@ -15,7 +15,9 @@ internal sealed class ServerHealth(IClusterMembershipService membership, ILocalS
     public void RequireReady()
     {
         if (Status is not SiloStatus.Active and var status)
-            throw new UnavailableException($"This silo is not ready: its status is {status}, not Active.");
+            throw new UnavailableException(
+                $"This silo is not ready: its status is {status}, not Active."
+            );
     }
 
     /// <summary>The status now and after each change of the cluster.</summary>

@@ -15,7 +15,8 @@ internal sealed class ChunkStream(IAsyncStreamReader<UpdateChunk> chunks) : Stre
 
     public override bool CanWrite => false;
 
-    public override long Length => throw new NotSupportedException("The length is unknown until the stream ends.");
+    public override long Length =>
+        throw new NotSupportedException("The length is unknown until the stream ends.");
 
     public override long Position
     {

@@ -33,7 +33,9 @@ internal sealed class DatasetPredictions(
 
         var name =
             QueryReading.Text(context.Request, "dataset")
-            ?? throw RequestException.Invalid("dataset: expected a dataset name in the query string.");
+            ?? throw RequestException.Invalid(
+                "dataset: expected a dataset name in the query string."
+            );
         var split = QueryReading.Text(context.Request, "split");
         if (split is not null && !DatasetSplits.TryParse(split, out _))
             throw RequestException.Invalid(

@@ -32,7 +32,11 @@ internal sealed record RowAnswers(
             if (answer < Answered.Rows.Length && Answered.Rows[answer] == row)
                 yield return (row, answer++, null);
             else
-                yield return (row, -1, _refused.GetValueOrDefault(row, "the model returned no prediction"));
+                yield return (
+                    row,
+                    -1,
+                    _refused.GetValueOrDefault(row, "the model returned no prediction")
+                );
         }
     }
 

@@ -124,5 +124,7 @@ internal sealed class IssuerKeyReader : IDisposable
         && document.TryGetProperty(name, out var value)
         && value.ValueKind == JsonValueKind.String
             ? value.GetString()!
-            : throw new InvalidDataException($"The issuer's discovery document has no string field '{name}'.");
+            : throw new InvalidDataException(
+                $"The issuer's discovery document has no string field '{name}'."
+            );
 }
