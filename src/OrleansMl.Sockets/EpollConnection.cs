@@ -265,7 +265,7 @@ internal sealed partial class EpollConnection
             _isShut = true;
             _reason =
                 reason
-                ?? new ConnectionAbortedException("The connection was ended by this server.");
+                ?? new ConnectionAbortedException("The connection was closed by this server.");
         }
         _socket.Close(reset: reason is not null);
         ThreadPool.UnsafeQueueUserWorkItem(

@@ -81,7 +81,7 @@ internal sealed partial class EpollListener : IConnectionListener
                     if (_socket.IsClosed)
                         return null;
                     throw new IOException(
-                        $"No connection can be accepted at {EndPoint}: {Marshal.GetPInvokeErrorMessage(error)}."
+                        $"Cannot accept connections at {EndPoint}: {Marshal.GetPInvokeErrorMessage(error)}."
                     );
                 // Whatever else the kernel says is of the one connection, which is gone.
             }
@@ -169,7 +169,7 @@ internal sealed partial class EpollListener : IConnectionListener
 
     [LoggerMessage(
         LogLevel.Warning,
-        "No connection could be accepted at {EndPoint} for now: {Reason}"
+        "Temporarily unable to accept connections at {EndPoint}: {Reason}"
     )]
     private static partial void LogLacking(ILogger logger, EndPoint endPoint, string reason);
 

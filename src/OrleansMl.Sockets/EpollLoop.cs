@@ -261,7 +261,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
             ? result
             : throw new Win32Exception(
                 Marshal.GetLastPInvokeError(),
-                $"The system gave no socket loop: {Marshal.GetLastPInvokeErrorMessage()}."
+                $"Could not create the socket event loop: {Marshal.GetLastPInvokeErrorMessage()}."
             );
 
     [LoggerMessage(LogLevel.Critical, "A socket polling thread stopped: {Reason}")]

@@ -118,7 +118,7 @@ internal sealed class NatsForwarder : IEventHandler
         try
         {
             return await LimitAsync(
-                $"'{subject}' could not be searched for what was published before",
+                $"Could not search '{subject}' for previously published events",
                 SearchTimeout,
                 token => _sent.FindAsync(subject, since, token),
                 cancellationToken
@@ -160,7 +160,7 @@ internal sealed class NatsForwarder : IEventHandler
             + headers.Sum(header => $"{header.Key}: {header.Value}\r\n".Length);
         if (limit > 0 && bytes > limit)
             throw new InvalidInputException(
-                $"Event '{message.Id}' makes a message of {bytes} bytes, and the NATS server takes {limit}: raise its max_payload, then have the dead letter tried again."
+                $"Event '{message.Id}' produces a message of {bytes} bytes, but the NATS server's limit is {limit}. Raise its max_payload, then retry the dead letter."
             );
         var acknowledged = await LimitAsync(
             $"Event '{message.Id}' could not be published on '{subject}'",
@@ -178,11 +178,11 @@ internal sealed class NatsForwarder : IEventHandler
             return;
         if (error.ErrCode == MessageTooLarge)
             throw new InvalidInputException(
-                $"Event '{message.Id}' makes a message of {bytes} bytes, which is more than the stream of '{subject}' takes: raise its max_msg_size, then have the dead letter tried again."
+                $"Event '{message.Id}' produces a message of {bytes} bytes, which exceeds the limit of the stream for '{subject}'. Raise its max_msg_size, then retry the dead letter."
             );
         // The stream is full, or not itself: events wait.
         throw new UnavailableException(
-            $"JetStream refused event '{message.Id}' on '{subject}': {error.Description}"
+            $"JetStream rejected event '{message.Id}' on '{subject}': {error.Description}"
         );
     }
 

@@ -49,16 +49,16 @@ public sealed class NatsOptions : ICheckedOptions
     IEnumerable<string> ICheckedOptions.Problems()
     {
         if (Incoming.Count + Outgoing.Count > 0 && Url.Length == 0)
-            yield return $"{nameof(Url)}: expected nats://HOST:PORT where bridges are configured, got nothing.";
+            yield return $"{nameof(Url)}: expected nats://HOST:PORT when bridges are configured, got nothing.";
         foreach (var (name, route) in Incoming)
         {
             if (NatsRoute.ParseIncoming(name, route) is null)
-                yield return $"{nameof(Incoming)}:{name}: expected 'STREAM TOPIC' or 'STREAM SUBJECT TOPIC', and a name that is a resource's, got '{route}'.";
+                yield return $"{nameof(Incoming)}:{name}: expected 'STREAM TOPIC' or 'STREAM SUBJECT TOPIC' under a valid resource name, got '{route}'.";
         }
         foreach (var (name, route) in Outgoing)
         {
             if (NatsRoute.ParseOutgoing(name, route) is null)
-                yield return $"{nameof(Outgoing)}:{name}: expected 'TOPIC SUBJECT', and a name that is a resource's, got '{route}'.";
+                yield return $"{nameof(Outgoing)}:{name}: expected 'TOPIC SUBJECT' under a valid resource name, got '{route}'.";
         }
     }
 }

@@ -121,7 +121,7 @@ internal sealed partial class NatsReceiver(
         var delivery = messages.Max(message => (long)message.Metadata!.Value.Sequence.Consumer);
         if (delivery != _delivery + messages.Count)
             throw new UnavailableException(
-                $"{messages.Count} messages came of the deliveries {_delivery + 1} to {delivery} of stream {route.Stream}: the others got lost on their way."
+                $"Received only {messages.Count} messages of the deliveries {_delivery + 1} to {delivery} from stream {route.Stream}; the others were lost in transit."
             );
         messages.Sort((a, b) => Sequence(a).CompareTo(Sequence(b)));
         var fresh = messages.Where(message => Sequence(message) >= position).ToList();

@@ -43,7 +43,7 @@ public static class EventChecks
         ArgumentNullException.ThrowIfNull(events);
         if (events.Count is < 1 or > MaxBatch)
             throw new InvalidInputException(
-                $"events: expected 1 to {MaxBatch} at once, got {events.Count}."
+                $"events: expected 1 to {MaxBatch} events per request, got {events.Count}."
             );
         for (var i = 0; i < events.Count; i++)
         {
@@ -54,7 +54,7 @@ public static class EventChecks
             Text(at.Type, 0, $"events[{i}].type");
             if (at.Data.Length > maxEventBytes)
                 throw new InvalidInputException(
-                    $"events[{i}]: expected a payload of at most {maxEventBytes} bytes in topic '{topic}', got {at.Data.Length}; put what is large into the artifact store and its id into the event."
+                    $"events[{i}]: expected a payload of at most {maxEventBytes} bytes in topic '{topic}', got {at.Data.Length}; upload large payloads to the artifact store and send the artifact ID in the event."
                 );
             if (at.IsJson)
                 Json(at.Data, i);
@@ -70,7 +70,7 @@ public static class EventChecks
         Ranges(spec);
         if (string.IsNullOrEmpty(spec.Start))
             throw new InvalidInputException(
-                "start: expected earliest, latest, a time or positions, got nothing."
+                "start: expected earliest, latest, a timestamp or positions, got nothing."
             );
     }
 
@@ -84,18 +84,18 @@ public static class EventChecks
         Name(spec.Output, "topic");
         if (spec.Output == topic)
             throw new InvalidInputException(
-                $"output: expected another topic than '{topic}', which is consumed: each answer would be an event to answer."
+                $"output: must differ from the consumed topic '{topic}'; otherwise each prediction would be consumed as a new event."
             );
         Ranges(spec);
-        NotNull(spec.Version, "version", "a text");
+        NotNull(spec.Version, "version", "a string");
         NotNull(spec.Input, "input", "an object");
-        NotNull(spec.Input.Path, "input.path", "a text");
+        NotNull(spec.Input.Path, "input.path", "a string");
         NotNull(spec.Input.Fields, "input.fields", "an object");
         foreach (var (input, path) in spec.Input.Fields)
-            NotNull(path, $"input.fields.{input}", "a text");
+            NotNull(path, $"input.fields.{input}", "a string");
         if (spec.Input.Fields.Count > 0 && spec.Input.Format != EventInputFormat.Instance)
             throw new InvalidInputException(
-                "input.fields: expected none with another format than instance."
+                "input.fields: only allowed with the format 'instance'."
             );
     }
 
@@ -146,7 +146,7 @@ public static class EventChecks
     {
         if (value is null)
             throw new InvalidInputException(
-                $"{key}: expected {expected}, got null; leave it out for the default."
+                $"{key}: expected {expected}, got null; omit it to use the default."
             );
     }
 

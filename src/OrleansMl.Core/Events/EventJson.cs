@@ -16,7 +16,7 @@ public static class EventJson
         ArgumentNullException.ThrowIfNull(mapping);
         if (!e.Message.IsJson)
             throw new InvalidInputException(
-                $"Event '{e.Message.Id}': expected a JSON payload, got {e.Message.Data.Length} other bytes."
+                $"Event '{e.Message.Id}': expected a JSON payload, got {e.Message.Data.Length} bytes that are not JSON."
             );
         using var document = JsonDocument.Parse(e.Message.Data);
         return Follow(document.RootElement, mapping.Path, e).Clone();
@@ -69,7 +69,7 @@ public static class EventJson
         {
             if (at.ValueKind != JsonValueKind.Object || !at.TryGetProperty(name, out at))
                 throw new InvalidInputException(
-                    $"Event '{e.Message.Id}': expected a member '{name}' on the way '{path}', found none."
+                    $"Event '{e.Message.Id}': the property '{name}' of the path '{path}' was not found."
                 );
         }
         return at;

@@ -19,7 +19,7 @@ public readonly record struct EventPlace(int Partition, long Position)
             && long.TryParse(parts[1], NumberStyles.None, null, out var position)
             ? new(partition, position)
             : throw new InvalidInputException(
-                $"'{text}' is no dead letter's id: expected PARTITION-POSITION, for example 3-1041."
+                $"'{text}' is not a valid dead letter ID: expected PARTITION-POSITION, for example 3-1041."
             );
     }
 

@@ -14,7 +14,7 @@ public static class DeviceNumbers
         {
             if (number <= last)
                 throw new ArgumentException(
-                    $"Devices' numbers must rise from 1 on, got {number} after {last}.",
+                    $"Device numbers must be positive and increasing, got {number} after {last}.",
                     nameof(sorted)
                 );
             var step = (ulong)(number - last);
@@ -37,7 +37,7 @@ public static class DeviceNumbers
         foreach (var part in packed)
         {
             if (shift > 56)
-                throw new InvalidDataException("A device's number has more than 9 bytes.");
+                throw new InvalidDataException("A device number is longer than 9 bytes.");
             step |= (long)(part & 0x7F) << shift;
             shift += 7;
             if (part >= 0x80)
@@ -49,6 +49,8 @@ public static class DeviceNumbers
         }
         return shift == 0
             ? [.. numbers]
-            : throw new InvalidDataException("The packed devices' numbers end within one.");
+            : throw new InvalidDataException(
+                "The packed device numbers end in the middle of a number."
+            );
     }
 }

@@ -39,7 +39,7 @@ public sealed record FlowDocument
 
     /// <summary>What is done.</summary>
     [Key("The steps by name. Names consist of letters, digits and _.")]
-    [Count(1, FlowPlan.MostSteps, Keys = "steps' names")]
+    [Count(1, FlowPlan.MostSteps, Keys = "step names")]
     public required IReadOnlyDictionary<string, StepDocument> Steps { get; init; }
 
     /// <summary>Reads a flow; false with every error when something is wrong.</summary>

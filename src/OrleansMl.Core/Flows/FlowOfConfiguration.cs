@@ -24,7 +24,7 @@ public static class FlowOfConfiguration
             DocumentReader.Read(configuration, limits, reading) is not MappingNode read
             || reading.Failed
         )
-            throw new InvalidInputException("The run's configuration can't be read.");
+            throw new InvalidInputException("The training run's configuration could not be read.");
         // Its own rule would move the alias before the flow's step has compared anything.
         DocumentNode trained = read with
         {

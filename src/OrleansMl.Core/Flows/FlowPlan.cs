@@ -38,7 +38,7 @@ public sealed partial class FlowPlan
     {
         if (!Document.Steps.ContainsKey(step))
             throw new Contracts.InvalidInputException(
-                $"from: there is no step '{step}'{NearestName.Hint(step, [.. Document.Steps.Keys])}"
+                $"from: unknown step '{step}'{NearestName.Hint(step, [.. Document.Steps.Keys])}"
             );
         HashSet<string> from = [step];
         for (var count = 0; count != from.Count; )
@@ -58,7 +58,7 @@ public sealed partial class FlowPlan
             if (document.Triggers[i].Count != 1)
                 reading.ReportKey(
                     $"triggers[{i}]",
-                    "expected one of dataset, flow, alert and topic; write a trigger for each."
+                    "expected exactly one of dataset, flow, alert or topic; use a separate trigger for each."
                 );
         }
         if (document.Values is { IsMapping: false })
@@ -69,7 +69,7 @@ public sealed partial class FlowPlan
             if (!Name().IsMatch(name) || Given.Contains(name))
                 reading.ReportKey(
                     $"steps.{name}",
-                    $"'{name}' can't be a step's name: expected at most 30 lower-case letters, digits and _, beginning with a letter, and none of {string.Join(", ", Given)}."
+                    $"'{name}' is not a valid step name: expected at most 30 lower-case letters, digits and _, beginning with a letter, and not one of {string.Join(", ", Given)}."
                 );
             steps.Add(Plan(name, step, document.Steps, reading));
         }
@@ -80,7 +80,7 @@ public sealed partial class FlowPlan
             return plan;
         reading.ReportKey(
             $"steps.{circle[0]}",
-            $"these steps wait for each other: {string.Join(" → ", circle)}."
+            $"steps have a circular dependency: {string.Join(" → ", circle)}."
         );
         return null;
     }
@@ -103,7 +103,7 @@ public sealed partial class FlowPlan
             reading.ReportKey(path, "if", error.Error.ToString());
         }
         if (step.With is { IsMapping: false })
-            reading.ReportKey(path, "with", "expected a mapping of the kind's own keys.");
+            reading.ReportKey(path, "with", "expected a mapping of the step's arguments.");
         List<string> needs = [];
         Need("after", step.After);
         Need("with", step.With?.Names ?? []);
@@ -121,7 +121,7 @@ public sealed partial class FlowPlan
                     reading.ReportKey(
                         path,
                         key,
-                        $"there is no step '{first}'{NearestName.Hint(first, [.. steps.Keys, .. key == "after" ? [] : Given])}"
+                        $"unknown step '{first}'{NearestName.Hint(first, [.. steps.Keys, .. key == "after" ? [] : Given])}"
                     );
             }
         }

@@ -8,22 +8,28 @@ namespace OrleansMl.Core.Flows;
 public sealed record FlowTrigger
 {
     /// <summary>A new version of a dataset.</summary>
-    [Key("A new version of this dataset that is not blocked.", Unset = "none")]
+    [Key(
+        "Start the flow when this dataset gets a new version that is not blocked.",
+        Unset = "none"
+    )]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Dataset { get; init; }
 
     /// <summary>Another flow's end.</summary>
-    [Key("A run of this flow that succeeded.", Unset = "none")]
+    [Key("Start the flow when a run of the named flow succeeds.", Unset = "none")]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Flow { get; init; }
 
     /// <summary>An alert of a model.</summary>
-    [Key("An alert that is raised for this model.", Unset = "none")]
+    [Key("Start the flow when an alert is raised for this model.", Unset = "none")]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Alert { get; init; }
 
     /// <summary>An event of a topic.</summary>
-    [Key("An event of this topic; steps have it as ${event}.", Unset = "none")]
+    [Key(
+        "Start the flow for each event in this topic; steps can read it as ${event}.",
+        Unset = "none"
+    )]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Topic { get; init; }
 

@@ -16,7 +16,7 @@ public sealed record StepDocument
         "The step's arguments, which depend on its kind; ${step.value} refers to a result of an earlier step.",
         Unset = "none"
     )]
-    [Form(typeof(StepInputRule), "a mapping of the kind's own keys")]
+    [Form(typeof(StepInputRule), "a mapping of the step's arguments")]
     public StepInput? With { get; init; }
 
     /// <summary>Steps that have to end first, beside those whose results it names.</summary>

@@ -74,9 +74,9 @@ public sealed class StepValues
             throw new InvalidInputException(
                 $"'{name}': this run has no {parts[0]}{parts[0] switch
                 {
-                    "dataset" => ", which only a new version of a dataset brings",
-                    "event" => ", which only a topic brings",
-                    "item" => ", which only a step with for_each has",
+                    "dataset" => "; it is only set by a dataset trigger",
+                    "event" => "; it is only set by a topic trigger",
+                    "item" => "; it is only available in a step with for_each",
                     _ => "; its step was skipped or did not succeed",
                 }}."
             );
@@ -89,7 +89,7 @@ public sealed class StepValues
                 place >= 0
                     ? properties[place].Value
                     : throw new InvalidInputException(
-                        $"'{name}': there is no '{part}'{(properties.Count > 0 ? $"; there are {string.Join(", ", properties.Select(property => property.Name).Take(20))}" : "")}."
+                        $"'{name}': unknown field '{part}'{(properties.Count > 0 ? $"; available fields: {string.Join(", ", properties.Select(property => property.Name).Take(20))}" : "")}."
                     );
         }
         return value;
@@ -106,7 +106,7 @@ public sealed class StepValues
     private static JsonElement Merge(FlowPlan plan, IReadOnlyDictionary<string, string>? given)
     {
         var usual = plan.Document.Values?.ToJson(name =>
-            throw new InvalidInputException($"values: '{name}' can't be named here.")
+            throw new InvalidInputException($"parameters: '{name}' cannot be referenced here.")
         );
         var values =
             usual?.EnumerateObject().ToDictionary(value => value.Name, value => value.Value) ?? [];
@@ -114,7 +114,7 @@ public sealed class StepValues
         {
             if (!values.TryGetValue(name, out var before))
                 throw new InvalidInputException(
-                    $"values: the flow has no value '{name}'{NearestName.Hint(name, [.. values.Keys])}"
+                    $"parameters: the flow has no parameter '{name}'{NearestName.Hint(name, [.. values.Keys])}"
                 );
             var read = StepInput.Read(text);
             // In the place of a text 007 is no number; a list may stand for a word, as for input_features: all.

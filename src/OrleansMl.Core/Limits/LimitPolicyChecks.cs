@@ -22,9 +22,9 @@ public static class LimitPolicyChecks
         foreach (var problem in Problems(limits))
             yield return problem;
         if (limits?.ConcurrentRequests is not null)
-            yield return "limits.concurrentRequests: a model has none: set batching.queueLimit and batching.instances.";
+            yield return "limits.concurrentRequests: not supported for models; set batching.queueLimit and batching.instances instead.";
         if (limits is { LowPriority: true })
-            yield return "limits.lowPriority: a model has none, only an API key.";
+            yield return "limits.lowPriority: only supported for API keys, not for models.";
     }
 
     /// <summary>The problems, each with its key's name; none means that they may be set.</summary>
@@ -42,7 +42,7 @@ public static class LimitPolicyChecks
         )
         {
             if (burst is not null && rate is null)
-                yield return $"limits.{key}: a burst needs its rate a second beside it.";
+                yield return $"limits.{key}: a burst limit requires the corresponding per-second rate.";
         }
     }
 }

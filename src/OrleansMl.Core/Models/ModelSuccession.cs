@@ -57,12 +57,11 @@ public sealed record ModelSuccession(
             && SignatureChanges.Find(signatures[holder], next) is { } broken
         )
         {
-            var kept =
-                $"version {version} {broken}, which callers of version {holder} don't expect";
+            var kept = $"version {version} {broken}, which would break callers of version {holder}";
             promotion = promotion with
             {
                 Promoted = false,
-                Reason = $"{promotion.Reason}. But {kept}",
+                Reason = $"{promotion.Reason}. However, {kept}",
             };
             notes.Add(Stays(promotion.Alias, holder, kept));
         }
@@ -79,7 +78,8 @@ public sealed record ModelSuccession(
                 {
                     Alias = PromotionPolicy.ChampionAlias,
                     Promoted = true,
-                    Reason = $"the newest version that callers of version {served} can go on with",
+                    Reason =
+                        $"the newest version that is compatible with callers of version {served}",
                     Previous = served,
                 };
             return new(promotion, null, follows, notes);
@@ -89,7 +89,7 @@ public sealed record ModelSuccession(
                 Stays(
                     PromotionPolicy.ChampionAlias,
                     served,
-                    $"version {version} {change}, which callers of version {served} don't expect"
+                    $"version {version} {change}, which would break callers of version {served}"
                 )
             );
         return new(promotion, hasChampion ? null : served, follows || !hasChampion, notes)
@@ -98,7 +98,7 @@ public sealed record ModelSuccession(
         };
 
         string Stays(string alias, int holder, string why) =>
-            $"{(alias == PromotionPolicy.ChampionAlias ? "Calls without a version" : $"Calls of '{alias}'")} still get version {holder}: {why}. When callers are ready for it: oml model alias {model.Name} {alias} {version}";
+            $"{(alias == PromotionPolicy.ChampionAlias ? "Requests without a version" : $"Requests for '{alias}'")} are still served by version {holder}: {why}. When callers are ready, run: oml model alias {model.Name} {alias} {version}";
     }
 
     private static int Served(ModelSnapshot model) =>

@@ -118,7 +118,9 @@ public sealed class PromotionRule
                 && comparison.Names.Any(name => PromotionMetric.Of(name).OfChampion)
             )
             {
-                Findings.Add($"{comparison.Source}: no champion yet, so this holds nobody back");
+                Findings.Add(
+                    $"{comparison.Source}: no champion yet, so this comparison does not block promotion"
+                );
                 return !negated;
             }
             var (left, leftText) = Compute(comparison.Parts[0]);

@@ -19,13 +19,13 @@ internal static class ProtobufFields
                 ProtobufWire.Bytes => ReadVarint(stream),
                 ProtobufWire.Varint => 0,
                 _ => throw new InvalidDataException(
-                    $"a field at byte {stream.Position} has the wire type {(int)wire}, which there isn't."
+                    $"the field at byte {stream.Position} has the unknown wire type {(int)wire}."
                 ),
             };
             var begin = stream.Position;
             if (length < 0 || length > messageEnd - begin)
                 throw new InvalidDataException(
-                    $"a field at byte {begin} is {length} bytes long, {messageEnd - begin} are left."
+                    $"the field at byte {begin} is {length} bytes long, but only {messageEnd - begin} bytes remain."
                 );
             visit((int)(key >> 3), wire, begin + length);
             if (wire is not ProtobufWire.Varint)
@@ -34,7 +34,7 @@ internal static class ProtobufFields
                 ReadVarint(stream);
         }
         if (stream.Position != messageEnd)
-            throw new InvalidDataException($"a message goes past its end at byte {messageEnd}.");
+            throw new InvalidDataException($"a message extends past its end at byte {messageEnd}.");
     }
 
     /// <summary>A whole number, from here.</summary>
@@ -45,12 +45,14 @@ internal static class ProtobufFields
         {
             var part = stream.ReadByte();
             if (part < 0)
-                throw new InvalidDataException("it ends within a number.");
+                throw new InvalidDataException("the data ends in the middle of a number.");
             value |= (ulong)(part & 0x7F) << shift;
             if (part < 0x80)
                 return (long)value;
         }
-        throw new InvalidDataException($"a number before byte {stream.Position} has no end.");
+        throw new InvalidDataException(
+            $"the number before byte {stream.Position} is not terminated."
+        );
     }
 
     /// <summary>The text from here to <paramref name="end"/>.</summary>

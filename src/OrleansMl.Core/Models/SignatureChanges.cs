@@ -67,23 +67,23 @@ public static class SignatureChanges
     private static string ColumnOf(TensorSignature tensor) => tensor.Column ?? tensor.Name;
 
     private static string? OfInput(TensorSignature served, TensorSignature? next) =>
-        next is null ? $"takes no input '{served.Name}'"
+        next is null ? $"has no input '{served.Name}'"
         : !IsTaken(served.Datatype, next.Datatype) || !Takes(next, served)
-            ? $"takes the input '{served.Name}' as {Form(next)} in place of {Form(served)}"
+            ? $"expects the input '{served.Name}' as {Form(next)} instead of {Form(served)}"
         : served.AllowsMissing && !next.AllowsMissing
-            ? $"needs a value of the input '{served.Name}' in every row"
+            ? $"does not accept missing values in the input '{served.Name}'"
         : null;
 
     private static bool IsTaken(string served, string next) =>
         served == next || TensorWidening.Widens(served, next);
 
     private static string? OfAdded(TensorSignature next, TensorSignature? served) =>
-        served is null && !next.Optional ? $"needs the input '{next.Name}'" : null;
+        served is null && !next.Optional ? $"requires the new input '{next.Name}'" : null;
 
     private static string? OfOutput(TensorSignature served, TensorSignature? next) =>
-        next is null ? $"gives no output '{served.Name}'"
+        next is null ? $"has no output '{served.Name}'"
         : next.Datatype != served.Datatype || !Takes(served, next)
-            ? $"gives the output '{served.Name}' as {Form(next)} in place of {Form(served)}"
+            ? $"returns the output '{served.Name}' as {Form(next)} instead of {Form(served)}"
         : null;
 
     // Probabilities come in the classes' order: with another one the same place means something else.
@@ -91,10 +91,9 @@ public static class SignatureChanges
     {
         if (served.Count == 0 || served.SequenceEqual(next))
             return null;
-        return next.Except(served).FirstOrDefault() is { } added
-                ? $"has the class '{added}', which is new"
+        return next.Except(served).FirstOrDefault() is { } added ? $"has the new class '{added}'"
             : served.Except(next).FirstOrDefault() is { } gone ? $"lacks the class '{gone}'"
-            : "has its classes in another order";
+            : "lists its classes in a different order";
     }
 
     private static bool Takes(TensorSignature tensor, TensorSignature given) =>

@@ -27,7 +27,7 @@ public static class YamlJson
         catch (YamlException e)
         {
             throw new InvalidInputException(
-                $"The YAML is wrong at line {e.Start.Line}, column {e.Start.Column}: {e.Message}",
+                $"Invalid YAML at line {e.Start.Line}, column {e.Start.Column}: {e.Message}",
                 e
             );
         }
@@ -44,7 +44,7 @@ public static class YamlJson
         if (++nodes > MaxNodes)
             throw Wrong(node, $"expected at most {MaxNodes} values");
         if (depth > MaxDepth)
-            throw Wrong(node, $"expected at most {MaxDepth} levels");
+            throw Wrong(node, $"expected at most {MaxDepth} levels of nesting");
         switch (node)
         {
             case YamlScalarNode scalar:
@@ -106,5 +106,5 @@ public static class YamlJson
     }
 
     private static InvalidInputException Wrong(YamlNode node, string what) =>
-        new($"The YAML is wrong at line {node.Start.Line}, column {node.Start.Column}: {what}.");
+        new($"Invalid YAML at line {node.Start.Line}, column {node.Start.Column}: {what}.");
 }

@@ -37,7 +37,9 @@ public static class ScheduleChecks
                 $"jitter_seconds: expected 0 to {LongestJitter.TotalSeconds}, got {spec.Jitter.TotalSeconds}."
             );
         if (spec.From > spec.Until)
-            problems.Add($"until: expected a time after from ({spec.From:O}), got {spec.Until:O}.");
+            problems.Add(
+                $"until: expected a time after 'from' ({spec.From:O}), got {spec.Until:O}."
+            );
         if (!ScheduleTimes.TryCreate(name, spec, out var times, out var problem))
             problems.Add(problem);
         else if (problems.Count == 0)
@@ -54,13 +56,13 @@ public static class ScheduleChecks
     {
         if (times.After(now) is null)
             yield return spec.Until is { } until && until <= now
-                ? $"until: expected a time to come, got {until:O}."
-                : $"cron: '{spec.Cron}' names no time to come{(spec.Until is null ? "" : " before until")}.";
+                ? $"until: expected a time in the future, got {until:O}."
+                : $"cron: '{spec.Cron}' matches no future time{(spec.Until is null ? "" : " before 'until'")}.";
         if (times.SmallestGap(now) is not { } gap)
             yield break;
         if (gap < minInterval)
             yield return $"cron: expected firings at least {minInterval} apart, got {gap}.";
         if (spec.Jitter >= gap)
-            yield return $"jitter_seconds: expected less than the smallest gap between firings ({gap.TotalSeconds}), got {spec.Jitter.TotalSeconds}.";
+            yield return $"jitter_seconds: expected less than the shortest interval between firings ({gap.TotalSeconds}), got {spec.Jitter.TotalSeconds}.";
     }
 }

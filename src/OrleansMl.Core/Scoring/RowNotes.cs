@@ -38,15 +38,15 @@ public static class RowNotes
         if (notes.Features is { } features)
             yield return $"{features}";
         if (notes.UnansweredRows > 0)
-            yield return $"{Count(notes.UnansweredRows, "row has", "rows have")} no answer{More(notes.UnansweredRows, notes.Unanswered.Count)}: {string.Join("; ", notes.Unanswered)}.";
+            yield return $"{Count(notes.UnansweredRows, "row has", "rows have")} no prediction{More(notes.UnansweredRows, notes.Unanswered.Count)}: {string.Join("; ", notes.Unanswered)}.";
         if (Imputations.Summarize(notes.Imputed) is { } imputed)
             yield return imputed;
         if (notes.UnseenValues > 0)
-            yield return $"{Count(notes.UnseenValues, "value was", "values were")} answered without having been in training{More(notes.UnseenValues, notes.Unseen.Sum(u => u.Rows))}: {string.Join("; ", notes.Unseen)}.";
+            yield return $"{Count(notes.UnseenValues, "value was", "values were")} scored but never seen in training{More(notes.UnseenValues, notes.Unseen.Sum(u => u.Rows))}: {string.Join("; ", notes.Unseen)}.";
     }
 
     private static string Count(long count, string one, string many) =>
         $"{count:N0} {(count == 1 ? one : many)}";
 
-    private static string More(long all, long named) => all > named ? ", the first ones" : "";
+    private static string More(long all, long named) => all > named ? ", including" : "";
 }

@@ -34,7 +34,7 @@ public sealed record ScoringDocument
 
     /// <summary>Put before the outputs' names.</summary>
     [Key("Prefix for the output column names.", Unset = "none")]
-    [Text("a text of 1 to 50 characters", 50)]
+    [Text("a string of 1 to 50 characters", 50)]
     public string Prefix { get; init; } = "";
 
     /// <summary>The dataset to make a version of.</summary>

@@ -37,11 +37,11 @@ public static class TensorFile
     public static IReadOnlyList<InferenceTensor> Read(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length < sizeof(uint))
-            throw new InvalidDataException("A file of tensors ends before its header.");
+            throw new InvalidDataException("The tensor file ends before its header.");
         var length = BinaryPrimitives.ReadUInt32LittleEndian(bytes.Span);
         if (length > MaxHeader || length > bytes.Length - sizeof(uint))
             throw new InvalidDataException(
-                $"A file of tensors has {bytes.Length} bytes and a header of {length}."
+                $"The tensor file has {bytes.Length} bytes but declares a header of {length} bytes."
             );
         var entries =
             JsonSerializer.Deserialize<Entry[]>(
@@ -51,7 +51,7 @@ public static class TensorFile
         var at = sizeof(uint) + (int)length;
         if (entries.Sum(entry => (long)entry.Bytes) != bytes.Length - at)
             throw new InvalidDataException(
-                $"A file of tensors has {bytes.Length - at} bytes after its header, which names {entries.Sum(entry => (long)entry.Bytes)}."
+                $"The tensor file has {bytes.Length - at} bytes after its header, but the header declares {entries.Sum(entry => (long)entry.Bytes)}."
             );
         var tensors = new InferenceTensor[entries.Length];
         for (var i = 0; i < entries.Length; i++)

@@ -29,7 +29,7 @@ public static class BlankTensor
         var bytes = Bytes(input, shape);
         if (bytes > int.MaxValue)
             throw new InvalidInputException(
-                $"the input '{input.Name}' of [{string.Join(", ", shape)}] has more than {int.MaxValue:N0} bytes."
+                $"the input '{input.Name}' with shape [{string.Join(", ", shape)}] has more than {int.MaxValue:N0} bytes."
             );
         var data = new byte[(int)bytes];
         if (input.Datatype == TensorDatatypes.Bytes)

@@ -31,7 +31,7 @@ public static class GoldenCheck
         return sample.Outputs.Max(expected =>
             served.TryGetValue(expected.Name, out var actual)
                 ? Compare(expected, actual)
-                : throw Differs(expected, "is missing in the exported model")
+                : throw Differs(expected, "is missing from the exported model")
         );
     }
 
@@ -40,14 +40,14 @@ public static class GoldenCheck
         if (actual.Datatype != expected.Datatype || !actual.Shape.SequenceEqual(expected.Shape))
             throw Differs(
                 expected,
-                $"is {actual.Datatype} [{string.Join(", ", actual.Shape)}] in the exported model, {expected.Datatype} [{string.Join(", ", expected.Shape)}] in the trained one"
+                $"is {actual.Datatype} [{string.Join(", ", actual.Shape)}] in the exported model but {expected.Datatype} [{string.Join(", ", expected.Shape)}] in the trained one"
             );
         if (expected.Datatype is "FP32" or "FP64")
             return CompareNumbers(expected, actual);
         if (!actual.Data.Span.SequenceEqual(expected.Data.Span))
         {
             var at = actual.Data.Span.CommonPrefixLength(expected.Data.Span);
-            throw Differs(expected, $"differs from byte {at} on");
+            throw Differs(expected, $"differs starting at byte {at}");
         }
         return 0;
     }
@@ -66,7 +66,7 @@ public static class GoldenCheck
             if (!(difference <= Tolerance))
                 throw Differs(
                     expected,
-                    $"is {Show(served[i])} at element {i} in the exported model and {Show(trained[i])} in the trained one; a difference of {Tolerance} is allowed"
+                    $"is {Show(served[i])} at element {i} in the exported model and {Show(trained[i])} in the trained one; the tolerance is {Tolerance}"
                 );
             largest = Math.Max(largest, difference);
         }

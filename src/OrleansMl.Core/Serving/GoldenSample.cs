@@ -23,9 +23,9 @@ public sealed record GoldenSample(
         }
         catch (JsonException error)
         {
-            throw new InvalidDataException($"This is no golden sample: {error.Message}", error);
+            throw new InvalidDataException($"Invalid golden sample: {error.Message}", error);
         }
-        throw new InvalidDataException("This is no golden sample: it lacks inputs or outputs.");
+        throw new InvalidDataException("Invalid golden sample: inputs or outputs are missing.");
     }
 
     /// <summary>The file's bytes.</summary>

@@ -34,7 +34,7 @@ public static class TensorValidation
             if (index < 0)
                 throw Error(
                     model,
-                    $"there is no input '{tensor.Name}'; expected {Names(signature.Inputs)}."
+                    $"unknown input '{tensor.Name}'; expected {Names(signature.Inputs)}."
                 );
             if (ordered[index] is not null)
                 throw Error(model, $"input '{tensor.Name}' was given twice.");
@@ -68,13 +68,13 @@ public static class TensorValidation
         if (tensor.Datatype != expected.Datatype)
             throw Error(
                 model,
-                $"input '{tensor.Name}': expected datatype {expected.Datatype}, got {tensor.Datatype}: send {expected.Datatype}."
+                $"input '{tensor.Name}': expected datatype {expected.Datatype}, got {tensor.Datatype}; send {expected.Datatype}."
             );
         var shape = tensor.Shape ?? [];
         if (shape.Count != expected.Shape.Count && !expected.AnyRank)
             throw Error(
                 model,
-                $"input '{tensor.Name}': expected {expected.Shape.Count} dimensions, shape {Write(expected)}, got {shape.Count}, shape {Write(shape)}."
+                $"input '{tensor.Name}': expected {expected.Shape.Count} dimensions (shape {Write(expected)}), got {shape.Count} (shape {Write(shape)})."
             );
         long elements = 1;
         for (var i = 0; i < shape.Count; i++)
@@ -85,7 +85,7 @@ public static class TensorValidation
             )
                 throw Error(
                     model,
-                    $"input '{tensor.Name}': expected shape {Write(expected)}{(expected.Shape.Contains(-1) ? " (-1: any number)" : "")}, got {Write(shape)}."
+                    $"input '{tensor.Name}': expected shape {Write(expected)}{(expected.Shape.Contains(-1) ? " (-1: any size)" : "")}, got {Write(shape)}."
                 );
             if (shape[i] > 0 && elements > int.MaxValue / shape[i])
                 throw Error(
@@ -144,7 +144,7 @@ public static class TensorValidation
             )
                 throw Error(
                     model,
-                    $"input '{tensor.Name}': expected {elements} BYTES elements, each a uint32 length and its bytes; the data ends inside element {i}."
+                    $"input '{tensor.Name}': expected {elements} BYTES elements, each a uint32 length followed by its bytes; the data ends inside element {i}."
                 );
             offset += sizeof(uint) + (int)BinaryPrimitives.ReadUInt32LittleEndian(data[offset..]);
         }
@@ -230,7 +230,7 @@ public static class TensorValidation
             )
                 throw Error(
                     model,
-                    $"inputs disagree on the batch: '{first.Name}' has {first.Shape[0]} rows, '{tensor.Name}' has {tensor.Shape[0]}."
+                    $"inputs have different batch sizes: '{first.Name}' has {first.Shape[0]} rows, '{tensor.Name}' has {tensor.Shape[0]}."
                 );
         }
     }
@@ -249,11 +249,11 @@ public static class TensorValidation
         for (var i = 0; i < asked.Count; i++)
         {
             if (IndexOf(outputs, asked[i], i) < 0)
-                throw Error(model, $"there is no output '{asked[i]}'; expected {Names(outputs)}.");
+                throw Error(model, $"unknown output '{asked[i]}'; expected {Names(outputs)}.");
             for (var j = 0; j < i; j++)
             {
                 if (asked[j] == asked[i])
-                    throw Error(model, $"output '{asked[i]}' was asked for twice.");
+                    throw Error(model, $"output '{asked[i]}' was requested twice.");
             }
         }
     }

@@ -59,7 +59,7 @@ public static class TensorValues
             "INT32" => Convert<int>(data),
             "INT64" => Convert<long>(data),
             _ => throw new InvalidInputException(
-                $"'{tensor.Name}' of datatype {tensor.Datatype} has no numbers."
+                $"'{tensor.Name}' has the non-numeric datatype {tensor.Datatype}."
             ),
         };
     }

@@ -31,7 +31,7 @@ public sealed class ChangeNotes
     {
         if (Current.Value is { } call && !call._models.Permit(model))
             throw new AccessRefusedException(
-                $"'{call.Caller}' may not use model '{model}', only {call._models}."
+                $"'{call.Caller}' is not allowed to use model '{model}'; allowed models: {call._models}."
             );
     }
 

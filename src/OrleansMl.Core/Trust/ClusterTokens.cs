@@ -47,7 +47,7 @@ public sealed class ClusterTokens(
         var key =
             keys.Active
             ?? throw new UnavailableException(
-                "This silo has not read the cluster's keys yet; try again, or another silo."
+                "This silo has not loaded the cluster's keys yet; retry, or use another silo."
             );
         var now = time.GetUtcNow();
         var end = now + lifetime;
@@ -87,12 +87,12 @@ public sealed class ClusterTokens(
         {
             _good.TryRemove(token, out _);
             throw new AccessRefusedException(
-                $"The token of '{claims.Subject}' expired at {DateTimeOffset.FromUnixTimeMilliseconds(claims.ExpiresMs):O}: ask for another by POST /api/v1/cluster-tokens."
+                $"The token of '{claims.Subject}' expired at {DateTimeOffset.FromUnixTimeMilliseconds(claims.ExpiresMs):O}. Request a new one with POST /api/v1/cluster-tokens."
             );
         }
         if (now < claims.IssuedMs - skew)
             throw new AccessRefusedException(
-                $"The token of '{claims.Subject}' is valid from {DateTimeOffset.FromUnixTimeMilliseconds(claims.IssuedMs):O} on: compare the silos' clocks."
+                $"The token of '{claims.Subject}' is not valid until {DateTimeOffset.FromUnixTimeMilliseconds(claims.IssuedMs):O}. Check that the silos' clocks are synchronized."
             );
         if (claims.ApiKey is { } apiKey)
             RequireKey(good, apiKey);
@@ -118,13 +118,13 @@ public sealed class ClusterTokens(
             throw Unknown(token, id);
         if (entry is null || entry.Until <= time.GetUtcNow())
             throw new AccessRefusedException(
-                $"The secret of the API key '{subject}' ({id}), to which the token was issued, was replaced or has expired: ask for another token with the new one."
+                $"The secret of the API key '{subject}' ({id}), to which the token was issued, was replaced or has expired. Request a new token with the new secret."
             );
     }
 
     private static UnavailableException Unknown(VerifiedToken token, string id) =>
         new(
-            $"This silo has not read the cluster's API keys lately, so that it can't tell whether '{token.Claims.Subject}' ({id}), to which the token was issued, still holds; try again, or another silo."
+            $"This silo has not refreshed the cluster's API keys recently, so it cannot verify that the token's API key '{token.Claims.Subject}' ({id}) is still valid; retry, or use another silo."
         );
 
     private ClusterTokenClaims Check(string token, string cluster)
@@ -136,7 +136,7 @@ public sealed class ClusterTokens(
             || dot < Prefix.Length
         )
             throw new AccessRefusedException(
-                "The token is none of this cluster: ask for one by POST /api/v1/cluster-tokens."
+                "The token was not issued by this cluster. Request one with POST /api/v1/cluster-tokens."
             );
         var body = token[Prefix.Length..dot];
         ClusterTokenClaims? claims;
@@ -151,21 +151,21 @@ public sealed class ClusterTokens(
         }
         catch (Exception error) when (error is FormatException or JsonException)
         {
-            throw new AccessRefusedException("The token can't be read.", error);
+            throw new AccessRefusedException("The token is malformed.", error);
         }
         if (claims is null)
-            throw new AccessRefusedException("The token can't be read.");
+            throw new AccessRefusedException("The token is malformed.");
         var key =
             keys.Find(claims.Key)
             ?? throw new AccessRefusedException(
-                "The key that signed the token is no longer the cluster's: ask for another token by POST /api/v1/cluster-tokens."
+                "The token's signing key is no longer in use in this cluster. Request a new token with POST /api/v1/cluster-tokens."
             );
         if (!key.Verify(Signed(body), signature))
-            throw new AccessRefusedException("The token's signature is wrong.");
+            throw new AccessRefusedException("The token's signature is invalid.");
         return claims.Cluster == cluster
             ? claims
             : throw new AccessRefusedException(
-                $"The token is for the cluster '{claims.Cluster}', this is '{cluster}'."
+                $"The token is for the cluster '{claims.Cluster}', but this cluster is '{cluster}'."
             );
     }
 

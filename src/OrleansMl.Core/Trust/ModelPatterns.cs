@@ -61,7 +61,7 @@ public sealed class ModelPatterns
                 !ResourceName.IsValid(pattern?.Replace('*', 'x'))
             )
         )
-            yield return $"models: expected model names, '*' for any characters, got '{pattern}'.";
+            yield return $"models: expected model names, optionally with the wildcard '*', got '{pattern}'.";
     }
 
     /// <inheritdoc/>

@@ -8,7 +8,7 @@ public static class WebOrigin
 
     /// <summary>What an option expects.</summary>
     public const string Expected =
-        $"{Any}, or a page's scheme, host and port as https://app.example.org";
+        $"{Any}, or an origin (scheme, host and port) such as https://app.example.org";
 
     /// <summary>Whether it is <see cref="Any"/> or an origin as browsers send it: without a path.</summary>
     public static bool IsValid(string text) =>

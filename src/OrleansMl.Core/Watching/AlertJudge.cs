@@ -88,7 +88,7 @@ internal sealed class AlertJudge(
                     a with
                     {
                         ClearedAt = now,
-                        Reason = "The policy has no such rule any more.",
+                        Reason = "The rule was removed from the policy.",
                     }
                 )
         );

@@ -27,7 +27,7 @@ internal static class BaselineRows
         if (feature?.Mean is { } mean)
             return Number(row, mean / feature.Scale);
         throw new InvalidInputException(
-            $"explain: the training data's mean of the input '{row.Name}' is not known; name the data set in the serving policy's watch.reference, or ask for the baseline 'zero'."
+            $"explain: the training mean of the input '{row.Name}' is unknown; set watch.reference in the serving policy to the training dataset, or request the baseline 'zero'."
         );
     }
 

@@ -116,14 +116,14 @@ public static class DistributionDistances
         ArgumentNullException.ThrowIfNull(reference);
         if (live.Count != reference.Count)
             throw new ArgumentException(
-                $"Expected as many live bins as the reference's {reference.Count}, got {live.Count}.",
+                $"Expected {reference.Count} live bins to match the reference, got {live.Count}.",
                 nameof(live)
             );
         var (n, m) = (live.Sum(double.CreateChecked), reference.Sum(double.CreateChecked));
         return n > 0 && m > 0
             ? (n, m)
             : throw new ArgumentException(
-                $"Expected values on both sides, got {n} live ones and {m} of the reference.",
+                $"Both samples must be non-empty, got {n} live values and {m} reference values.",
                 nameof(live)
             );
     }

@@ -42,7 +42,7 @@ public static class ProfileBuilder
         var columns = new ReferenceColumns(version, reference, policy);
         if (reference is null)
             problems.Add(
-                "There is no data set to compare with: the version's lineage names none, and the policy neither (watch.reference)."
+                "No reference dataset is available: the version's lineage has no dataset, and the policy does not set watch.reference."
             );
         else if (!columns.Known)
             problems.Add(
@@ -55,7 +55,7 @@ public static class ProfileBuilder
             .ToList();
         if (tensors.Count > MaxFeatures)
             problems.Add(
-                $"The first {MaxFeatures} of {tensors.Count} inputs and outputs are watched."
+                $"Only the first {MaxFeatures} of {tensors.Count} inputs and outputs are monitored."
             );
         FeatureProfile[] features =
         [
@@ -128,7 +128,7 @@ public static class ProfileBuilder
                     : feature;
             if (columns.Known)
                 problems.Add(
-                    $"{(isOutput ? "Output" : "Input")} '{tensor.Name}' is not compared: the reference has no such column; name it in watch.columns."
+                    $"{(isOutput ? "Output" : "Input")} '{tensor.Name}' is not checked for drift: the reference dataset has no such column; map it to one in watch.columns."
                 );
             return isText
                 ? feature with
@@ -270,7 +270,7 @@ public static class ProfileBuilder
         if (points.Count == 0)
         {
             problems.Add(
-                $"'{feature.Name}' is not compared: the reference keeps no distribution of its column '{column.Name}' (a data set of many columns, or one imported before distributions were kept; import it again)."
+                $"'{feature.Name}' is not checked for drift: the reference dataset has no stored distribution for column '{column.Name}' (it has too many columns, or was imported before distributions were stored; import it again)."
             );
             return feature with
             {

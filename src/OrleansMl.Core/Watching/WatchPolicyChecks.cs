@@ -40,7 +40,7 @@ public static class WatchPolicyChecks
                 .. payloads.Dataset is null || ResourceName.IsValid(payloads.Dataset)
                     ? []
                     : One(
-                        $"payloads.dataset: expected a data set's name (lower-case letters, digits, '.', '_' and '-'), got '{payloads.Dataset}'."
+                        $"payloads.dataset: expected a dataset name (lower-case letters, digits, '.', '_' and '-'), got '{payloads.Dataset}'."
                     ),
                 .. Names("payloads.exclude", payloads.Exclude),
             ];
@@ -58,7 +58,7 @@ public static class WatchPolicyChecks
                 .Where(rule => rule is not null)
                 .GroupBy(rule => rule.Name)
                 .Where(group => group.Count() > 1)
-                .Select(group => $"watch.alerts: the name '{group.Key}' is there twice."),
+                .Select(group => $"watch.alerts: the name '{group.Key}' is used more than once."),
         ];
     }
 
@@ -79,16 +79,16 @@ public static class WatchPolicyChecks
                 ),
             .. Enum.IsDefined(rule.Measure)
                 ? []
-                : One($"{where}.measure: expected a measure's name, got {(int)rule.Measure}."),
+                : One($"{where}.measure: expected a measure name, got {(int)rule.Measure}."),
             .. (rule.Above is null) != (rule.Below is null)
                 ? []
-                : One($"{where}: expected one of above and below."),
+                : One($"{where}: expected exactly one of 'above' and 'below'."),
             .. double.IsFinite(rule.Above ?? rule.Below ?? 0)
                 ? []
-                : One($"{where}: expected a finite bound, got {rule.Above ?? rule.Below}."),
+                : One($"{where}: expected a finite threshold, got {rule.Above ?? rule.Below}."),
             .. isWhole && rule.Feature is not null
                 ? One(
-                    $"{where}.feature: {rule.Measure} is of the whole model; leave the feature out."
+                    $"{where}.feature: {rule.Measure} applies to the whole model; omit the feature."
                 )
                 : [],
             .. isWhole && !isQuality && watch.Outliers is null
@@ -99,7 +99,7 @@ public static class WatchPolicyChecks
                 : [],
             .. rule.Baseline is { } named && (!isQuality || !ResourceName.IsValid(named))
                 ? One(
-                    $"{where}.baseline: expected an alias or a version's number, for a measure of quality, got '{named}'."
+                    $"{where}.baseline: expected an alias or a version number, and only with a quality measure; got '{named}'."
                 )
                 : [],
             .. rule.Windows >= 1 && rule.Windows <= kept

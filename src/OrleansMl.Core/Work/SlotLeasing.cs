@@ -157,7 +157,7 @@ public sealed class SlotLeasing
             {
                 if (lease.Incarnation < report.Incarnation)
                     lost.Add(
-                        new LostLease(lease, $"silo {lease.Silo} started anew while it worked")
+                        new LostLease(lease, $"silo {lease.Silo} restarted during the attempt")
                     );
                 continue;
             }
@@ -171,8 +171,8 @@ public sealed class SlotLeasing
                     new LostLease(
                         lease,
                         holder is { } other
-                            ? $"slot {lease.Slot} works on {other} attempt {slot!.Attempt}"
-                            : $"slot {lease.Slot} no longer works on the attempt"
+                            ? $"slot {lease.Slot} is now running {other} attempt {slot!.Attempt}"
+                            : $"slot {lease.Slot} is no longer running the attempt"
                     )
                 );
         }

@@ -34,8 +34,8 @@ public static class WorkError
     {
         ArgumentNullException.ThrowIfNull(work);
         if (work.Phase is WorkPhase.Cancelled)
-            return new ConflictException($"Work '{work.Id}' was cancelled.");
-        var text = work.Error ?? $"Work '{work.Id}' is {work.Phase}.";
+            return new ConflictException($"Task '{work.Id}' was cancelled.");
+        var text = work.Error ?? $"Task '{work.Id}' is {work.Phase}.";
         return work.ErrorCode switch
         {
             InvalidInput => new InvalidInputException(text),

@@ -10,7 +10,7 @@ internal static class ForeignFile
     private const int HeadBytes = 64 * 1024;
 
     private const string Torch =
-        "in Python, load the model and write it with torch.onnx.export(model, example_input, \"model.onnx\")";
+        "in Python, load the model and export it with torch.onnx.export(model, example_input, \"model.onnx\")";
     private const string Keras =
         "convert it with tf2onnx: python -m tf2onnx.convert --keras model.h5 --output model.onnx";
 
@@ -19,7 +19,7 @@ internal static class ForeignFile
     {
         var head = file[..Math.Min(file.Length, HeadBytes)];
         return file.Length == 0
-            ? "it is empty; send it again"
+            ? "it is empty; upload it again"
             : Binary(head) ?? Archive(path, head) ?? Pickle(head) ?? Written(head) ?? Message(file);
     }
 
@@ -27,17 +27,17 @@ internal static class ForeignFile
         head switch
         {
             [0x89, (byte)'H', (byte)'D', (byte)'F', ..] =>
-                $"it is an HDF5 file, as Keras writes them; {Keras}",
+                $"it is an HDF5 file, the format used by Keras; {Keras}",
             [_, _, _, _, (byte)'T', (byte)'F', (byte)'L', (byte)'3', ..] =>
                 "it is a TensorFlow Lite file; convert it with tf2onnx: python -m tf2onnx.convert --tflite model.tflite --output model.onnx",
             [_, _, _, _, (byte)'O', (byte)'R', (byte)'T', (byte)'M', ..] =>
-                "it is in ONNX Runtime's own format (.ort); send the .onnx file that it was made from",
+                "it is in ONNX Runtime's own format (.ort); upload the original .onnx file",
             [(byte)'G', (byte)'G', (byte)'U', (byte)'F', ..] =>
-                "it is a GGUF file, weights for llama.cpp without a graph; export the original model to ONNX, for example with optimum-cli export onnx",
+                "it is a GGUF file, which holds llama.cpp weights without a graph; export the original model to ONNX, for example with optimum-cli export onnx",
             [(byte)'C', (byte)'B', (byte)'M', (byte)'1', ..] =>
-                "it is a CatBoost model; write it with model.save_model(\"model.onnx\", format=\"onnx\")",
+                "it is a CatBoost model; export it with model.save_model(\"model.onnx\", format=\"onnx\")",
             [0x93, (byte)'N', (byte)'U', (byte)'M', (byte)'P', (byte)'Y', ..] =>
-                "it is a NumPy array, values without a graph; export the model itself to ONNX",
+                "it is a NumPy array, which holds values without a graph; export the model itself to ONNX",
             [0x1F, 0x8B, ..] => "it is compressed with gzip; unpack it first: gunzip FILE.gz",
             [(byte)'B', (byte)'Z', (byte)'h', ..] =>
                 "it is compressed with bzip2; unpack it first: bunzip2 FILE.bz2",
@@ -71,7 +71,7 @@ internal static class ForeignFile
         }
         catch (InvalidDataException)
         {
-            return "it is a zip archive that is cut or damaged; send the ONNX file itself";
+            return "it is a truncated or corrupt zip archive; upload the ONNX file itself";
         }
         if (Has("data.pkl") || Has("constants.pkl"))
             return $"it is a PyTorch file; {Torch}";
@@ -81,14 +81,14 @@ internal static class ForeignFile
             names.Length > 0
             && Array.TrueForAll(names, name => name.EndsWith(".npy", StringComparison.Ordinal))
         )
-            return "it is a NumPy archive, values without a graph; export the model itself to ONNX";
+            return "it is a NumPy archive, which holds values without a graph; export the model itself to ONNX";
         var inside = Array.Find(
             names,
             name => name.EndsWith(".onnx", StringComparison.OrdinalIgnoreCase)
         );
         return inside is null
-            ? "it is a zip archive; unpack it first and send the ONNX file in it"
-            : $"it is a zip archive; unpack it first and send '{inside}'";
+            ? "it is a zip archive; unpack it first and upload the ONNX file inside"
+            : $"it is a zip archive; unpack it first and upload '{inside}'";
 
         bool Has(string name) =>
             Array.Exists(
@@ -118,18 +118,18 @@ internal static class ForeignFile
             .UTF8.GetString(head[..Math.Min(head.Length, 2_000)])
             .TrimStart('\uFEFF', ' ', '\t', '\r', '\n');
         if (text.StartsWith("version https://git-lfs", StringComparison.Ordinal))
-            return "it is a pointer of Git LFS, not the file itself; fetch that with: git lfs pull";
+            return "it is a Git LFS pointer, not the file itself; download the file with: git lfs pull";
         if (
             text.StartsWith("<!doctype html", StringComparison.OrdinalIgnoreCase)
             || text.StartsWith("<html", StringComparison.OrdinalIgnoreCase)
         )
-            return "it is a web page, not the file that it links to; download that by its own address (on GitHub: Raw, on Hugging Face: resolve in place of blob)";
+            return "it is a web page, not the file that it links to; download the file from its direct URL (on GitHub use Raw; on Hugging Face replace blob with resolve)";
         if (
             text.StartsWith("<?xml", StringComparison.Ordinal)
             || text.StartsWith("<PMML", StringComparison.Ordinal)
         )
             return text.Contains("PMML", StringComparison.Ordinal)
-                ? "it is a PMML file; export the model that it was made from to ONNX"
+                ? "it is a PMML file; export the original model to ONNX"
                 : "it is an XML file; export the model to ONNX";
         if (text.StartsWith("tree\nversion=", StringComparison.Ordinal))
             return "it is a LightGBM model; convert it in Python with onnxmltools.convert_lightgbm";
@@ -138,7 +138,7 @@ internal static class ForeignFile
                 ? "it is an XGBoost model; convert it in Python with onnxmltools.convert_xgboost"
                 : "it is a JSON file; export the model to ONNX";
         return text.StartsWith("ir_version:", StringComparison.Ordinal)
-            ? "it is ONNX written as text; save it as bytes, in Python with onnx.save"
+            ? "it is ONNX in text format; save it in binary format, in Python with onnx.save"
             : null;
     }
 
@@ -169,7 +169,7 @@ internal static class ForeignFile
         if (numbers.Contains(OnnxFields.ModelGraph))
             return null;
         if (numbers.Any(field => field is >= 200 and < 4_000))
-            return "it is a Core ML model; export the model that it was made from to ONNX";
+            return "it is a Core ML model; export the original model to ONNX";
         return numbers.Contains(1) && file[0] == 0x0A
             ? "it may be a TensorFlow graph; convert it with tf2onnx: python -m tf2onnx.convert --graphdef model.pb --inputs … --outputs … --output model.onnx"
             : null;

@@ -38,7 +38,7 @@ internal sealed class ModelParts
         var bytes = pieces.Sum(piece => piece.Length);
         if (bytes > maxBytes)
             throw new InvalidInputException(
-                $"{files[0].Name} has {bytes:N0} bytes together with its weights, at most {maxBytes:N0} are allowed for a model."
+                $"{files[0].Name} has {bytes:N0} bytes including its weights; the limit for a model is {maxBytes:N0}."
             );
         using var output = new FileStream(target, FileMode.CreateNew, FileAccess.Write);
         Dictionary<string, FileStream> open = [];
@@ -67,7 +67,7 @@ internal sealed class ModelParts
         {
             if (IsAstray(astray))
                 throw new InvalidInputException(
-                    $"{_model.Name} looks for its weights in '{astray}', outside its own folder; a model names only files that were sent with it. Save it anew with the weights beside it."
+                    $"{_model.Name} references weights in '{astray}', outside its own folder; a model may only reference files uploaded with it. Save it again with the weights in the same folder."
                 );
         }
         string[] missing =
@@ -79,7 +79,7 @@ internal sealed class ModelParts
         ];
         if (missing.Length > 0)
             throw new InvalidInputException(
-                $"{_model.Name} keeps weights in {Names(missing)}, which {(missing.Length == 1 ? "was" : "were")} not sent with it. Send all files together: oml model import MODEL {_model.Name} {Names(missing, quote: "")}; over HTTP as parts of a multipart/form-data body."
+                $"{_model.Name} stores weights in {Names(missing)}, which {(missing.Length == 1 ? "was" : "were")} not uploaded with it. Upload all files together: oml model import MODEL {_model.Name} {Names(missing, quote: "")}; over HTTP, send them as parts of a multipart/form-data body."
             );
         foreach (var tensor in tensors)
         {
@@ -87,7 +87,7 @@ internal sealed class ModelParts
             var length = new FileInfo(file.Path).Length;
             if (tensor.Offset > length || tensor.Length > length - tensor.Offset)
                 throw new InvalidInputException(
-                    $"{file.Name} has {length:N0} bytes, and the tensor '{tensor.Name}' of {_model.Name} needs {tensor.Length:N0} from {tensor.Offset:N0} on: it is cut or of another model."
+                    $"{file.Name} has {length:N0} bytes, but the tensor '{tensor.Name}' of {_model.Name} needs {tensor.Length:N0} bytes at offset {tensor.Offset:N0}; the file is truncated or belongs to another model."
                 );
         }
     }

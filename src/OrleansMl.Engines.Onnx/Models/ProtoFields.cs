@@ -50,7 +50,7 @@ internal ref struct ProtoFields(ReadOnlySpan<byte> message)
                 Take(4);
                 break;
             default:
-                throw new InvalidDataException("its bytes are no protobuf message");
+                throw new InvalidDataException("it is not a valid protobuf message");
         }
         return true;
     }
@@ -72,7 +72,7 @@ internal ref struct ProtoFields(ReadOnlySpan<byte> message)
     private ReadOnlySpan<byte> Take(ulong bytes)
     {
         if (bytes > (ulong)(_message.Length - _at))
-            throw new InvalidDataException("it ends too early");
+            throw new InvalidDataException("it is truncated");
         var taken = _message.Slice(_at, (int)bytes);
         _at += (int)bytes;
         return taken;
@@ -84,12 +84,12 @@ internal ref struct ProtoFields(ReadOnlySpan<byte> message)
         for (var shift = 0; shift < 70; shift += 7)
         {
             if (_at >= _message.Length)
-                throw new InvalidDataException("it ends too early");
+                throw new InvalidDataException("it is truncated");
             var part = _message[_at++];
             value |= (ulong)(part & 0x7f) << shift;
             if (part < 0x80)
                 return value;
         }
-        throw new InvalidDataException("its bytes are no protobuf message");
+        throw new InvalidDataException("it is not a valid protobuf message");
     }
 }

@@ -13,27 +13,30 @@ internal static class OnnxErrors
         OutOfMemory(error) is { } memory
             ? memory
             : new InvalidInputException(
-                $"{file} is no ONNX model that can be loaded: {Shorten(error.Message.Replace(path, file, StringComparison.Ordinal))}",
+                $"{file} cannot be loaded as an ONNX model: {Shorten(error.Message.Replace(path, file, StringComparison.Ordinal))}",
                 error
             );
 
     /// <summary>A file that is something else, or a part of a model.</summary>
     public static InvalidInputException NoModel(string file, string why, Exception inner) =>
-        new($"{file} is no ONNX model that can be loaded: {why}.", inner);
+        new($"{file} cannot be loaded as an ONNX model: {why}.", inner);
 
     /// <summary>Values that the model could not be run on.</summary>
     public static Exception OfRun(OnnxRuntimeException error) =>
         OutOfMemory(error) is { } memory
             ? memory
             : new InvalidInputException(
-                $"the model refused the values: {Shorten(error.Message)}",
+                $"the model rejected the input: {Shorten(error.Message)}",
                 error
             );
 
     private static UnavailableException? OutOfMemory(OnnxRuntimeException error) =>
         error.Message.Contains("bad_alloc", StringComparison.Ordinal)
         || error.Message.Contains("Failed to allocate memory", StringComparison.Ordinal)
-            ? new UnavailableException("there is not enough memory for the model now.", error)
+            ? new UnavailableException(
+                "not enough memory is currently available for the model.",
+                error
+            )
             : null;
 
     private static string Shorten(string message)

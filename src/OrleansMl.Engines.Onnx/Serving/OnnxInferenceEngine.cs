@@ -34,7 +34,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             && !OrtEnv.Instance().GetAvailableProviders().Contains(CudaProvider)
         )
             throw new InvalidOperationException(
-                $"{nameof(OnnxEngineOptions)}.{nameof(OnnxEngineOptions.ExecutionProvider)} is cuda, and this build's ONNX Runtime has no CUDA; build with -p:Accelerator=cuda or set cpu."
+                $"{nameof(OnnxEngineOptions)}.{nameof(OnnxEngineOptions.ExecutionProvider)} is cuda, but this build's ONNX Runtime has no CUDA support; build with -p:Accelerator=cuda or set it to cpu."
             );
     }
 
@@ -154,10 +154,10 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     private void CheckSize(string name, FileInfo file)
     {
         if (!file.Exists)
-            throw new FileNotFoundException($"there is no model file {file}.", file.FullName);
+            throw new FileNotFoundException($"the model file {file} was not found.", file.FullName);
         if (file.Length > _options.MaxModelBytes)
             throw new InvalidInputException(
-                $"{name} has {file.Length:N0} bytes, at most {_options.MaxModelBytes:N0} are allowed for a model."
+                $"{name} has {file.Length:N0} bytes; the limit for a model is {_options.MaxModelBytes:N0}."
             );
     }
 
@@ -291,16 +291,16 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
                 || !(declared.AnyRank || OnnxSignature.Fits(declared.Shape, actual.Shape))
             )
                 throw new InvalidInputException(
-                    $"the output '{declared.Name}' was declared as {declared.Datatype}[{string.Join(", ", declared.Shape)}], and the model gave {actual.Datatype}[{string.Join(", ", actual.Shape)}]."
+                    $"the output '{declared.Name}' was declared as {declared.Datatype}[{string.Join(", ", declared.Shape)}], but the model returned {actual.Datatype}[{string.Join(", ", actual.Shape)}]."
                 );
         }
     }
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "The model could not be tested with synthetic inputs, so its first calls are not run inline: {Refusal}"
+        Message = "The model could not be tested with synthetic inputs, so its first calls are not run inline: {Reason}"
     )]
-    private partial void LogNotTried(string refusal);
+    private partial void LogNotTried(string reason);
 
     [LoggerMessage(
         Level = LogLevel.Information,

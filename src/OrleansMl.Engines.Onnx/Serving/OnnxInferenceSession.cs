@@ -37,7 +37,7 @@ internal sealed class OnnxInferenceSession(
     {
         if (!_gate.TryEnter())
             throw new UnavailableException(
-                "the model version is being unloaded; ask again and it is loaded anew."
+                "the model version is being unloaded; retry the request to load it again."
             );
         try
         {
@@ -117,7 +117,7 @@ internal sealed class OnnxInferenceSession(
         {
             if (!_outputs.Contains(output))
                 throw new InvalidInputException(
-                    $"unknown output '{output}'; the model gives {string.Join(", ", _outputs.Select(o => $"'{o}'"))}."
+                    $"unknown output '{output}'; the model's outputs are {string.Join(", ", _outputs.Select(o => $"'{o}'"))}."
                 );
         }
     }

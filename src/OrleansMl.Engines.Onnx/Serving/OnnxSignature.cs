@@ -122,14 +122,14 @@ internal static class OnnxSignature
             var actual =
                 graph.FirstOrDefault(t => t.Name == tensor.Name)
                 ?? throw new InvalidInputException(
-                    $"the signature declares the {what} '{tensor.Name}', which the model lacks; it has {names}."
+                    $"the signature declares the {what} '{tensor.Name}', which the model does not have; it has {names}."
                 );
             if (
                 tensor.Datatype != actual.Datatype
                 || !(tensor.AnyRank || actual.AnyRank || Fits(tensor.Shape, actual.Shape))
             )
                 throw new InvalidInputException(
-                    $"the signature declares the {what} {Describe(tensor)}, and the model has {Describe(actual)}."
+                    $"the signature declares the {what} {Describe(tensor)}, but the model has {Describe(actual)}."
                 );
         }
         // Outputs may be left undeclared; an input can't be left out of a call.

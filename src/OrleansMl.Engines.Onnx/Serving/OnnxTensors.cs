@@ -124,7 +124,7 @@ internal static class OnnxTensors
     {
         if (size > maxBytes)
             throw new InvalidInputException(
-                $"output '{name}' has {size:N0} bytes, at most {maxBytes:N0} are allowed; ask for fewer rows at once."
+                $"output '{name}' has {size:N0} bytes, but the limit is {maxBytes:N0}; send fewer rows per request."
             );
     }
 
@@ -179,7 +179,7 @@ internal static class OnnxTensors
 
     private static InvalidInputException Malformed(InferenceTensor tensor, long elements) =>
         new(
-            $"input '{tensor.Name}': expected {elements} BYTES elements, each a uint32 length and so many bytes, and nothing after them."
+            $"input '{tensor.Name}': expected {elements} BYTES elements, each a uint32 length followed by that many bytes, with no trailing data."
         );
 
     private static ReadOnlyMemory<byte> FromTexts(

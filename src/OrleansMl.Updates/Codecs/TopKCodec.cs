@@ -146,7 +146,9 @@ public sealed class TopKCodec : IUpdateCodec
     }
 
     private static InvalidDataException Disorder() =>
-        new("The update's 'indices' don't rise, or one is outside of the model.");
+        new(
+            "The update's 'indices' are not increasing, or an index is out of range for the model."
+        );
 
     /// <summary>The k-th largest magnitude, and how many that are equal to it are kept: by two counts over 16 bits each, without sorting.</summary>
     private static (int Least, int Ties) FindLeast(float[] values, int kept)

@@ -31,7 +31,7 @@ public static class UpdateCodecs
         ArgumentNullException.ThrowIfNull(layout);
         if (layout.Elements > Array.MaxLength)
             throw new InvalidInputException(
-                $"update.encoding: top_k and random_mask take up to {Array.MaxLength} values, the model has {layout.Elements}; use int8 or int4."
+                $"update.encoding: top_k and random_mask support at most {Array.MaxLength} values, but the model has {layout.Elements}; use int8 or int4."
             );
         return (int)Math.Min(layout.Elements, Math.Ceiling(share * layout.Elements));
     }
@@ -48,7 +48,7 @@ public static class UpdateCodecs
         ArgumentNullException.ThrowIfNull(layout);
         if (elements != layout.Elements)
             throw new ArgumentException(
-                $"The update has {elements} elements, its layout {layout.Elements}.",
+                $"The update has {elements} elements, but its layout has {layout.Elements}.",
                 nameof(elements)
             );
     }

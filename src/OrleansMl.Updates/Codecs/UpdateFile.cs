@@ -49,11 +49,7 @@ public sealed class UpdateFile : IDisposable
         {
             0 => "",
             1 => "control/",
-            _ => throw new ArgumentOutOfRangeException(
-                nameof(set),
-                set,
-                "An update has sets 0 and 1."
-            ),
+            _ => throw new ArgumentOutOfRangeException(nameof(set), set, "The set must be 0 or 1."),
         };
 
     /// <summary>The longest file that can be right: what is longer may be refused before it is read.</summary>
@@ -177,7 +173,7 @@ public sealed class UpdateFile : IDisposable
         }
         if (found.Count > 0)
             throw new InvalidDataException(
-                $"The update has an array '{found.Keys.Order(StringComparer.Ordinal).First()}' that the plan doesn't ask for."
+                $"The update has an unexpected array '{found.Keys.Order(StringComparer.Ordinal).First()}' that is not in the plan."
             );
         return new UpdateFile(source, layout, codec, entries, arrays.Length / sets);
     }

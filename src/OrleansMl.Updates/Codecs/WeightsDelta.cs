@@ -52,7 +52,7 @@ public static class WeightsDelta
             var bytes = CopyHeader(next, packed, after.Length);
             if (bytes != oldBytes || bytes % Word != 0)
                 throw new InvalidDataException(
-                    $"The new weights have {bytes} bytes of 32-bit floats, the old ones {oldBytes}; a delta needs as many."
+                    $"The new weights have {bytes} bytes of 32-bit floats, but the old ones have {oldBytes}; a delta requires equal sizes."
                 );
             var (a, b) = (new byte[BlockBytes], new byte[BlockBytes]);
             for (; bytes > 0; bytes -= a.Length)
@@ -95,7 +95,7 @@ public static class WeightsDelta
             delta.ReadAtLeast(head, head.Length, throwOnEndOfStream: false) < head.Length
             || !head.AsSpan().StartsWith(Magic)
         )
-            throw new InvalidDataException("The delta doesn't begin as one.");
+            throw new InvalidDataException("The delta does not start with a valid header.");
         try
         {
             using var packed = new ZLibStream(delta, CompressionMode.Decompress, leaveOpen: true);
@@ -116,7 +116,7 @@ public static class WeightsDelta
         }
         catch (EndOfStreamException error)
         {
-            throw new InvalidDataException("The delta or the old weights end too early.", error);
+            throw new InvalidDataException("The delta or the old weights are truncated.", error);
         }
         var hashes = head.AsSpan(Magic.Length);
         Check(old, hashes[..SHA256.HashSizeInBytes], "old");
@@ -133,7 +133,7 @@ public static class WeightsDelta
         var header = BinaryPrimitives.ReadInt64LittleEndian(buffer);
         if (header < 0 || header > length - LengthBytes)
             throw new InvalidDataException(
-                $"The weights' header is given as {header} bytes long; expected at most {length - LengthBytes}."
+                $"The weights declare a header of {header} bytes; expected at most {length - LengthBytes}."
             );
         for (var left = header; left > 0; left -= buffer.Length)
         {
@@ -161,7 +161,7 @@ public static class WeightsDelta
         var hash = file.GetHash();
         if (!expected.SequenceEqual(hash))
             throw new InvalidDataException(
-                $"The {which} weights have the SHA-256 {Convert.ToHexStringLower(hash)}, the delta is for {Convert.ToHexStringLower(expected)}; ask for the whole file."
+                $"The {which} weights have the SHA-256 {Convert.ToHexStringLower(hash)}, but the delta is for {Convert.ToHexStringLower(expected)}; request the full file."
             );
     }
 }

@@ -39,7 +39,7 @@ public sealed class DiscreteGaussian
             throw new ArgumentOutOfRangeException(
                 nameof(deviation),
                 deviation,
-                "expected above 0, at most 2^56"
+                "expected a value above 0 and at most 2^56"
             );
         var words = new RandomWords(_random);
         var chance = _doubt is { } doubt ? new ExactChance(words, doubt) : new ExactChance(words);

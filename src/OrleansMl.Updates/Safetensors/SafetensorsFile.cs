@@ -27,7 +27,7 @@ public sealed class SafetensorsFile
             );
             if (tensor.Data.Length != expected)
                 throw new ArgumentException(
-                    $"'{tensor.Name}' has {tensor.Data.Length} bytes, its type and shape ask for {expected}.",
+                    $"'{tensor.Name}' has {tensor.Data.Length} bytes, but its type and shape require {expected}.",
                     nameof(tensors)
                 );
         }
@@ -59,7 +59,7 @@ public sealed class SafetensorsFile
         catch (InvalidDataException error)
         {
             throw new InvalidDataException(
-                $"{Path.GetFileName(path)} is no sound safetensors file: {error.Message}",
+                $"{Path.GetFileName(path)} is not a valid safetensors file: {error.Message}",
                 error
             );
         }

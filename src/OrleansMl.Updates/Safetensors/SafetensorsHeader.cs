@@ -29,7 +29,7 @@ public sealed record SafetensorsHeader(
                 + (
                     entry.Bytes()
                     ?? throw new ArgumentException(
-                        $"'{name}' has more elements than there can be.",
+                        $"'{name}' has too many elements.",
                         nameof(arrays)
                     )
                 )

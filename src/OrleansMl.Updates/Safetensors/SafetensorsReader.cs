@@ -37,7 +37,7 @@ internal static class SafetensorsReader
         most = Math.Min(most, MaxHeaderBytes);
         if (bytes < 2 || bytes > most || bytes > fileBytes - 8)
             throw new InvalidDataException(
-                $"its header's length is given as {bytes}, in a file of {fileBytes} bytes; at most {most} are allowed."
+                $"it declares a header of {bytes} bytes in a file of {fileBytes} bytes; at most {most} are allowed."
             );
         return (int)bytes;
     }
@@ -65,7 +65,7 @@ internal static class SafetensorsReader
             {
                 var name = json.GetString()!;
                 if (!names.Add(name))
-                    throw new InvalidDataException($"it names '{name}' twice.");
+                    throw new InvalidDataException($"it contains '{name}' twice.");
                 if (name == MetadataKey)
                     ParseMetadata(ref json, metadata);
                 else
@@ -79,7 +79,7 @@ internal static class SafetensorsReader
             when (error is JsonException or InvalidOperationException or FormatException)
         {
             throw new InvalidDataException(
-                $"its header is no JSON of the format: {error.Message}",
+                $"its header is not valid safetensors JSON: {error.Message}",
                 error
             );
         }
@@ -93,7 +93,7 @@ internal static class SafetensorsReader
             var key = json.GetString()!;
             Expect(ref json, JsonTokenType.String, $"{MetadataKey}.{key}");
             if (!metadata.TryAdd(key, json.GetString()!))
-                throw new InvalidDataException($"its metadata names '{key}' twice.");
+                throw new InvalidDataException($"its metadata contains the key '{key}' twice.");
         }
     }
 
@@ -115,7 +115,7 @@ internal static class SafetensorsReader
                         || parsed.ToString() != word
                     )
                         throw new InvalidDataException(
-                            $"'{name}' has the type {word}; known are {string.Join(", ", Enum.GetNames<SafetensorsType>())}."
+                            $"'{name}' has the unknown type {word}; expected one of {string.Join(", ", Enum.GetNames<SafetensorsType>())}."
                         );
                     type = parsed;
                     break;
@@ -127,7 +127,7 @@ internal static class SafetensorsReader
                     break;
                 case var key:
                     throw new InvalidDataException(
-                        $"'{name}' has the key '{key}' twice or in error."
+                        $"'{name}' has a duplicate or unknown key '{key}'."
                     );
             }
         }
@@ -168,22 +168,22 @@ internal static class SafetensorsReader
         {
             if (entry.Begin != place || entry.End < entry.Begin || entry.End > bytes)
                 throw new InvalidDataException(
-                    $"'{entry.Name}' is placed at {entry.Begin} to {entry.End}; it was expected to begin at {place} and to end by {bytes}."
+                    $"'{entry.Name}' spans bytes {entry.Begin} to {entry.End}; expected it to start at {place} and end by {bytes}."
                 );
             place = entry.End;
             var size = entry.Bytes();
             if (size != entry.End - entry.Begin)
                 throw new InvalidDataException(
-                    $"'{entry.Name}' takes {entry.End - entry.Begin} bytes, its type and shape ask for {size?.ToString() ?? "more than there can be"}."
+                    $"'{entry.Name}' takes {entry.End - entry.Begin} bytes, but its type and shape require {size?.ToString() ?? "more than the maximum size"}."
                 );
             if (size > Array.MaxLength)
                 throw new InvalidDataException(
-                    $"'{entry.Name}' takes {size} bytes, at most {Array.MaxLength} can be read."
+                    $"'{entry.Name}' takes {size} bytes, but at most {Array.MaxLength} can be read."
                 );
         }
         if (place != bytes)
             throw new InvalidDataException(
-                $"its arrays take {place} bytes and {bytes} follow the header."
+                $"its arrays take {place} bytes, but {bytes} bytes follow the header."
             );
     }
 }

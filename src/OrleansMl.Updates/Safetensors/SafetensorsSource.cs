@@ -65,7 +65,7 @@ public sealed class SafetensorsSource : IDisposable
         {
             file.Dispose();
             throw new InvalidDataException(
-                $"{Path.GetFileName(path)} is no sound safetensors file: {error.Message}",
+                $"{Path.GetFileName(path)} is not a valid safetensors file: {error.Message}",
                 error
             );
         }
@@ -135,7 +135,7 @@ public sealed class SafetensorsSource : IDisposable
             var read = RandomAccess.Read(file, into, place);
             if (read == 0)
                 throw new EndOfStreamException(
-                    $"The file ends at byte {place}, {into.Length} more were expected."
+                    $"The file ends at byte {place}; expected {into.Length} more bytes."
                 );
             into = into[read..];
             place += read;

@@ -33,7 +33,7 @@ public static class MaskStream
             throw new ArgumentOutOfRangeException(
                 nameof(offset),
                 offset,
-                "expected a multiple of 4 that isn't negative"
+                "expected a non-negative multiple of 4"
             );
         while (ring.Length > Window)
         {

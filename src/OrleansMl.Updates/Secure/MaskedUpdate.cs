@@ -32,19 +32,19 @@ public sealed class MaskedUpdate : IDisposable
             && length == elements
                 ? ring
                 : throw new InvalidDataException(
-                    $"The update holds {string.Join(", ", source.Header.Entries.Select(static e => $"'{e.Name}' {e.Type} [{string.Join(", ", e.Shape)}]"))}; expected '{Ring}' {type} [{elements}] alone: the round is aggregated securely."
+                    $"The update holds {string.Join(", ", source.Header.Entries.Select(static e => $"'{e.Name}' {e.Type} [{string.Join(", ", e.Shape)}]"))}; expected only '{Ring}' {type} [{elements}], because the round uses secure aggregation."
                 );
         var metadata = source.Header.Metadata;
         if (metadata.Keys.FirstOrDefault(static key => key != StepsKey) is { } said)
             throw new InvalidDataException(
-                $"The update says '{said}' of itself; expected nothing but '{StepsKey}': in a secure round the server learns sums alone."
+                $"The update has the metadata key '{said}'; only '{StepsKey}' is allowed, because with secure aggregation the server may learn only sums."
             );
         Steps =
             !metadata.TryGetValue(StepsKey, out var text) ? 0
             : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var steps)
                 ? steps
             : throw new InvalidDataException(
-                $"The update's '{StepsKey}' is '{text}'; expected a whole number."
+                $"The update's '{StepsKey}' is '{text}'; expected an integer."
             );
     }
 

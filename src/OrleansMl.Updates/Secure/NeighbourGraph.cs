@@ -23,7 +23,7 @@ public sealed class NeighbourGraph
             throw new ArgumentOutOfRangeException(
                 nameof(degree),
                 degree,
-                $"expected an even number below {count - 1}, or {count - 1}: all the others"
+                $"expected an even number below {count - 1}, or {count - 1} for all other devices"
             );
         Degree = degree;
         _neighbours = new int[count][];

@@ -23,7 +23,7 @@ public sealed class RingQuantizer
         ArgumentOutOfRangeException.ThrowIfLessThan(levels, 4);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(levels, 1 << 24);
         if (!double.IsFinite(range) || range <= 0)
-            throw new ArgumentOutOfRangeException(nameof(range), range, "expected above 0");
+            throw new ArgumentOutOfRangeException(nameof(range), range, "expected a value above 0");
         RingBits = ringBits;
         Levels = levels;
         ScaleBits = Math.ILogB(levels / 2 / range);
@@ -31,7 +31,7 @@ public sealed class RingQuantizer
             throw new ArgumentOutOfRangeException(
                 nameof(range),
                 range,
-                $"{levels} levels over it make a step of 2^{-ScaleBits}; expected from 2^-60 to 2^60"
+                $"{levels} levels over this range give a step of 2^{-ScaleBits}; expected a step from 2^-60 to 2^60"
             );
         _range = range;
         _scale = Math.ScaleB(1, ScaleBits);
@@ -81,8 +81,8 @@ public sealed class RingQuantizer
                 $"A ring of {RingBits} bits can't hold the sum of {clients} updates of {Levels} levels with weights up to {maxWeight}: "
                     + (
                         fits > 0
-                            ? $"the largest weight that fits is {fits}. Lower work.max_examples or secure.levels, or take ring_bits: 64."
-                            : "not even equal weights fit. Lower secure.levels, or take ring_bits: 64."
+                            ? $"the largest weight that fits is {fits}. Lower work.max_examples or secure.levels, or set ring_bits: 64."
+                            : "the sum overflows even with equal weights. Lower secure.levels, or set ring_bits: 64."
                     ),
                 nameof(maxWeight)
             );

@@ -32,7 +32,7 @@ public sealed partial class SecureClient
         var neighbours = Neighbours.Read(Earlier(SecureStep.Shares));
         if (devices.Length < neighbours.Threshold)
             throw new SecureFailedException(
-                $"{devices.Length} of this device's neighbours are left in {_group.Name}, {neighbours.Threshold} are needed: the update stays here."
+                $"Only {devices.Length} of this device's neighbours remain in {_group.Name}, but {neighbours.Threshold} are required; the update is not sent."
             );
         var ring = new byte[(values.Length + 1L) * (quantizer.RingBits / 8)];
         var masks = Masks(devices, neighbours);
@@ -43,7 +43,7 @@ public sealed partial class SecureClient
         var hash = SHA256.HashData(ring);
         if (_masked is not null && !_masked.AsSpan().SequenceEqual(hash))
             throw new SecureFailedException(
-                $"Another update was masked for {_group.Name} before. Send the bytes that were made then: two updates under the same masks would show how they differ."
+                $"A different update was already masked for {_group.Name}. Resend the original bytes: two updates with the same masks would reveal their difference."
             );
         _masked = hash;
         _answers[(int)SecureStep.Update] = answer.ToArray();

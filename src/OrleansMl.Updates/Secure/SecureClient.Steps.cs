@@ -65,7 +65,7 @@ public sealed partial class SecureClient
             || survivors.Any(device => device != _device && Array.BinarySearch(known, device) < 0)
         )
             throw new SecureFailedException(
-                $"The server names {survivors.Length} survivors of {_group.Name}; expected more than {threshold}, this device among them, all with keys."
+                $"The server lists {survivors.Length} surviving devices in {_group.Name}; expected more than {threshold}, including this device, all with keys."
             );
         _answers[(int)SecureStep.Consistency] = answer.ToArray();
         return SecurePacket.Write(Prove(SecureStatements.Survivors(_context, survivors)));

@@ -24,7 +24,7 @@ public sealed partial class SecureClient
             || survivors.Concat(gone).Any(device => Array.BinarySearch(known, device) < 0)
         )
             throw new SecureFailedException(
-                $"The server names {survivors.Length} neighbours whose updates came and {gone.Length} others in {_group.Name}; expected at least {neighbours.Threshold} of the first, and each once. This device tells nothing."
+                $"The server lists {survivors.Length} neighbours whose updates arrived and {gone.Length} that dropped out in {_group.Name}; expected at least {neighbours.Threshold} updates and each neighbour listed once. This device will not reveal its secret shares."
             );
         const int width = SealedShares.NonceBytes + SealedShares.Bytes;
         var rows = received.Rows("shares", known.Length, width).Span;
@@ -83,7 +83,7 @@ public sealed partial class SecureClient
                 right++;
         if (right < threshold)
             throw new SecureFailedException(
-                $"{right} other devices signed the same survivors of {_group.Name}, {threshold} are needed. This device tells nothing."
+                $"Only {right} other devices signed the same list of survivors in {_group.Name}, but {threshold} are required. This device will not reveal its secret shares."
             );
         return (
             [.. survivors.Where(device => device != _device)],
@@ -111,7 +111,7 @@ public sealed partial class SecureClient
             || Array.BinarySearch(neighbours.Devices, _device) >= 0
         )
             throw new SecureFailedException(
-                $"The server gives this device {count} neighbours in {_group.Name} and a threshold of {neighbours.Threshold}; expected at least {SecureGroup.Least - 1} others and a threshold from {least} to their number."
+                $"The server assigned this device {count} neighbours in {_group.Name} and a threshold of {neighbours.Threshold}; expected at least {SecureGroup.Least - 1} neighbours and a threshold between {least} and the number of neighbours."
             );
         if (!_group.Active)
             return;
@@ -125,7 +125,7 @@ public sealed partial class SecureClient
                 )
             )
                 throw new SecureFailedException(
-                    $"The keys of device {neighbours.Devices[i]} in {_group.Name} aren't signed by it."
+                    $"The keys of device {neighbours.Devices[i]} in {_group.Name} are not signed by that device."
                 );
     }
 
@@ -137,7 +137,7 @@ public sealed partial class SecureClient
             var devices = packet.Devices("devices");
             return packet.Numbers("threshold") is [> 0 and <= ShamirShares.MostHolders and var t]
                 ? new((int)t, devices, packet.Rows("keys", devices.Length, SecureRoster.KeyBytes))
-                : throw new InvalidDataException("'threshold' isn't one number above 0.");
+                : throw new InvalidDataException("'threshold' must be a single number above 0.");
         }
 
         public ReadOnlySpan<byte> Keys(int place) =>
@@ -153,6 +153,6 @@ public sealed partial class SecureClient
         public int PlaceOf(long device) =>
             Array.BinarySearch(Devices, device) is >= 0 and var place
                 ? place
-                : throw new InvalidDataException($"Device {device} is no neighbour.");
+                : throw new InvalidDataException($"Device {device} is not a neighbour.");
     }
 }

@@ -55,7 +55,7 @@ public sealed partial class SecureClient : IDisposable
         ArgumentNullException.ThrowIfNull(group);
         if (group.Active && identity?.ProofBytes != group.ProofBytes)
             throw new ArgumentException(
-                $"{group.Name} is aggregated in the active mode: the device needs an identity whose proofs have {group.ProofBytes} bytes.",
+                $"{group.Name} uses secure aggregation in active mode: the device needs an identity whose proofs have {group.ProofBytes} bytes.",
                 nameof(identity)
             );
         _group = group;
@@ -142,7 +142,7 @@ public sealed partial class SecureClient : IDisposable
     {
         if (_answers[(int)step] is { } before && !answer.Span.SequenceEqual(before))
             throw new SecureFailedException(
-                $"The server gave another answer for the step {step} of {_group.Name} than before: this device stops here."
+                $"The server changed its response for the step {step} of {_group.Name}; this device aborts the protocol."
             );
         return SecurePacket.Read(answer);
     }
@@ -150,6 +150,8 @@ public sealed partial class SecureClient : IDisposable
     private SecurePacket Earlier(SecureStep step) =>
         SecurePacket.Read(
             _answers[(int)step]
-                ?? throw new InvalidOperationException($"The step {step} hasn't been made.")
+                ?? throw new InvalidOperationException(
+                    $"The step {step} has not been performed yet."
+                )
         );
 }

@@ -29,7 +29,7 @@ public sealed partial class SecureServer
                     var place = _roster.PlaceOf(of);
                     if (place < 0 || _roster.Holder(own, place) < 0 || !Took(SecureStep.Shares, of))
                         throw new InvalidDataException(
-                            $"Device {device} sent a share of device {of}, of which it holds none."
+                            $"Device {device} sent a secret share of device {of}, but was never given one."
                         );
                 }
                 break;
@@ -42,6 +42,6 @@ public sealed partial class SecureServer
             return;
         var proof = packet.Rows("proof", 1, _group.ProofBytes);
         if (_proofs?.Verify(device, statement, proof.Span) == false)
-            throw new InvalidDataException($"Device {device}'s signature is false.");
+            throw new InvalidDataException($"Device {device}'s signature is invalid.");
     }
 }

@@ -15,7 +15,9 @@ public sealed partial class SecureServer
         if (Failure is { } failure)
             throw new SecureFailedException(failure);
         if (Open is { } open)
-            throw new InvalidOperationException($"The masks can't be removed yet: {open} is open.");
+            throw new InvalidOperationException(
+                $"The masks cannot be removed yet: the step {open} is still open."
+            );
         var shares = Shares();
         var masks = new List<MaskKey>();
         var survivors = new List<long>();
@@ -109,7 +111,7 @@ public sealed partial class SecureServer
                 return secret;
         }
         throw new SecureFailedException(
-            $"{_group.Name}: the shares of device {device}'s secret don't fit together; some of its {count} neighbours sent false ones. The sum stays masked."
+            $"{_group.Name}: the shares of device {device}'s secret are inconsistent; some of its {count} neighbours sent invalid shares. The sum cannot be unmasked."
         );
     }
 
@@ -146,7 +148,7 @@ public sealed partial class SecureServer
         var threshold = _roster!.Limits.Threshold;
         foreach (var device in _messages[(int)SecureStep.Shares].Keys.Order())
             if (counts.GetValueOrDefault(device) < threshold)
-                return $"{_group.Name}: {counts.GetValueOrDefault(device)} of device {device}'s neighbours sent their shares, {threshold} are needed. The sum stays masked.";
+                return $"{_group.Name}: only {counts.GetValueOrDefault(device)} of device {device}'s neighbours sent their secret shares, but {threshold} are required. The sum cannot be unmasked.";
         return null;
     }
 

@@ -22,37 +22,37 @@ internal static class ClusterRules
         if (ClusterNames.Of(model)[^1].Length > ResourceName.MaxLength)
             yield return new(
                 "model.register_as",
-                $"the models are registered as '{ClusterNames.Of(model)[^1]}' and the like, which may have {ResourceName.MaxLength} characters; give a shorter name."
+                $"the models are registered under names such as '{ClusterNames.Of(model)[^1]}', which must have at most {ResourceName.MaxLength} characters; choose a shorter name."
             );
         if (model.Personal.Count > 0)
             yield return new(
                 "model.personal",
-                "a device chooses among whole models, and what it keeps for itself would fit the one that it trained last alone; remove it, or clusters."
+                "personal parameters cannot be combined with model.clusters, because they would fit only the model that the device trained last; remove one of the two settings."
             );
         if (spec.Strategy.Type is Scaffold.Type or FedNova.Type or QFedAvg.Type or FedBuff.Type)
             yield return new(
                 "strategy.type",
-                $"each of the {model.Clusters} models gets the mean by examples of its own devices' updates, and {spec.Strategy.Type} makes its step of something else; choose fedavg or another mean, or remove clusters."
+                $"each of the {model.Clusters} models is updated with the example-weighted mean of its own devices' updates, which {spec.Strategy.Type} does not use; choose fedavg or another mean-based strategy, or remove model.clusters."
             );
         if (spec.Aggregation.Rule != RobustRules.Mean)
             yield return new(
                 "aggregation.rule",
-                $"the zeros that devices send for the models of others would outvote those that train them: expected {RobustRules.Mean}, got {spec.Aggregation.Rule}."
+                $"with model.clusters, devices send zeros for the models that they did not train, and those zeros would outvote the real updates: expected {RobustRules.Mean}, got {spec.Aggregation.Rule}."
             );
         if (spec.Update.Encoding is UpdateEncoding.TopK)
             yield return new(
                 "update.encoding",
-                "what a device leaves out of its change of one model would come with its next update, which may be of another; choose int8, int4 or random_mask."
+                "top_k cannot be combined with model.clusters, because the values omitted from one update carry over to the next, which may be for a different model; choose int8, int4 or random_mask."
             );
         if (screening.MinCosine > -1)
             yield return new(
                 "screening.min_cosine",
-                "the last round's result has the directions of all models, an update that of one; remove it, or clusters."
+                "cannot be combined with model.clusters, because the previous round's result covers all models while an update covers only one; remove one of the two settings."
             );
         if (screening.MaxLossRatio > 0)
             yield return new(
                 "screening.max_loss_ratio",
-                "the central dataset has the examples of all groups, and a good update helps one of them; remove it, or clusters."
+                "cannot be combined with model.clusters, because the central dataset covers all clusters while a good update improves only one; remove one of the two settings."
             );
     }
 }

@@ -92,7 +92,7 @@ public sealed record FederatedDocument
                 start is null ? "start" : "config",
                 start is null
                     ? "expected a model version to start from, or a training configuration under config, got neither."
-                    : "the start names the first weights already; remove one of the two."
+                    : "model.start already provides the initial weights; remove either start or config."
             );
         var spec = SpecOf(content, text, start?.Model ?? made?.Model ?? "", reading);
         var dataset = content.Evaluation?.Dataset;
@@ -179,7 +179,7 @@ public sealed record FederatedDocument
         if (TrainingConfigParser.TryParse(config, out var training, out var errors))
             return training;
         foreach (var error in errors)
-            reading.ReportKey("model", "config", $"in it, {error}");
+            reading.ReportKey("model", "config", $"in the training configuration, {error}");
         return null;
     }
 }

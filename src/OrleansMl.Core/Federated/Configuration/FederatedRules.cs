@@ -37,23 +37,23 @@ public static class FederatedRules
         if (cohort.Quorum > cohort.Size)
             yield return new(
                 "cohort.quorum",
-                $"expected at most the size, {cohort.Size:N0}, got {cohort.Quorum:N0}: no round could succeed."
+                $"expected at most cohort.size ({cohort.Size:N0}), got {cohort.Quorum:N0}; no round could succeed."
             );
         var poisson = cohort.Selection is CohortSelection.Poisson;
         if (poisson && !(cohort.Rate is > 0 and <= 1))
             yield return new(
                 "cohort.rate",
-                "the selection is poisson: expected each device's chance to be drawn, for example 0.001."
+                "'selection: poisson' requires the probability with which each device is sampled, for example 0.001."
             );
         if (!poisson && cohort.Rate != 0)
             yield return new(
                 "cohort.rate",
-                $"only selection: poisson draws devices by a rate, got {cohort.Selection}; remove it."
+                $"only applies to 'selection: poisson', but the selection is {cohort.Selection}; remove it."
             );
         if (poisson && cohort.Overprovision != 1)
             yield return new(
                 "cohort.overprovision",
-                "more devices than the rate draws would cost the privacy that selection: poisson is for; remove it."
+                "over-provisioning would weaken the privacy guarantee of 'selection: poisson'; remove it."
             );
     }
 
@@ -90,12 +90,12 @@ public static class FederatedRules
         if (spec.Cohort.Selection is not CohortSelection.Arrival)
             yield return new(
                 "cohort.selection",
-                $"{type} has no rounds for which devices could be drawn: expected arrival, got {spec.Cohort.Selection}."
+                $"{type} is asynchronous and does not sample devices per round: expected arrival, got {spec.Cohort.Selection}."
             );
         if (spec.Secure is not null)
             yield return new(
                 "secure.enabled",
-                $"{type} takes updates from different weights, whose masks would not cancel; choose another strategy, or false."
+                $"{type} combines updates from different base weights, whose masks would not cancel out; choose another strategy or disable secure aggregation."
             );
     }
 
@@ -113,7 +113,7 @@ public static class FederatedRules
             );
         if (scored)
             yield break;
-        const string Lack = "needs scores on a central dataset; give evaluation.dataset.";
+        const string Lack = "requires scores on a central dataset; set evaluation.dataset.";
         if (spec.Stop.When.Count > 0)
             yield return new("stop.when", Lack);
         if (spec.Promotion is { When.Count: > 0 })
@@ -139,7 +139,7 @@ public static class FederatedRules
             else if (section == "stop" && rules[i].Contains("champion.", StringComparison.Ordinal))
                 yield return new(
                     $"{section}.when[{i}]",
-                    $"'{rules[i]}': a job ends by its own scores; compare them with numbers."
+                    $"'{rules[i]}': stop conditions cannot refer to the champion; compare the job's own metrics with numbers."
                 );
         }
     }

@@ -23,7 +23,7 @@ internal sealed record ModelContent
         "A training configuration whose run produces the initial version.",
         Unset = "the version given by start"
     )]
-    [Text("a training configuration as text", 256 << 10)]
+    [Text("a training configuration as a string", 256 << 10)]
     public string? Config { get; init; }
 
     [Key(
@@ -41,7 +41,7 @@ internal sealed record ModelContent
 
     [Key("Parameters that stay on the devices, for example heads.*.")]
     [Count(0, 100)]
-    [Text("a parameter's name, in which * stands for any", 500)]
+    [Text("a parameter name, optionally with the wildcard *", 500)]
     public IReadOnlyList<string> Personal { get; init; } = [];
 
     [Key(

@@ -41,7 +41,7 @@ internal static class TrustRules
 
     private static IEnumerable<FederatedProblem> Secure(FederatedSpec spec, SecureSpec secure)
     {
-        const string Blind = "the server sees masked updates alone";
+        const string Blind = "with secure aggregation the server sees only masked updates";
         if (secure.RingBits is not (32 or 64))
             yield return new("secure.ring_bits", $"expected 32 or 64, got {secure.RingBits}.");
         else if (FindOverflow(spec, secure) is { } overflow)
@@ -49,44 +49,44 @@ internal static class TrustRules
         if (spec.Aggregation.Rule != RobustRules.Mean)
             yield return new(
                 "aggregation.rule",
-                $"{Blind} and can only add them: expected {RobustRules.Mean}, got {spec.Aggregation.Rule}."
+                $"{Blind} and can only sum them: expected {RobustRules.Mean}, got {spec.Aggregation.Rule}."
             );
         if (spec.Update.Encoding is not (UpdateEncoding.Float32 or UpdateEncoding.RandomMask))
             yield return new(
                 "update.encoding",
-                $"masked updates must have the same places in the same units: expected float32 or random_mask, got {spec.Update.Encoding}."
+                $"secure aggregation requires all updates to use the same positions and scale: expected float32 or random_mask, got {spec.Update.Encoding}."
             );
         if (spec.Strategy.Type is QFedAvg.Type or FedNova.Type or Scaffold.Type)
             yield return new(
                 "strategy.type",
-                $"{Blind}, but {spec.Strategy.Type} weighs each by what it says of itself; choose fedavg or another mean."
+                $"{Blind}, but {spec.Strategy.Type} needs values that each device reports with its update; choose fedavg or another mean-based strategy."
             );
         if (spec.Durability is UpdateDurability.Memory)
             yield return new(
                 "durability",
-                "a silo that forgot masked updates could not unmask the others: expected group or each, got memory."
+                "secure aggregation requires persisted updates, because a silo that loses masked updates cannot unmask the rest: expected group or each, got memory."
             );
         if (spec.Privacy?.Adaptive is not null)
             yield return new(
                 "privacy.adaptive",
-                $"{Blind} and can't count those that were clipped; remove it, or secure aggregation."
+                $"{Blind} and cannot count the clipped ones; remove this setting or disable secure aggregation."
             );
         // The steps after the first one, and one to spare for a silo that dies meanwhile.
         var least = secure.StepTime * (secure.Mode is SecureMode.Active ? 6 : 5);
         if (spec.Cohort.Deadline < least)
             yield return new(
                 "secure.step_seconds",
-                $"the steps of a round must fit before its deadline: expected cohort.deadline_seconds of at least {least.TotalSeconds:0} for steps of {secure.StepTime.TotalSeconds:0} s, got {spec.Cohort.Deadline.TotalSeconds:0}."
+                $"the secure aggregation steps of a round must fit before its deadline: expected cohort.deadline_seconds of at least {least.TotalSeconds:0} for steps of {secure.StepTime.TotalSeconds:0} s, got {spec.Cohort.Deadline.TotalSeconds:0}."
             );
         if (spec.Cohort.Quorum < SecureGroup.Least)
             yield return new(
                 "cohort.quorum",
-                $"fewer than {SecureGroup.Least} devices can't hide each other's updates, got {spec.Cohort.Quorum}."
+                $"secure aggregation requires at least {SecureGroup.Least} devices, got {spec.Cohort.Quorum}."
             );
         if (Math.Ceiling(spec.Cohort.Size * spec.Cohort.Overprovision) > MostDevices)
             yield return new(
                 "cohort.size",
-                $"the devices of a round hide each other's updates together: expected at most {MostDevices:N0}, over-provisioning included."
+                $"secure aggregation supports at most {MostDevices:N0} devices per round, including over-provisioning."
             );
         var screening = spec.Screening;
         foreach (
@@ -99,7 +99,10 @@ internal static class TrustRules
                 ]
         )
             if (on)
-                yield return new($"screening.{key}", $"{Blind}; remove it, or secure aggregation.");
+                yield return new(
+                    $"screening.{key}",
+                    $"{Blind}; remove this setting or disable secure aggregation."
+                );
     }
 
     /// <summary>Why the sum of all devices' updates could leave the ring; null: it can't.</summary>
@@ -129,22 +132,22 @@ internal static class TrustRules
         if (spec.Strategy.Type is QFedAvg.Type or FedNova.Type or Scaffold.Type or FedBuff.Type)
             yield return new(
                 "strategy.type",
-                $"the noise fits updates that all count alike, which {spec.Strategy.Type} doesn't keep to; choose fedavg or another mean."
+                $"the privacy noise is calibrated for equally weighted updates, which {spec.Strategy.Type} does not use; choose fedavg or another mean-based strategy."
             );
         if (privacy.Type is PrivacyKind.Central && spec.Aggregation.Rule != RobustRules.Mean)
             yield return new(
                 "aggregation.rule",
-                $"the noise fits a mean of clipped updates: expected {RobustRules.Mean}, got {spec.Aggregation.Rule}."
+                $"the privacy noise is calibrated for a mean of clipped updates: expected {RobustRules.Mean}, got {spec.Aggregation.Rule}."
             );
         if (privacy.Type is PrivacyKind.Central && spec.Screening.OutlierFactor > 0)
             yield return new(
                 "screening.outlier_factor",
-                "the norms that it compares with are told without noise; remove it, and let privacy.clip bound them."
+                "outlier screening uses update norms that are not protected by noise; remove it and use privacy.clip to bound the norms."
             );
         if (privacy.DeviceEpsilon > 0 && spec.Cohort.Selection is CohortSelection.Arrival)
             yield return new(
                 "privacy.device_epsilon",
-                "a device's own budget is looked up when cohorts are drawn: expected selection: sample or poisson, got arrival."
+                "per-device privacy budgets are checked when a cohort is sampled: expected cohort.selection to be sample or poisson, got arrival."
             );
     }
 }

@@ -25,7 +25,7 @@ public static class DeviceLabels
         {
             if (!ResourceName.IsValid(name))
                 throw new InvalidInputException(
-                    $"labels: '{name}' is no name: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                    $"labels: '{name}' is not a valid name: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
                 );
             if (value is not { Length: > 0 and <= MaxValue } || value.Any(char.IsControl))
                 throw new InvalidInputException(

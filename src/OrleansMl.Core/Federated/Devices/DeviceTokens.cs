@@ -111,7 +111,7 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
         var bytes = new byte[EnrolmentBytes + labels.Length + MacBytes];
         if (bytes.Length > MaxEnrolmentBytes)
             throw new ArgumentException(
-                $"Labels of at most {MaxEnrolmentBytes - EnrolmentBytes - MacBytes} bytes fit into an enrolment token, got {labels.Length}.",
+                $"An enrolment token can hold at most {MaxEnrolmentBytes - EnrolmentBytes - MacBytes} bytes of labels, got {labels.Length}.",
                 nameof(claims)
             );
         bytes[0] = EnrolmentKind;
@@ -151,7 +151,7 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
         var key =
             keys.Active
             ?? throw new UnavailableException(
-                "This silo has not read the cluster's keys yet; try again, or another silo."
+                "This silo has not loaded the cluster's keys yet; retry, or use another silo."
             );
         Sign(key, bytes[..^MacBytes], bytes[^MacBytes..]);
         return Base64Url.EncodeToString(bytes);

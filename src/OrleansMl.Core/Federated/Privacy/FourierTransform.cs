@@ -20,7 +20,7 @@ internal static class FourierTransform
     {
         var count = values.Length;
         if (!BitOperations.IsPow2(count))
-            throw new ArgumentException($"{count} is no power of 2.", nameof(values));
+            throw new ArgumentException($"{count} is not a power of 2.", nameof(values));
         for (int i = 1, j = 0; i < count; i++)
         {
             var bit = count >> 1;

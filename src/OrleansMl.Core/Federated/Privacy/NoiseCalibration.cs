@@ -23,7 +23,11 @@ public static class NoiseCalibration
     )
     {
         if (!(epsilon > 0))
-            throw new ArgumentOutOfRangeException(nameof(epsilon), epsilon, "expected above 0");
+            throw new ArgumentOutOfRangeException(
+                nameof(epsilon),
+                epsilon,
+                "expected a value above 0"
+            );
         ArgumentOutOfRangeException.ThrowIfLessThan(rounds, 1);
         var none = PrivacyAccountants.Create(accountant);
         bool Suffices(double noise) => none.Add(noise, rate, rounds).Epsilon(delta) <= epsilon;
@@ -37,7 +41,7 @@ public static class NoiseCalibration
             high *= 2;
             if (high > Most)
                 throw new ArgumentException(
-                    $"No noise keeps {rounds} rounds within an epsilon of {epsilon} at a delta of {delta}: allow a larger epsilon, or fewer rounds.",
+                    $"No noise level keeps {rounds} rounds within epsilon {epsilon} at delta {delta}; increase epsilon or reduce the number of rounds.",
                     nameof(epsilon)
                 );
         }

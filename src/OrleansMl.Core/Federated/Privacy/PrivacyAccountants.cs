@@ -19,7 +19,7 @@ public static class PrivacyAccountants
             Rdp => RdpAccountant.Empty,
             Pld => PldAccountant.Empty,
             _ => throw new ArgumentException(
-                $"The accountant '{name}' is unknown; known are {Rdp} and {Pld}.",
+                $"Unknown accountant '{name}'; expected {Rdp} or {Pld}.",
                 nameof(name)
             ),
         };
@@ -38,12 +38,16 @@ public static class PrivacyAccountants
     internal static void Check(double noise, double rate, long steps)
     {
         if (!(noise >= 0))
-            throw new ArgumentOutOfRangeException(nameof(noise), noise, "expected at least 0");
+            throw new ArgumentOutOfRangeException(
+                nameof(noise),
+                noise,
+                "expected a value of at least 0"
+            );
         if (!(rate is > 0 and <= 1))
             throw new ArgumentOutOfRangeException(
                 nameof(rate),
                 rate,
-                "expected above 0, at most 1"
+                "expected a value above 0 and at most 1"
             );
         ArgumentOutOfRangeException.ThrowIfNegative(steps);
     }
@@ -54,7 +58,7 @@ public static class PrivacyAccountants
             throw new ArgumentOutOfRangeException(
                 nameof(delta),
                 delta,
-                "expected above 0, below 1"
+                "expected a value above 0 and below 1"
             );
     }
 }

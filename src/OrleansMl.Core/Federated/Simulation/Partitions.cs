@@ -108,7 +108,7 @@ public static class Partitions
             .OrderByDescending(group => group.Count())
             .ThenBy(group => group.Key, StringComparer.Ordinal)
             .ToList();
-        Check(groups.Count, devices, "different values");
+        Check(groups.Count, devices, "distinct values");
         return
         [
             .. Enumerable
@@ -169,7 +169,7 @@ public static class Partitions
     {
         if (needed < 1 || needed > there)
             throw new ArgumentException(
-                $"{there} {what} can't be dealt into {needed} parts; expected 1 to {there}.",
+                $"Cannot split {there} {what} into {needed} partitions; expected 1 to {there} partitions.",
                 nameof(needed)
             );
     }

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Federated.Simulation;
 /// <summary>Where a simulation's examples come from: two IDX files, or a dataset of the cluster.</summary>
 public sealed record SimulationData
 {
-    internal const string File = "a file, from this document's folder";
+    internal const string File = "a file path relative to this document's folder";
     internal const int FileLength = 1_000;
 
     /// <summary><c>files</c> or <c>dataset</c>.</summary>

@@ -20,7 +20,7 @@ public static class SimulationDocument
         )
             ? spec
             : throw new InvalidInputException(
-                "the simulation can't be read:\n"
+                "the simulation document is invalid:\n"
                     + string.Join('\n', errors.Select(error => $"  {error}"))
             );
 
@@ -30,7 +30,7 @@ public static class SimulationDocument
             reading.ReportKey(
                 "",
                 spec.Job is null ? "job" : "running",
-                "expected either job, a configuration to submit, or running, the name of a job that runs; got "
+                "expected either 'job' (a configuration to submit) or 'running' (the name of a running job); got "
                     + (spec.Job is null ? "neither." : "both.")
             );
         if (spec.Partition.Kind == PartitionKind.Column && spec.Data.Dataset is null)

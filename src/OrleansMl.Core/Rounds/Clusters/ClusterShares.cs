@@ -20,7 +20,7 @@ public static class ClusterShares
             if (Changes(update, cluster, update.Layout.Elements / clusters))
                 chosen = chosen is { } other
                     ? throw new InvalidDataException(
-                        $"The update changes the weights of the models {other} and {cluster}; expected those of one and zeros for the others."
+                        $"The update changes the weights of both model {other} and model {cluster}; expected changes to one model and zeros for the others."
                     )
                     : cluster;
         return chosen;

@@ -16,7 +16,7 @@ public static class ExactScalar
             : throw new ArgumentOutOfRangeException(
                 nameof(value),
                 value,
-                "Only finite numbers below 2^46 are summed."
+                "Only finite numbers below 2^46 can be summed."
             );
 
     /// <summary>The nearest number to a sum.</summary>

@@ -29,7 +29,7 @@ public static class FixedPointScale
         var largest = maxCoefficient * maxValue;
         if (!double.IsNormal(largest))
             throw new ArgumentException(
-                $"A coefficient of {maxCoefficient} and values of {maxValue} have no scale: both have to be usual numbers.",
+                $"Cannot compute a fixed-point scale for a coefficient of {maxCoefficient} and values of {maxValue}: their product must be a normal floating-point number.",
                 nameof(maxCoefficient)
             );
         var bits = Math.Min(
@@ -38,7 +38,7 @@ public static class FixedPointScale
         );
         if (bits < LeastBits)
             throw new ArgumentException(
-                $"{updates} updates with coefficients up to {maxCoefficient} and values up to {maxValue} would be summed in units of 2^{-bits}; at most 2^-{LeastBits} keeps small changes. Lower the most examples of an update, or their number.",
+                $"{updates} updates with coefficients up to {maxCoefficient} and values up to {maxValue} would be summed in units of 2^{-bits}; units of at most 2^-{LeastBits} are needed to preserve small changes. Reduce the maximum examples per update or the number of updates.",
                 nameof(maxCoefficient)
             );
         // Finer than this nothing is gained, and 2^bits stays a usual number.

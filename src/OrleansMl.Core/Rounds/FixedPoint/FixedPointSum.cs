@@ -62,7 +62,7 @@ public sealed class FixedPointSum : IDisposable
         foreach (var slice in slices)
             if (slice.Values.Length != length)
                 throw new ArgumentException(
-                    $"An update has {slice.Values.Length} values, another {length}.",
+                    $"Updates differ in length: one has {slice.Values.Length} values, another has {length}.",
                     nameof(slices)
                 );
         Check(offset, length);
@@ -79,7 +79,7 @@ public sealed class FixedPointSum : IDisposable
         foreach (var update in updates.Span)
             if (update.Values.Length != Elements)
                 throw new ArgumentException(
-                    $"An update has {update.Values.Length} values, the sum {Elements}.",
+                    $"An update has {update.Values.Length} values, but the sum has {Elements}.",
                     nameof(updates)
                 );
         workers.ForEach(
@@ -98,7 +98,7 @@ public sealed class FixedPointSum : IDisposable
         ArgumentNullException.ThrowIfNull(other);
         if (other.Elements != Elements)
             throw new ArgumentException(
-                $"The other sum has {other.Elements} elements, this one {Elements}.",
+                $"The other sum has {other.Elements} elements, but this one has {Elements}.",
                 nameof(other)
             );
         for (var window = 0; window < _begun.Length; window++)

@@ -34,7 +34,7 @@ public static class RobustRules
             Bulyan.Name => new Bulyan(Whole(spec, Byzantine, 0)),
             GeometricMedian.Name => new GeometricMedian(),
             _ => throw new InvalidInputException(
-                $"aggregation.rule: there is no rule '{spec.Rule}'; known are {string.Join(", ", Names)}."
+                $"aggregation.rule: unknown rule '{spec.Rule}'; expected one of {string.Join(", ", Names)}."
             ),
         };
     }
@@ -66,7 +66,7 @@ public static class RobustRules
         var least = rule.Least(byzantine);
         return updates >= least
             ? null
-            : $"{name} needs at least {least} updates to withstand {byzantine} arbitrary ones, got {updates}; raise the quorum or lower aggregation.byzantine.";
+            : $"{name} needs at least {least} updates to tolerate {byzantine} Byzantine updates, got {updates}; raise the quorum or lower aggregation.byzantine.";
     }
 
     private static int Whole(AggregationSpec spec, string key, int least) =>
@@ -76,6 +76,6 @@ public static class RobustRules
         && value == Math.Floor(value)
             ? (int)value
             : throw new InvalidInputException(
-                $"aggregation.{key}: expected a whole number from {least} to 1,000,000 for {spec.Rule}, got {(spec.Parameters.ContainsKey(key) ? value : "none")}."
+                $"aggregation.{key}: expected an integer from {least} to 1,000,000 for {spec.Rule}, got {(spec.Parameters.ContainsKey(key) ? value : "none")}."
             );
 }

@@ -24,7 +24,7 @@ public sealed class TrimmedMean : IRobustRule
     {
         if (!(share >= 0 && share < 0.5))
             throw new InvalidInputException(
-                $"aggregation.share: expected a share from 0 to below 0.5 for trimmed_mean, got {share}."
+                $"aggregation.share: expected a fraction of at least 0 and below 0.5 for trimmed_mean, got {share}."
             );
         _share = share;
     }

@@ -54,7 +54,7 @@ public static class Reputation
             throw new ArgumentOutOfRangeException(
                 nameof(reputation),
                 reputation,
-                "A reputation is over 0 to 1."
+                "A reputation must be above 0 and at most 1."
             );
         return (1 / reputation) - 1;
     }

@@ -28,7 +28,7 @@ public sealed class UpdateScreen(ScreeningSpec spec)
         if (!figures.Finite)
             return ScreenVerdict.Refuse(
                 UpdateRefusals.NotFinite,
-                "The update has values that are infinite or not a number."
+                "The update contains infinite or NaN values."
             );
         if (FindImpossible(facts) is { } impossible)
             return ScreenVerdict.Refuse(UpdateRefusals.Facts, impossible);
@@ -41,7 +41,7 @@ public sealed class UpdateScreen(ScreeningSpec spec)
         if (spec.MinCosine > -1 && cosine < spec.MinCosine)
             return ScreenVerdict.Refuse(
                 UpdateRefusals.Cosine,
-                $"The update's cosine with the last round's result is {cosine:G4}; expected at least {spec.MinCosine:G4}."
+                $"The update's cosine similarity with the last round's result is {cosine:G4}; expected at least {spec.MinCosine:G4}."
             );
         // Written so that a loss that is no number is refused too.
         if (spec.MaxLossRatio > 0 && lossRatio is { } ratio && !(ratio <= spec.MaxLossRatio))
@@ -63,7 +63,7 @@ public sealed class UpdateScreen(ScreeningSpec spec)
     private static string? FindImpossible(UpdateFacts facts)
     {
         if (facts.Examples < 1)
-            return $"The update is made of {facts.Examples} examples; expected at least 1.";
+            return $"The update was trained on {facts.Examples} examples; expected at least 1.";
         if (facts.Steps < 0)
             return $"The update took {facts.Steps} steps; expected at least 0.";
         if (double.IsInfinity(facts.Loss))

@@ -41,7 +41,7 @@ public abstract class MeanStrategy(int mostExamples) : IServerStrategy
         return facts.Examples >= 1
             ? Math.Min(facts.Examples, mostExamples)
             : throw new InvalidDataException(
-                $"The update is made of {facts.Examples} examples; expected at least 1."
+                $"The update was trained on {facts.Examples} examples; expected at least 1."
             );
     }
 }

@@ -46,7 +46,7 @@ public static class ServerStrategies
             QFedAvg.Type => new QFedAvg(Get(Fairness), 1 / work.LearningRate, Get(MostLoss)),
             FedBuff.Type => new FedBuff(Get(LearningRate)),
             _ => throw new ArgumentException(
-                $"There is no strategy '{spec.Type}'; known are {string.Join(", ", Types)}.",
+                $"Unknown strategy '{spec.Type}'; expected one of {string.Join(", ", Types)}.",
                 nameof(spec)
             ),
         };

@@ -11,11 +11,11 @@ public static class BatchShapes
         ArgumentNullException.ThrowIfNull(signature);
         var inputs = signature.Inputs.Where(input => !input.Optional).ToList();
         if (inputs.Count == 0 || signature.Outputs.Count == 0)
-            return "it has no input or no output";
+            return "the model has no inputs or no outputs";
         foreach (var input in inputs)
         {
             if (input.AnyRank)
-                return $"input '{input.Name}' has no shape in the model's file";
+                return $"input '{input.Name}' has no shape in the model file";
             if (input.Shape is not [< 0, ..])
                 return Fixed("input", input);
         }
@@ -29,7 +29,7 @@ public static class BatchShapes
         {
             var other = TrialShapes.NameOf(tensor, 0);
             if (name.Length > 0 && other.Length > 0 && other != name)
-                return $"the first dimension of '{first.Name}' is '{name}' and that of '{tensor.Name}' is '{other}'";
+                return $"the first dimension of '{first.Name}' is '{name}', but that of '{tensor.Name}' is '{other}'";
         }
         return null;
     }
@@ -43,14 +43,14 @@ public static class BatchShapes
             if (tensor.Optional)
                 continue;
             if (tensor.AnyRank)
-                return $"output '{tensor.Name}' has no shape in the model's file";
+                return $"output '{tensor.Name}' has no shape in the model file";
             // Trained here, every first dimension is the rows.
             if (tensor.Dimensions is not null && TrialShapes.NameOf(tensor, 0).Length == 0)
-                return $"the first dimension of '{tensor.Name}' has no name in the model's file, which would tell that inputs and outputs have the same rows";
+                return $"the first dimension of '{tensor.Name}' is unnamed in the model file, so output rows cannot be matched to input rows";
         }
         return null;
     }
 
     private static string Fixed(string what, TensorSignature tensor) =>
-        $"{what} '{tensor.Name}' of [{string.Join(", ", tensor.Shape)}] has no variable first dimension";
+        $"{what} '{tensor.Name}' with shape [{string.Join(", ", tensor.Shape)}] does not have a variable first dimension";
 }

@@ -70,7 +70,7 @@ public sealed class BatchTrial
             ?? BatchShapes.Doubt(session.Signature)
             ?? (
                 facts.Coupling is { } type
-                    ? $"its operator {type} reckons with all rows of a run at once"
+                    ? $"the model's {type} operator computes across all rows of a batch"
                     : new BatchTrial(
                         session,
                         new TrialCalls(session.Signature, facts, sample),
@@ -83,7 +83,7 @@ public sealed class BatchTrial
     {
         var settings = _calls.Settings(Takes);
         if (settings.Count == 0)
-            return $"it refused the values that it was tried with: {_refusal?.Message}";
+            return $"the model rejected the test inputs: {_refusal?.Message}";
         var began = _time?.GetTimestamp() ?? 0;
         var proofs = 0;
         for (var round = 0; round < MostRounds; round++)
@@ -97,10 +97,10 @@ public sealed class BatchTrial
             proofs += isProof ? 1 : 0;
         }
         if (proofs < LeastRounds)
-            return "it refused most of the values that it was tried with, or took too long for them";
+            return "the model rejected most of the test inputs or took too long to process them";
         return Array.Exists(_seen, answers => answers.Count > 1)
             ? null
-            : "it gave the same answer to all that it was tried with, which proves nothing";
+            : "the model returned the same output for all test inputs, so the batching check is inconclusive";
     }
 
     private (string? Reason, bool IsProof) Compare(TrialSetting setting, int round)
@@ -119,11 +119,13 @@ public sealed class BatchTrial
         var together = TryRun(TensorBatches.Gather(calls, counts.Sum(), new TensorMemory()));
         if (together is null)
             return (
-                isWhole ? $"it refuses together what it takes alone: {_refusal?.Message}" : null,
+                isWhole
+                    ? $"the model rejects a batch of requests that it accepts individually: {_refusal?.Message}"
+                    : null,
                 false
             );
         if (!isWhole)
-            return ("it takes a call beside others that it refuses alone", false);
+            return ("the model accepts a request in a batch but rejects it individually", false);
         InferenceTensor[][] split;
         try
         {
@@ -132,7 +134,7 @@ public sealed class BatchTrial
         catch (InvalidDataException error)
         {
             return (
-                $"its answers don't have a row for each of the call's: {error.Message.TrimEnd('.')}",
+                $"the model's outputs do not have one row per input row: {error.Message.TrimEnd('.')}",
                 false
             );
         }
@@ -145,7 +147,7 @@ public sealed class BatchTrial
                     !TensorCloseness.IsClose(alone[call]![i], split[call][i], Tolerance, largest[i])
                 )
                     return (
-                        $"output '{together[i].Name}' of a call differs with its neighbours in the run",
+                        $"output '{together[i].Name}' of a request depends on the other requests in the batch",
                         false
                     );
                 _seen[i].Add(TensorCloseness.DigestOfFirst(alone[call]![i]));

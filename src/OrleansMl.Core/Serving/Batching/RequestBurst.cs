@@ -29,7 +29,7 @@ public sealed class RequestBurst
     {
         if (_current != this)
             throw new InvalidOperationException(
-                "A burst ends on the thread that began it, with nothing awaited in between."
+                "A burst must end on the thread that started it, with no await in between."
             );
         _current = null;
         try

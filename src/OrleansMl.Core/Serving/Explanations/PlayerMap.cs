@@ -18,7 +18,7 @@ internal sealed record PlayerMap(IReadOnlyList<long> Shape, int[] Players)
     {
         if (input.Shape.Count == 0)
             throw new InvalidInputException(
-                $"explain: the input '{input.Name}' has no batch dimension, so that its rows can't be told apart."
+                $"explain: the input '{input.Name}' has no batch dimension, so it cannot be split into rows."
             );
         var sizes = input.Shape.Skip(1).Select(size => (int)size).ToArray();
         var elements = sizes.Aggregate(1, (a, b) => a * b);

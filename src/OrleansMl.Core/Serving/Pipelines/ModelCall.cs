@@ -9,13 +9,13 @@ internal abstract record ModelCall : IPlaced
     protected const string ModelText = "The model.";
 
     /// <summary>Of its inputs.</summary>
-    protected const string InputsText = "Where each of the model's inputs comes from.";
+    protected const string InputsText = "The source of each of the model's inputs.";
 
     /// <summary>What stands for inputs that aren't bound.</summary>
-    protected const string Unbound = "the caller's input of the same name";
+    protected const string Unbound = "the request input of the same name";
 
     /// <summary>What a value is called.</summary>
-    protected const string Value = "a value, step.output or inputs.name";
+    protected const string Value = "a value reference (step.output or inputs.name)";
 
     /// <summary>The most characters of it.</summary>
     protected const int ValueLength = 500;

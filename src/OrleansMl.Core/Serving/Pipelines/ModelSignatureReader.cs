@@ -36,7 +36,7 @@ internal sealed class ModelSignatureReader(
             return reading.Refuse<ModelSignature>(
                 path,
                 "model",
-                $"there is no model {model}; train or import it first."
+                $"model {model} was not found; train or import it first."
             );
         foreach (
             var (kind, tensors) in new[]
@@ -50,7 +50,7 @@ internal sealed class ModelSignatureReader(
                 return reading.Refuse<ModelSignature>(
                     path,
                     "model",
-                    $"{kind} '{fixedRows.Name}' of {model} has the shape [{string.Join(", ", fixedRows.Shape)}]; expected -1 as its first dimension, the rows."
+                    $"{kind} '{fixedRows.Name}' of {model} has the shape [{string.Join(", ", fixedRows.Shape)}]; expected -1 as its first (batch) dimension."
                 );
         }
         return signature;

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Serving.Pipelines;
 internal sealed record PipelineContent
 {
     [Key("A description of the pipeline.")]
-    [Text("a text of 1 to 2000 characters", 2_000)]
+    [Text("a string of 1 to 2000 characters", 2_000)]
     public string? Description { get; init; }
 
     [Key("The pipeline's inputs.", Unset = "inferred from the models that use them")]
@@ -20,7 +20,7 @@ internal sealed record PipelineContent
 
     [Key("The pipeline's outputs, each mapped to the value that it returns.")]
     [Count(1, 100)]
-    [Text("a value, step.output or inputs.name", 500)]
+    [Text("a value reference (step.output or inputs.name)", 500)]
     public required IReadOnlyDictionary<string, string> Outputs { get; init; }
 
     [Key("The prediction task of the outputs.", Unset = "the models' task, if they agree")]

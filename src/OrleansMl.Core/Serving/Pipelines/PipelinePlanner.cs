@@ -78,13 +78,13 @@ public static class PipelinePlanner
                 reading.ReportKey(
                     step.Path,
                     "name",
-                    "'inputs' stands for what the caller gives; choose another name."
+                    "'inputs' is reserved for the pipeline's inputs; choose another name."
                 );
             else if (!steps.TryAdd(name, step))
                 reading.ReportKey(
                     step.Path,
                     "name",
-                    $"there are two steps '{name}'; names must differ."
+                    $"two steps are named '{name}'; step names must be unique."
                 );
         }
         return reading.Failed ? null : steps;
@@ -107,7 +107,7 @@ public static class PipelinePlanner
                 reading.ReportKey(
                     "outputs",
                     name,
-                    $"'{value.Name}' exists only for rows that took its step; put it together with what the others get in a step of type merge."
+                    $"'{value.Name}' exists only for the rows that ran its step; add a merge step that supplies a value for the other rows."
                 );
         }
         return outputs;
@@ -124,7 +124,7 @@ public static class PipelinePlanner
             reading.ReportKey(
                 "",
                 "steps",
-                $"expected at most {PipelineLimits.MaxSteps} steps, the stages of cascades counted each, got {count}."
+                $"expected at most {PipelineLimits.MaxSteps} steps, counting each cascade stage, got {count}."
             );
         if (builder.Depth > PipelineLimits.MaxDepth)
             reading.ReportKey(
@@ -149,7 +149,7 @@ public static class PipelinePlanner
             reading.ReportKey(
                 step.Path,
                 "name",
-                $"no output needs the step '{name}'; use what it gives, or remove it."
+                $"no output depends on the step '{name}'; use its result or remove the step."
             );
     }
 
@@ -195,7 +195,7 @@ public static class PipelinePlanner
             reading.ReportKey(
                 "",
                 "steps",
-                "no step uses anything that the caller gives; expected an input, inputs.name."
+                "no step uses a pipeline input; reference at least one as inputs.name."
             );
         return new ModelSignature
         {

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Serving.Pipelines;
 /// <summary>A step as it is written; which members count depends on its type.</summary>
 internal sealed record PipelineStep : ModelCall
 {
-    [Key("What the step does.")]
+    [Key("The step's type.")]
     public StepType Type { get; init; }
 
     [Key("The step's name, unique in the pipeline.")]

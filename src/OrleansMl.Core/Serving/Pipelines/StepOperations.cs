@@ -18,7 +18,7 @@ internal static class StepOperations
         return type switch
         {
             StepType.Softmax when !input.IsFloat || input.Inner.Count == 0 => Wrong(
-                "FP32 or FP64 numbers, several a row",
+                "a vector of FP32 or FP64 numbers per row",
                 input
             ),
             StepType.Softmax => Right(NumberOperations.Softmax(input)),
@@ -31,7 +31,7 @@ internal static class StepOperations
             StepType.Select => Select(step, input),
             StepType.Average when !input.IsFloat => Wrong("FP32 or FP64 numbers", input),
             StepType.Vote when input.IsFloat || input.Elements != 1 => Wrong(
-                "one label, whole number or truth value a row (average numbers, or take their argmax first)",
+                "one label, integer or boolean per row (for scores, use average or apply argmax first)",
                 input
             ),
             _ => Ensemble(step, type, input, inputs.Count),
@@ -49,7 +49,7 @@ internal static class StepOperations
         if (weights.Count != members)
             return (
                 null,
-                $"expected as many weights as members, got {weights.Count} for {members}."
+                $"expected one weight per member, got {weights.Count} weights for {members} members."
             );
         return Right(
             type == StepType.Average
@@ -65,20 +65,23 @@ internal static class StepOperations
     )
     {
         if (!numeric || input.Inner.Count != 1 || input.Inner[0] == 0)
-            return Wrong("numbers of the shape [-1, columns]", input);
+            return Wrong("numbers with shape [-1, columns]", input);
         var labels = step.Labels ?? [];
         return labels.Count > 0 && input.Inner[0] >= 0 && input.Inner[0] != labels.Count
-            ? (null, $"expected a label a column, got {labels.Count} labels for {input}.")
+            ? (null, $"expected one label per column, got {labels.Count} labels for {input}.")
             : Right(NumberOperations.Argmax(labels));
     }
 
     private static (RowOperation?, string) Select(PipelineStep step, PipelineValueType input)
     {
         if (input.Datatype == TensorDatatypes.Bytes || input.Inner.Count != 1)
-            return Wrong("numbers or truth values of the shape [-1, columns]", input);
+            return Wrong("numbers or booleans with shape [-1, columns]", input);
         var columns = step.Columns;
         return input.Inner[0] >= 0 && columns.Any(column => column >= input.Inner[0])
-            ? (null, $"there is no column {columns.Max()} in {input}; they count from 0.")
+            ? (
+                null,
+                $"column {columns.Max()} is out of range for {input}; column indices start at 0."
+            )
             : Right(NumberOperations.Select(input, columns));
     }
 
@@ -98,7 +101,7 @@ internal static class StepOperations
         foreach (var value in values)
         {
             if (Math.Abs(value) > largest || (whole && value != Math.Floor(value)))
-                return (null, $"'{value}' is no {datatype}.");
+                return (null, $"'{value}' is not a valid {datatype}.");
         }
         return Right(NumberOperations.Constant(datatype, values));
     }

@@ -27,7 +27,7 @@ internal sealed class StepOrder(
             return reading.Refuse<bool>(
                 steps[name].Path,
                 "name",
-                $"steps need each other in a circle: {string.Join(" → ", _open.Skip(cycle).Append(name))}."
+                $"steps have a circular dependency: {string.Join(" → ", _open.Skip(cycle).Append(name))}."
             );
         _open.Add(name);
         foreach (var needed in Needs(steps[name]).Distinct())

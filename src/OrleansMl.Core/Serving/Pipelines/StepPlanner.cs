@@ -38,7 +38,7 @@ internal sealed class StepPlanner(
             return reading.Refuse<PlannedValue>(
                 path,
                 key,
-                $"'{text}' is not a value: expected step.output or inputs.name."
+                $"'{text}' is not a value reference: expected step.output or inputs.name."
             );
         if (builder.Find(reference) is { } value)
             return value;
@@ -48,15 +48,15 @@ internal sealed class StepPlanner(
             return reading.Refuse<PlannedValue>(
                 path,
                 key,
-                $"there is no step '{reference.Step}'{NearestName.Hint(reference.Step, [.. steps])}"
+                $"unknown step '{reference.Step}'{NearestName.Hint(reference.Step, [.. steps])}"
             );
         string[] outputs = [.. builder.OutputsOf(reference.Step)];
         return reading.Refuse<PlannedValue>(
             path,
             key,
             reference.IsInput
-                ? $"the datatype and shape of the caller's input '{reference.Tensor}' are not known; declare it under inputs{NearestName.Hint(reference.Tensor, outputs)}"
-                : $"step '{reference.Step}' gives no '{reference.Tensor}'{NearestName.Hint(reference.Tensor, outputs)}"
+                ? $"the datatype and shape of the pipeline input '{reference.Tensor}' are unknown; declare it under inputs{NearestName.Hint(reference.Tensor, outputs)}"
+                : $"step '{reference.Step}' has no output '{reference.Tensor}'{NearestName.Hint(reference.Tensor, outputs)}"
         );
     }
 
@@ -104,8 +104,8 @@ internal sealed class StepPlanner(
                     stage.Path,
                     "accept",
                     last
-                        ? "the last stage answers all rows that come to it; remove its condition."
-                        : "expected a condition: without one no row would go on to the next stage."
+                        ? "the last stage handles all remaining rows; remove its condition."
+                        : "expected a condition: without one, no row would reach the next stage."
                 );
             if (models.Read(stage) is not { } signature || Bind(stage, signature) is not { } inputs)
                 return false;
@@ -119,7 +119,7 @@ internal sealed class StepPlanner(
                 return reading.Refuse<bool>(
                     stage.Path,
                     "inputs",
-                    "an input exists for some rows only; the stage must be able to answer every row that comes to it."
+                    "an input exists only for some rows; a stage needs its inputs for every row that reaches it."
                 );
             sets.Add(rows);
             var values = $"{name}#{i + 1}";
@@ -180,7 +180,7 @@ internal sealed class StepPlanner(
             return reading.Refuse<bool>(
                 step.Path,
                 step.When is null ? "otherwise" : "when",
-                "a merge has no condition of its own; remove it."
+                "a merge step cannot have a condition; remove it."
             );
         if (
             FindAll(step.FirstOf, step.Path, "first_of") is not { } alternatives
@@ -191,7 +191,7 @@ internal sealed class StepPlanner(
             return reading.Refuse<bool>(
                 step.Path,
                 "first_of",
-                "rows that none of these has can't be ruled out; end with a value that all rows have, or join a step with 'when' and one with 'otherwise'."
+                "some rows might have none of these values; end the list with a value that all rows have, or merge a 'when' step with its 'otherwise' step."
             );
         var name = step.Name;
         builder.Add(
@@ -307,7 +307,7 @@ internal sealed class StepPlanner(
                 ];
                 throw new ExpressionException(
                     position,
-                    $"there is no value '{value}' here{NearestName.Hint(value, known)}"
+                    $"unknown value '{value}'{NearestName.Hint(value, known)}"
                 );
             }
             operands.Add(found);
@@ -344,7 +344,7 @@ internal sealed class StepPlanner(
                 return reading.Refuse<List<PlannedValue>>(
                     $"{step.Path}.inputs",
                     input.Name,
-                    $"expected {expected}, and '{value.Name}' is {value.Type}."
+                    $"expected {expected}, but '{value.Name}' is {value.Type}."
                 );
             values.Add(value);
         }
@@ -376,7 +376,7 @@ internal sealed class StepPlanner(
             return reading.Refuse<bool>(
                 step.Path,
                 key,
-                $"expected values of one datatype and shape; '{first.Name}' is {first.Type}, '{other.Name}' is {other.Type}."
+                $"expected values with the same datatype and shape; '{first.Name}' is {first.Type}, '{other.Name}' is {other.Type}."
             );
         }
         return true;
@@ -387,7 +387,7 @@ internal sealed class StepPlanner(
         ?? reading.Refuse<RowSet>(
             path,
             key,
-            "no row can ever come here: it needs values of rows that took a step and of rows that did not."
+            "no row can reach this step: it needs values both from rows that ran a conditional step and from rows that skipped it."
         );
 
     private static PlannedNode Node(string step, RowSet rows, IReadOnlyList<PlannedValue> inputs) =>

@@ -42,7 +42,7 @@ internal static class TensorRows
                 || !other.Shape.Skip(1).SequenceEqual(first.Shape.Skip(1))
             )
                 throw new InvalidInputException(
-                    $"rows of '{first.Name}' ({first.Datatype} [{string.Join(", ", first.Shape)}]) and '{other.Name}' ({other.Datatype} [{string.Join(", ", other.Shape)}]) can't be put together; expected the same datatype and shape."
+                    $"rows of '{first.Name}' ({first.Datatype} [{string.Join(", ", first.Shape)}]) and '{other.Name}' ({other.Datatype} [{string.Join(", ", other.Shape)}]) cannot be combined; expected the same datatype and shape."
                 );
         }
         var starts = sources.Select(Starts).ToArray();

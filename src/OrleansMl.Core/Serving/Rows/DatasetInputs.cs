@@ -53,12 +53,12 @@ public sealed class DatasetInputs
                 ?? byName.GetValueOrDefault(input.Column ?? input.Name)
                 ?? (trained.Contains(input.Name) ? null : byName.GetValueOrDefault(input.Name))
                 ?? throw new InvalidInputException(
-                    $"The model's input '{input.Name}' has no column of its name{(input.Column is null ? "" : $", nor is there '{input.Column}', which it was trained on")}; the dataset has {Names(schema)}."
+                    $"The model's input '{input.Name}' has no matching column{(input.Column is null ? "" : $" and its training column '{input.Column}' is missing too")}; the dataset has {Names(schema)}."
                 );
             columns[i] = new InputColumn(inputs[i], read(input, column));
             if (!columns[i].Fits())
                 throw new InvalidInputException(
-                    $"The model's input '{input.Name}' is {input.Datatype} [{string.Join(", ", input.Shape)}]{(input.Kind is ColumnKind.Date ? " of dates" : "")}, which column '{column.Name}' ({DatasetSchemas.Describe(column)}) can't be."
+                    $"The model's input '{input.Name}' is {input.Datatype} [{string.Join(", ", input.Shape)}]{(input.Kind is ColumnKind.Date ? " of dates" : "")}, and column '{column.Name}' ({DatasetSchemas.Describe(column)}) cannot be converted to it."
                 );
         }
         return new DatasetInputs(columns);
@@ -81,7 +81,7 @@ public sealed class DatasetInputs
     {
         var read = Read(columns, rows.ToArray(), imputes: false);
         return read.Refused is [var note, ..]
-            ? throw new InvalidInputException($"Row {note.Row} of its batch: {note.Text}.")
+            ? throw new InvalidInputException($"Row {note.Row} of the batch: {note.Text}.")
             : read.Tensors;
     }
 

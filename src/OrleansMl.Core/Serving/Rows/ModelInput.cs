@@ -44,9 +44,9 @@ public sealed class ModelInput
         {
             { Kind: ColumnKind.Date } => "a date like 2025-03-31",
             { Datatype: "BOOL" } => "true or false",
-            { Datatype: TensorDatatypes.Bytes } => "a text",
+            { Datatype: TensorDatatypes.Bytes } => "a string",
             { Datatype: "FP16" or "FP32" or "FP64" or "BF16" } => "a number",
-            _ => $"a whole number that {Signature.Datatype} holds",
+            _ => $"an integer in the range of {Signature.Datatype}",
         };
 
     /// <summary>Whether training never saw a category, given as the element that stands for it.</summary>

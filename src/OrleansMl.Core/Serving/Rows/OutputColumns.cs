@@ -44,10 +44,12 @@ public sealed class OutputColumns
             var name = _signature.Outputs[i].Name;
             var tensor =
                 outputs.FirstOrDefault(output => output.Name == name)
-                ?? throw new InvalidInputException($"The model gave no output '{name}'.");
+                ?? throw new InvalidInputException(
+                    $"The model did not return the output '{name}'."
+                );
             if (tensor.Shape.Count == 0 || tensor.Shape[0] != rows)
                 throw new InvalidInputException(
-                    $"The model gave output '{name}' of [{string.Join(", ", tensor.Shape)}] for {rows} rows."
+                    $"The model returned output '{name}' with shape [{string.Join(", ", tensor.Shape)}] for {rows} rows."
                 );
             columns[i] = Values(tensor, Columns[i], rows);
         }
@@ -77,7 +79,7 @@ public sealed class OutputColumns
         };
         if (!known || kind is null || width > int.MaxValue)
             throw new InvalidInputException(
-                $"The model's output '{output.Name}' ({output.Datatype} [{string.Join(", ", output.Shape)}]) can't be a column: expected one value a row, or a known number of FP32 numbers; put a pipeline around the model that selects what you need."
+                $"The model's output '{output.Name}' ({output.Datatype} [{string.Join(", ", output.Shape)}]) cannot be stored as a column: expected one value per row or a fixed-length FP32 vector. Wrap the model in a pipeline that selects the values you need."
             );
         return new DatasetColumn
         {
@@ -95,7 +97,7 @@ public sealed class OutputColumns
         var size = TensorDatatypes.SizeOf(tensor.Datatype) ?? 0;
         if (size > 0 && data.Length != (long)rows * width * size)
             throw new InvalidInputException(
-                $"The model gave output '{tensor.Name}' of [{string.Join(", ", tensor.Shape)}]; expected {width} values a row."
+                $"The model returned output '{tensor.Name}' with shape [{string.Join(", ", tensor.Shape)}]; expected {width} values per row."
             );
         switch (column.Kind)
         {
@@ -147,7 +149,7 @@ public sealed class OutputColumns
         catch (OverflowException error)
         {
             throw new InvalidInputException(
-                $"The model's output '{tensor.Name}' has a value past {long.MaxValue}, the most that a column holds.",
+                $"The model's output '{tensor.Name}' has a value above {long.MaxValue}, the maximum for an integer column.",
                 error
             );
         }
@@ -170,7 +172,7 @@ public sealed class OutputColumns
         catch (DecoderFallbackException error)
         {
             throw new InvalidInputException(
-                $"The model's output '{tensor.Name}' has bytes that are no UTF-8 text, which no column keeps.",
+                $"The model's output '{tensor.Name}' is not valid UTF-8 text and cannot be stored in a column.",
                 error
             );
         }

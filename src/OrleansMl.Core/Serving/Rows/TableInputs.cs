@@ -119,7 +119,7 @@ public sealed class TableInputs
     private static string Expected(ColumnKind kind) =>
         kind switch
         {
-            ColumnKind.Integer => "a whole number",
+            ColumnKind.Integer => "an integer",
             ColumnKind.Boolean => "true or false",
             ColumnKind.Date => "a date",
             _ => "a number",

@@ -69,14 +69,14 @@ public static class InitialState
         var elements = data.Length / size;
         if (values.Count != 1 && values.Count != elements)
             throw new InvalidInputException(
-                $"sequences.states: expected 1 or {elements} values for input '{input}' at the beginning, got {values.Count}."
+                $"sequences.states: expected 1 or {elements} initial values for input '{input}', got {values.Count}."
             );
         for (var i = 0; i < elements; i++)
         {
             var value = values[values.Count == 1 ? 0 : i];
             if (!TryWrite(datatype, value, data[(i * size)..]))
                 throw new InvalidInputException(
-                    $"sequences.states: input '{input}' takes {datatype}, which {value} at the beginning is not."
+                    $"sequences.states: the initial value {value} of input '{input}' is not a valid {datatype}."
                 );
         }
     }

@@ -22,7 +22,7 @@ public static class SequencePolicyChecks
         for (var i = 0; i < states.Count && i < MostStates; i++)
             problems.AddRange(Problems($"sequences.states[{i}]", states[i], section.MaxStateBytes));
         if (states.Select(state => state?.Input).Distinct().Count() != states.Count)
-            problems.Add("sequences.states: an input is named twice.");
+            problems.Add("sequences.states: an input is listed twice.");
         return problems;
     }
 
@@ -37,23 +37,23 @@ public static class SequencePolicyChecks
             var input = signature.Inputs.FirstOrDefault(tensor => tensor.Name == state.Input);
             var output = signature.Outputs.FirstOrDefault(tensor => tensor.Name == state.Output);
             if (input is null)
-                yield return $"sequences.states: there is no input '{state.Input}'; expected {Names(signature.Inputs)}.";
+                yield return $"sequences.states: unknown input '{state.Input}'; expected {Names(signature.Inputs)}.";
             if (output is null)
-                yield return $"sequences.states: there is no output '{state.Output}'; expected {Names(signature.Outputs)}.";
+                yield return $"sequences.states: unknown output '{state.Output}'; expected {Names(signature.Outputs)}.";
             if (input is null || output is null)
                 continue;
             if (input.Datatype != output.Datatype)
-                yield return $"sequences.states: input '{input.Name}' takes {input.Datatype}, output '{output.Name}' gives {output.Datatype}.";
+                yield return $"sequences.states: input '{input.Name}' has datatype {input.Datatype}, but output '{output.Name}' has {output.Datatype}.";
             if (!Meets(input.Shape, output.Shape))
-                yield return $"sequences.states: input '{input.Name}' takes shape {Write(input.Shape)}, output '{output.Name}' gives {Write(output.Shape)}.";
+                yield return $"sequences.states: input '{input.Name}' has shape {Write(input.Shape)}, but output '{output.Name}' has {Write(output.Shape)}.";
             if (state.Shape is { } shape && !Meets(input.Shape, shape))
-                yield return $"sequences.states: input '{input.Name}' takes shape {Write(input.Shape)}, its shape at the beginning is {Write(shape)}.";
+                yield return $"sequences.states: input '{input.Name}' has shape {Write(input.Shape)}, but its initial shape is {Write(shape)}.";
             if (state.Initial is not null && input.Datatype == TensorDatatypes.Bytes)
-                yield return $"sequences.states: input '{input.Name}' takes BYTES, which begin as empty texts; leave 'initial' out.";
+                yield return $"sequences.states: input '{input.Name}' has datatype BYTES and always starts as empty strings; omit 'initial'.";
             bytes += InitialState.BytesOf(state, input);
         }
         if (bytes > section.MaxStateBytes)
-            yield return $"sequences.maxStateBytes: the state at the beginning has {bytes} bytes, expected at most {section.MaxStateBytes}.";
+            yield return $"sequences.maxStateBytes: the initial state has {bytes} bytes, expected at most {section.MaxStateBytes}.";
     }
 
     private static IEnumerable<string> Problems(string key, SequenceStateSpec? state, int most)
@@ -78,7 +78,7 @@ public static class SequencePolicyChecks
                         ? long.MaxValue
                         : elements * dimension;
             if (elements > most)
-                yield return $"{key}.shape: expected dimensions from 1 and at most maxStateBytes ({most}) elements, got {Write(shape)}.";
+                yield return $"{key}.shape: expected dimensions of at least 1 and at most maxStateBytes ({most}) elements, got {Write(shape)}.";
         }
         if (state.Initial is { } values)
         {

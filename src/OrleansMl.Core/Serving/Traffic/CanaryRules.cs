@@ -42,18 +42,21 @@ public static class CanaryRules
         if (!SharesCalls(status, evidence.Aliased))
             return new(
                 CanaryMove.GiveWay,
-                $"alias '{policy.Alias}' was moved by somebody else: it is at {(evidence.Aliased == 0 ? "no version" : $"version {evidence.Aliased}")}"
+                $"alias '{policy.Alias}' was moved outside the canary rollout: it now points to {(evidence.Aliased == 0 ? "no version" : $"version {evidence.Aliased}")}"
             );
         if (Breach(policy, evidence) is { } breach)
             return new(CanaryMove.RollBack, breach);
         var lasted = (now - status.Since).TotalSeconds;
         if (status.Phase == CanaryPhase.Watching)
             return lasted >= policy.WatchSeconds
-                ? new(CanaryMove.Settle, $"watched for {lasted:0} s without a crossed bound")
+                ? new(
+                    CanaryMove.Settle,
+                    $"monitored for {lasted:0} s without exceeding a threshold"
+                )
                 : new(CanaryMove.Hold, "");
         var candidate = evidence.Candidate;
         var lacks =
-            candidate.Requests < policy.MinRequests ? $"{policy.MinRequests} calls"
+            candidate.Requests < policy.MinRequests ? $"{policy.MinRequests} requests"
             : policy.MaxQualityDrop is not null && !HasOutcomes(policy, evidence)
                 ? $"{policy.MinFeedback} outcomes"
             : null;
@@ -63,13 +66,16 @@ public static class CanaryRules
         )
             return new(CanaryMove.Hold, "");
         var seen =
-            $"step {status.Step + 1} of {policy.Steps.Count} lasted {lasted:0} s with {candidate.Requests} calls, {candidate.Errors} of them failed";
+            $"step {status.Step + 1} of {policy.Steps.Count} lasted {lasted:0} s with {candidate.Requests} requests, of which {candidate.Errors} failed";
         // No more calls are waited for, so that few count as many would.
         if (Rate(candidate) > policy.MaxErrorRate)
-            return new(CanaryMove.RollBack, $"{seen}: more than {policy.MaxErrorRate:P1}");
+            return new(
+                CanaryMove.RollBack,
+                $"{seen}: the error rate is above {policy.MaxErrorRate:P1}"
+            );
         var reason = lacks is null
-            ? $"{seen}, and no bound was crossed"
-            : $"{seen}, and it waits no longer for {lacks}";
+            ? $"{seen}, and no threshold was exceeded"
+            : $"{seen}, and the wait for {lacks} timed out";
         return new(
             status.Step + 1 < policy.Steps.Count ? CanaryMove.Advance : CanaryMove.Promote,
             reason
@@ -87,10 +93,10 @@ public static class CanaryRules
                     candidate.Requests,
                     policy.MaxErrorRate
                 ) < EarlyChance
-                ? $"{candidate.Errors} of its first {candidate.Requests} calls failed: surely above the bound of {policy.MaxErrorRate:P1}"
+                ? $"{candidate.Errors} of the first {candidate.Requests} requests failed: significantly above the maximum error rate of {policy.MaxErrorRate:P1}"
                 : Quality(policy, evidence);
         if (rate > policy.MaxErrorRate)
-            return $"error rate {rate:P2} of {candidate.Requests} calls is above {policy.MaxErrorRate:P2}";
+            return $"error rate {rate:P2} over {candidate.Requests} requests is above {policy.MaxErrorRate:P2}";
         if (stable.Requests >= policy.MinRequests)
         {
             if (policy.MaxErrorIncrease is { } increase && rate - Rate(stable) > increase)
@@ -103,7 +109,7 @@ public static class CanaryRules
                     is { } old
                 && mine > ratio * old
             )
-                return $"percentile {policy.LatencyPercentile:0.###} of the latency is {mine * 1e3:0.###} ms, more than {ratio} times the old version's {old * 1e3:0.###} ms";
+                return $"latency at percentile {policy.LatencyPercentile:0.###} is {mine * 1e3:0.###} ms, more than {ratio} times the old version's {old * 1e3:0.###} ms";
         }
         return Quality(policy, evidence);
     }
@@ -114,7 +120,7 @@ public static class CanaryRules
             return null;
         var (old, mine) = (Mean(evidence.StableOutcomes), Mean(evidence.CandidateOutcomes));
         return old - mine > drop
-            ? $"mean outcome {mine:0.####} of {evidence.CandidateOutcomes.Count} is more than {drop} below the old version's {old:0.####} of {evidence.StableOutcomes.Count}"
+            ? $"mean outcome {mine:0.####} ({evidence.CandidateOutcomes.Count} outcomes) is more than {drop} below the old version's {old:0.####} ({evidence.StableOutcomes.Count} outcomes)"
             : null;
     }
 

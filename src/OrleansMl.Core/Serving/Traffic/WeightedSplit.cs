@@ -22,7 +22,7 @@ public sealed class WeightedSplit : IArmChooser
                 .Select(share => (KeyHash.Of(share.Name), share.Weight, share.Version)),
         ];
         if (_shares.Length == 0)
-            throw new ArgumentException("No share has a weight above 0.", nameof(shares));
+            throw new ArgumentException("At least one weight must be above 0.", nameof(shares));
         _sum = _shares.Sum(share => share.Weight);
         Versions = [.. _shares.Select(share => share.Version).Distinct()];
     }

@@ -54,7 +54,7 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
             );
         if (element < 0 || element >= width)
             throw new InvalidInputException(
-                $"explain.target: expected 0 to {width - 1} of the output '{output}', got {element}."
+                $"explain.target: expected an index from 0 to {width - 1} for the output '{output}', got {element}."
             );
         var place = isOfTwo ? 0 : element;
         var scale =

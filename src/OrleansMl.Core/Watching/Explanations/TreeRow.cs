@@ -74,7 +74,7 @@ public static class TreeRow
                 break;
             default:
                 throw new NotSupportedException(
-                    $"Trees get nothing of {transform.GetType().Name}."
+                    $"Tree models do not support the transform {transform.GetType().Name}."
                 );
         }
     }

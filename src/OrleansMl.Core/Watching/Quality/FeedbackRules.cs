@@ -41,7 +41,7 @@ public static class FeedbackRules
             var entry = Check(outcomes[i], $"outcomes[{i}]", policy, experiment, now);
             if (entry.Version > latestVersion)
                 throw new NotFoundException(
-                    $"outcomes[{i}]: there is no version {entry.Version}; the newest is {latestVersion}."
+                    $"outcomes[{i}]: version {entry.Version} does not exist; the latest is {latestVersion}."
                 );
             if (entry.PredictedAt < oldest)
             {
@@ -68,7 +68,7 @@ public static class FeedbackRules
             throw new InvalidInputException($"{place}: expected an object, got null.");
         if (outcome is { Value: null, Label: null, Actual: null })
             throw new InvalidInputException(
-                $"{place}: expected a value, or the label or actual number that turned out to be true."
+                $"{place}: expected 'value', or the ground truth in 'label' or 'actual'."
             );
         // What is told of quality alone counts for nothing here.
         var value = outcome.Value ?? 0;
@@ -85,12 +85,12 @@ public static class FeedbackRules
         {
             if (outcome.Version is { } other && other != prediction.Version)
                 throw new InvalidInputException(
-                    $"{place}: version {other} is not that of prediction {prediction}."
+                    $"{place}: prediction {prediction} was not made by version {other}."
                 );
             var at = DateTimeOffset.FromUnixTimeMilliseconds(prediction.Milliseconds);
             if (prediction.Experiment > experiment || at > now + ClockSkew)
                 throw new InvalidInputException(
-                    $"{place}.prediction: {prediction} was made by no experiment of this model, or in the future."
+                    $"{place}.prediction: {prediction} does not belong to an experiment of this model, or its timestamp is in the future."
                 );
             return new FeedbackEntry(
                 outcome.Id ?? prediction.ToString(),
@@ -102,12 +102,12 @@ public static class FeedbackRules
         }
         if (outcome is not { Version: { } version, Id: { } id })
             throw new InvalidInputException(
-                $"{place}: expected a prediction's id, or a version together with an id for the outcome."
+                $"{place}: expected a prediction ID, or a version together with an outcome ID."
             );
         return version >= 1
             ? new FeedbackEntry(id, version, experiment, value, now)
             : throw new InvalidInputException(
-                $"{place}.version: expected a number from 1, got {version}."
+                $"{place}.version: expected an integer of at least 1, got {version}."
             );
     }
 
@@ -133,10 +133,12 @@ public static class FeedbackRules
             return null;
         if (outcome.Prediction is not { IsNone: false } prediction)
             throw new InvalidInputException(
-                $"{place}: a label or actual number needs the prediction's id (X-Prediction-Id), to be joined with what was predicted."
+                $"{place}: 'label' and 'actual' require the prediction ID (X-Prediction-Id) so that they can be joined to the prediction."
             );
         if (outcome is { Label: not null, Actual: not null })
-            throw new InvalidInputException($"{place}: expected one of label and actual.");
+            throw new InvalidInputException(
+                $"{place}: expected either 'label' or 'actual', not both."
+            );
         CheckText(outcome.Label, MaxLabelLength, $"{place}.label");
         if (outcome.Actual is { } actual && !double.IsFinite(actual))
             throw new InvalidInputException(
@@ -144,7 +146,7 @@ public static class FeedbackRules
             );
         if (outcome.Row is < 0 or > MaxRow)
             throw new InvalidInputException(
-                $"{place}.row: expected a row of the prediction, 0 to {MaxRow}, got {outcome.Row}."
+                $"{place}.row: expected a row index from 0 to {MaxRow}, got {outcome.Row}."
             );
         return new TrueOutcome(
             prediction.ToString(),

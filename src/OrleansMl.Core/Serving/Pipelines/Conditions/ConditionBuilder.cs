@@ -41,13 +41,13 @@ internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resol
                 return ConditionNodes.Arithmetic(
                     ConditionNodes.Number(0),
                     '-',
-                    Build(part.Parts[0], ConditionKind.Number, "after '-' a number")
+                    Build(part.Parts[0], ConditionKind.Number, "a number after '-'")
                 );
             case ExpressionKind.Arithmetic:
                 return ConditionNodes.Arithmetic(
-                    Build(part.Parts[0], ConditionKind.Number, $"before '{part.Text}' a number"),
+                    Build(part.Parts[0], ConditionKind.Number, $"a number before '{part.Text}'"),
                     part.Text[0],
-                    Build(part.Parts[1], ConditionKind.Number, $"after '{part.Text}' a number")
+                    Build(part.Parts[1], ConditionKind.Number, $"a number after '{part.Text}'")
                 );
             case ExpressionKind.Comparison:
                 return Compare(part);
@@ -55,7 +55,7 @@ internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resol
                 var negated = Build(
                     part.Parts[0],
                     ConditionKind.Boolean,
-                    "after 'not' a condition"
+                    "a condition after 'not'"
                 );
                 return ConditionNodes.Booleans(rows =>
                     Array.ConvertAll(negated.Booleans(rows), b => !b)
@@ -69,8 +69,8 @@ internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resol
     {
         Func<bool, bool, bool> join =
             part.Kind is ExpressionKind.And ? static (a, b) => a && b : static (a, b) => a || b;
-        var left = Build(part.Parts[0], ConditionKind.Boolean, $"before '{part.Text}' a condition");
-        var right = Build(part.Parts[1], ConditionKind.Boolean, $"after '{part.Text}' a condition");
+        var left = Build(part.Parts[0], ConditionKind.Boolean, $"a condition before '{part.Text}'");
+        var right = Build(part.Parts[1], ConditionKind.Boolean, $"a condition after '{part.Text}'");
         return ConditionNodes.Booleans(rows =>
             [.. left.Booleans(rows).Zip(right.Booleans(rows), join)]
         );
@@ -82,7 +82,7 @@ internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resol
         return ConditionNodes.Compare(left, part.Text, right)
             ?? throw new ExpressionException(
                 part.At,
-                $"{Describe(left)} can't be compared with {Describe(right)} by '{part.Text}'{(left.Kind is ConditionKind.Vector || right.Kind is ConditionKind.Vector ? "; make one number of a row's numbers first, for example by max(...)" : "")}."
+                $"{Describe(left)} can't be compared with {Describe(right)} using '{part.Text}'{(left.Kind is ConditionKind.Vector || right.Kind is ConditionKind.Vector ? "; reduce the vector to one number first, for example with max(...)" : "")}."
             );
     }
 
@@ -97,7 +97,10 @@ internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resol
         if (part.Text != "at")
             return part.Parts.Count == 1
                 ? ConditionNodes.Call(part.Text, argument, 0)
-                : throw new ExpressionException(part.At, $"{part.Text}(...) takes one value.");
+                : throw new ExpressionException(
+                    part.At,
+                    $"{part.Text}(...) takes exactly one argument."
+                );
         return
             part.Parts is [_, { Kind: ExpressionKind.Number, Number: var index }]
             && index == Math.Floor(index)
@@ -105,7 +108,7 @@ internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resol
             ? ConditionNodes.Call(part.Text, argument, (int)index)
             : throw new ExpressionException(
                 part.At,
-                "at(...) takes a value and a whole number from 0, the column."
+                "at(...) takes a value and a zero-based integer column index."
             );
     }
 
@@ -115,7 +118,7 @@ internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resol
         return ConditionNodes.Value(operand)
             ?? throw new ExpressionException(
                 name.At,
-                $"'{name.Text}' is {operand.Type}; expected numbers, or one true, false or text a row."
+                $"'{name.Text}' is {operand.Type}; expected numbers, or one boolean or string per row."
             );
     }
 
@@ -123,8 +126,8 @@ internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resol
         node.Kind switch
         {
             ConditionKind.Number => "a number",
-            ConditionKind.Vector => "several numbers a row",
+            ConditionKind.Vector => "a vector",
             ConditionKind.Boolean => "a condition",
-            _ => "a text",
+            _ => "a string",
         };
 }

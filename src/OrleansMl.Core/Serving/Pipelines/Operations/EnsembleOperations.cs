@@ -103,7 +103,7 @@ internal static class EnsembleOperations
             var member = MemoryMarshal.Cast<byte, T>(inputs[i].Data.Span);
             if (member.Length != sum.Length)
                 throw new InvalidInputException(
-                    $"average: '{inputs[i].Name}' has {member.Length} elements, '{inputs[0].Name}' {sum.Length}; expected as many."
+                    $"average: '{inputs[i].Name}' has {member.Length} elements but '{inputs[0].Name}' has {sum.Length}; expected the same number."
                 );
             TensorPrimitives.MultiplyAdd(member, T.CreateTruncating(weights[i]), sum, sum);
         }

@@ -36,7 +36,7 @@ internal static class NumberOperations
                     return ([], MemoryMarshal.AsBytes(indices.AsSpan()).ToArray());
                 if (width != labels.Count && rows > 0)
                     throw new InvalidInputException(
-                        $"argmax: {labels.Count} labels for {width} columns."
+                        $"argmax: got {labels.Count} labels for {width} columns."
                     );
                 return ([], TensorValues.OfTexts(indices.Select(i => labels[(int)i])));
             }
@@ -88,7 +88,7 @@ internal static class NumberOperations
                     {
                         if (columns[i] >= width)
                             throw new InvalidInputException(
-                                $"select: there is no column {columns[i]}; '{inputs[0].Name}' has {width}."
+                                $"select: column {columns[i]} is out of range; '{inputs[0].Name}' has {width} columns."
                             );
                         data.Slice(((row * width) + columns[i]) * size, size)
                             .CopyTo(selected.AsSpan(((row * columns.Count) + i) * size));
