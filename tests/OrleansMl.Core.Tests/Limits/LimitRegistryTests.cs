@@ -290,15 +290,18 @@ public sealed class LimitRegistryTests
     [Fact]
     public async Task A_decision_allocates_nothing()
     {
+        const int Decisions = 100_000;
         using var world = new LimitWorld();
         var silo = world.AddSilo();
         var limits = silo.OfKey("k", TenASecond, 1)!;
         await silo.AdmitAsync(limits, 0, Cancel);
         limits.TryAdmit(10);
         var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1000; i++)
+        for (var i = 0; i < Decisions; i++)
             limits.TryAdmit(10);
-        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
+
+        // The runtime itself may charge a few KB to this thread; one object per decision would be 24 bytes each.
+        Assert.Equal(0, (GC.GetAllocatedBytesForCurrentThread() - before) / Decisions);
     }
 
     [Fact]

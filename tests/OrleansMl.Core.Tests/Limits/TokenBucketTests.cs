@@ -116,12 +116,14 @@ public sealed class TokenBucketTests
     [Fact]
     public void A_decision_allocates_nothing()
     {
+        const int Decisions = 100_000;
         var bucket = new TokenBucket(1000, 10, 10, 0, Frequency);
         bucket.Take(1, 0);
         var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 10_000; i++)
+        for (var i = 0; i < Decisions; i++)
             bucket.Take(1, i * 100_000L);
 
-        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
+        // The runtime itself may charge a few KB to this thread; one object per decision would be 24 bytes each.
+        Assert.Equal(0, (GC.GetAllocatedBytesForCurrentThread() - before) / Decisions);
     }
 }

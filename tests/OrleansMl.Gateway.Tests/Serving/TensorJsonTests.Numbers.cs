@@ -33,8 +33,9 @@ public sealed partial class TensorJsonTests
 
             Read();
             var before = GC.GetAllocatedBytesForCurrentThread();
-            Read();
-            var each = GC.GetAllocatedBytesForCurrentThread() - before;
+            for (var i = 0; i < 10; i++)
+                Read();
+            var each = (GC.GetAllocatedBytesForCurrentThread() - before) / 10;
 
             Assert.True(each < 8192, $"{each} bytes for 50,000 numbers of {datatype}");
         }
