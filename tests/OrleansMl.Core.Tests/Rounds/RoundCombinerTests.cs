@@ -199,41 +199,6 @@ public sealed class RoundCombinerTests
         }
     }
 
-    [Fact]
-    public void Central_privacy_s_noise_spreads_the_weights_as_its_clip_and_cohort_say()
-    {
-        const double Noise = 2;
-        const double Clip = 0.5;
-        const int Size = 10;
-        var layout = UpdateLayout.Of([new ParameterSpec("w", [40_000], true)]);
-        var strategy = new PrivateStrategy(RoundWorld.Strategy("fedavg"), Clip, Size);
-        using var world = new RoundWorld(strategy, new float[40_000], layout);
-        using var sum = new FixedPointSum(layout.Elements);
-        var folder = Directory.CreateTempSubdirectory("oml-noise-");
-        try
-        {
-            var combined = RoundCombiner.Combine(
-                Input(world, folder.FullName) with
-                {
-                    Sums = [PartialSum.Of([sum])],
-                    ScaleBits = 36,
-                },
-                strategy,
-                null,
-                new GaussianNoise(Noise, Clip, 36, layout.Elements),
-                InlineWorkers.Instance,
-                TestContext.Current.CancellationToken
-            );
-            // Eight deviations of the estimate from 40,000 values: chance alone fails this once in 10¹⁵ runs.
-            var expected = Noise * Clip / Size;
-            Assert.Equal(expected, combined.UpdateNorm / Math.Sqrt(40_000), 0.03 * expected);
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
-    }
-
     private static void Combine(RoundInput input, string type) =>
         RoundCombiner.Combine(
             input,

@@ -77,6 +77,42 @@ public sealed class RoundRulesTests
         Assert.Empty(result.DeviceMetrics);
     }
 
+    [Theory]
+    [InlineData("fedavg")]
+    [InlineData("fedavgm")]
+    public async Task With_central_privacy_only_long_updates_are_clipped_and_the_denominator_is_the_cohort_size(
+        string strategy
+    )
+    {
+        const double Clip = 20;
+        await using var world = await RoundsWorld.StartAsync(
+            1,
+            Start,
+            spec =>
+                spec with
+                {
+                    Strategy = spec.Strategy with { Type = strategy },
+                    Privacy = new PrivacySpec
+                    {
+                        Epsilon = 1000,
+                        Noise = 0.1,
+                        Clip = Clip,
+                    },
+                }
+        );
+        await world.OpenAsync(clip: Clip);
+        // Norms of 0, 14.1 and 141. The example counts must not matter.
+        await SendAsync(world, 1, 0, examples: 1000);
+        await SendAsync(world, 2, 0.1f, examples: 1);
+        await SendAsync(world, 3, 1, examples: 50);
+
+        var result = await world.CombineAsync(await world.SealAsync());
+
+        // The noise has a deviation of 0.2, so the mean of 20,000 values is off by 0.0014.
+        var expected = (0.1 + (Clip / Math.Sqrt(Elements))) / world.Spec.Cohort.Size;
+        Assert.Equal(expected, Values(world, result).Average(), 0.008);
+    }
+
     [Fact]
     public async Task A_round_that_would_pass_the_privacy_budget_tells_nothing()
     {

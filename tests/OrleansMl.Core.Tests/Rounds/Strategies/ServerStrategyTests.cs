@@ -215,53 +215,6 @@ public sealed class ServerStrategyTests
         }
     }
 
-    [Theory]
-    [InlineData("fedavg")]
-    [InlineData("fedavgm")]
-    public void With_central_privacy_all_weigh_the_same_none_more_than_the_clip(string type)
-    {
-        const double Clip = 0.9;
-        var v = new double[Elements];
-        Compare(
-            new PrivateStrategy(RoundWorld.Strategy(type), Clip, 8),
-            (w, sent, _) =>
-            {
-                var scales = sent.Select(s =>
-                    Math.Min(1, Clip / Math.Sqrt(s.Delta.Sum(d => (double)d * d)))
-                );
-                Assert.Contains(scales, s => s < 1);
-                for (var i = 0; i < w.Length; i++)
-                {
-                    var mean = sent.Zip(scales, (s, scale) => scale * s.Delta[i]).Sum() / 8;
-                    v[i] = type == "fedavgm" ? (0.9 * v[i]) + mean : mean;
-                    w[i] += v[i];
-                }
-            }
-        );
-    }
-
-    [Theory]
-    [InlineData("fednova")]
-    [InlineData("qfedavg")]
-    [InlineData("scaffold")]
-    [InlineData("fedbuff")]
-    public void Strategies_that_weigh_by_what_devices_tell_are_refused_with_central_privacy(
-        string type
-    ) =>
-        Assert.Throws<ArgumentException>(() =>
-            new PrivateStrategy(RoundWorld.Strategy(type), 1, 1)
-        );
-
-    [Fact]
-    public void An_update_of_nothing_is_not_scaled()
-    {
-        var strategy = new PrivateStrategy(RoundWorld.Strategy("fedavg"), 1, 1);
-        Assert.Equal(
-            new Contribution(1, A: 1),
-            strategy.Weigh(new UpdateFacts { Examples = 1, Norm = 0 }, 0)
-        );
-    }
-
     [Fact]
     public void Examples_count_up_to_the_most_that_the_work_allows()
     {
