@@ -10,21 +10,7 @@ public sealed partial class DocumentationTests
 {
     private static readonly RootCommand Oml = OmlProgram.Build();
 
-    private static readonly IReadOnlyList<(string Path, string Text)> Pages =
-    [
-        .. Directory
-            .EnumerateFiles(SourceTree.Root, "*.md")
-            .Concat(
-                Directory.EnumerateFiles(
-                    Path.Combine(SourceTree.Root, "docs"),
-                    "*.md",
-                    SearchOption.AllDirectories
-                )
-            )
-            // Symbolic links keep the released paths of pages that tools parse.
-            .Where(file => new FileInfo(file).LinkTarget is null)
-            .Select(file => (Path.GetRelativePath(SourceTree.Root, file), File.ReadAllText(file))),
-    ];
+    private static readonly IReadOnlyList<(string Path, string Text)> Pages = Manual.Pages;
 
     private static readonly IReadOnlyList<string> Keys =
     [

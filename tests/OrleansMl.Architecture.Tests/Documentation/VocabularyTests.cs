@@ -1,0 +1,112 @@
+using System.Reflection.Metadata;
+using System.Reflection.Metadata.Ecma335;
+using System.Reflection.PortableExecutable;
+using System.Text.RegularExpressions;
+
+namespace OrleansMl.Architecture.Tests.Documentation;
+
+/// <summary>The manual and the messages use the terms of the field; see "One name per concept" in the glossary.</summary>
+public sealed partial class VocabularyTests
+{
+    [Theory]
+    [InlineData(
+        "guides/training/hyperparameter-search.md",
+        "hyperparameter,AutoML,pruning,Pareto"
+    )]
+    [InlineData("guides/training/fine-tuning.md", "fine-tuning,warm start,transfer learning")]
+    [InlineData("guides/training/incremental-and-online.md", "continual learning,online learning")]
+    [InlineData("guides/training/self-supervised.md", "self-supervised")]
+    [InlineData("guides/training/distributed-training.md", "distributed training,data-parallel")]
+    [InlineData("guides/training/evaluation.md", "hold-out,overfitting")]
+    [InlineData("guides/training/train-a-model.md", "regularization,multi-label")]
+    [InlineData("guides/training/data-leakage.md", "leakage")]
+    [InlineData("guides/data/feature-store.md", "feature store,point-in-time")]
+    [InlineData("guides/data/validation.md", "p-value")]
+    [InlineData("guides/automation/workflows.md", "workflow,DAG,orchestration")]
+    [InlineData("guides/deployment/monitoring-and-drift.md", "ground truth")]
+    [InlineData("guides/deployment/promotion-and-approval.md", "statistically significant")]
+    [InlineData("concepts/model-registry.md", "model registry")]
+    [InlineData("operations/deploy.md", "deploy")]
+    [InlineData("operations/troubleshooting.md", "troubleshooting")]
+    public void A_term_leads_from_the_index_to_a_heading_of_its_page(string page, string terms)
+    {
+        var entries = Lines("README.md").Where(line => line.Contains($"]({page}")).ToList();
+        var headings = Lines(page).Where(line => line.StartsWith('#')).ToList();
+
+        foreach (var term in terms.Split(','))
+        {
+            Assert.Contains(term, string.Join('\n', entries), StringComparison.OrdinalIgnoreCase);
+            Assert.Contains(term, string.Join('\n', headings), StringComparison.OrdinalIgnoreCase);
+        }
+
+        static string[] Lines(string path) =>
+            File.ReadAllLines(Path.Combine(SourceTree.Root, "docs", path));
+    }
+
+    // The generated pages carry the help text, the descriptions of keys, options and routes, and the public XML docs.
+    [Fact]
+    public void The_manual_has_no_nonstandard_terms()
+    {
+        var found = Manual.Pages.SelectMany(page =>
+            page.Text.Split('\n').SelectMany(line => Nonstandard(page.Path, line))
+        );
+
+        AssertNone(found);
+    }
+
+    // Compiled literals include raw strings, log messages and the console's markup, but no comments.
+    [Fact]
+    public void Messages_have_no_nonstandard_terms()
+    {
+        var literals = Directory
+            .EnumerateFiles(AppContext.BaseDirectory, "OrleansMl.*.dll")
+            .Where(file => !Path.GetFileName(file).Contains("Test", StringComparison.Ordinal))
+            .Append(typeof(Cli.OmlProgram).Assembly.Location)
+            .SelectMany(file => Literals(file).Select(text => (file, text)))
+            .Where(literal => literal.text.Contains(' '))
+            .ToList();
+
+        Assert.True(literals.Count > 5000, $"Only {literals.Count} literals were read.");
+        AssertNone(literals.SelectMany(literal => Nonstandard(Path.GetFileName(literal.file), literal.text)));
+    }
+
+    [Theory]
+    [InlineData("Expected a whole number.", true)]
+    [InlineData("The Data Set is read anew.", true)]
+    [InlineData("Amend the recommended dataset settings.", false)]
+    [InlineData("The metric `oml.updates.refused` counts rejected updates.", false)]
+    public void The_check_finds_whole_words_outside_names(string text, bool isFound) =>
+        Assert.Equal(isFound, Nonstandard("", text).Any());
+
+    private static void AssertNone(IEnumerable<string> found)
+    {
+        var report = string.Join('\n', found);
+        Assert.True(report.Length == 0, report);
+    }
+
+    private static IEnumerable<string> Nonstandard(string source, string text) =>
+        Term().Matches(Name().Replace(text, "")).Select(term => $"{source}: '{term}' in: {text}");
+
+    private static List<string> Literals(string assembly)
+    {
+        using var file = new PEReader(File.OpenRead(assembly));
+        var metadata = file.GetMetadataReader();
+
+        var literals = new List<string>();
+        var handle = MetadataTokens.UserStringHandle(1);
+        for (; !handle.IsNil; handle = metadata.GetNextHandle(handle))
+            literals.Add(metadata.GetUserString(handle));
+        return literals;
+    }
+
+    [GeneratedRegex(
+        @"\b(anew|afresh|mend(s|ed|ing)?|parting|parted|(thinks?|thought) of|whole numbers?|(is|are|was|were) away|learnt|data sets?"
+            + @"|for good|again and again|no say|lets? go|kept back|pieces? of work|refus(e|es|ed|ing)|(go|goes|went) on|held up|strangers?|pictures?)\b",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture
+    )]
+    private static partial Regex Term();
+
+    // Released identifiers keep their spelling: code spans, HTML tags, placeholders and JSON keys.
+    [GeneratedRegex(@"`[^`]*`|<[^<>]*>|\{\w+\}|""\w+""")]
+    private static partial Regex Name();
+}
