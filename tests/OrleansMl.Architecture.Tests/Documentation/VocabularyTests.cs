@@ -9,10 +9,7 @@ namespace OrleansMl.Architecture.Tests.Documentation;
 public sealed partial class VocabularyTests
 {
     [Theory]
-    [InlineData(
-        "guides/training/hyperparameter-search.md",
-        "hyperparameter,AutoML,pruning,Pareto"
-    )]
+    [InlineData("guides/training/hyperparameter-search.md", "hyperparameter,AutoML,pruning,Pareto")]
     [InlineData("guides/training/fine-tuning.md", "fine-tuning,warm start,transfer learning")]
     [InlineData("guides/training/incremental-and-online.md", "continual learning,online learning")]
     [InlineData("guides/training/self-supervised.md", "self-supervised")]
@@ -67,7 +64,11 @@ public sealed partial class VocabularyTests
             .ToList();
 
         Assert.True(literals.Count > 5000, $"Only {literals.Count} literals were read.");
-        AssertNone(literals.SelectMany(literal => Nonstandard(Path.GetFileName(literal.file), literal.text)));
+        AssertNone(
+            literals.SelectMany(literal =>
+                Nonstandard(Path.GetFileName(literal.file), literal.text)
+            )
+        );
     }
 
     [Theory]

@@ -139,7 +139,10 @@ public sealed class FederatedDocumentTests
         "secure: {enabled: true}\nprivacy: {type: central, epsilon: 1, adaptive: {}}",
         "can't count those that were clipped"
     )]
-    [InlineData("privacy: {type: central, epsilon: 1}\nstrategy: {type: scaffold}", "strategy.type")]
+    [InlineData(
+        "privacy: {type: central, epsilon: 1}\nstrategy: {type: scaffold}",
+        "strategy.type"
+    )]
     [InlineData("privacy: {type: central, epsilon: 1}\nstrategy: {type: fednova}", "strategy.type")]
     [InlineData("privacy: {type: central, epsilon: 1}\nstrategy: {type: qfedavg}", "strategy.type")]
     [InlineData("privacy: {type: central, epsilon: 1}\nstrategy: {type: fedbuff}", "strategy.type")]
