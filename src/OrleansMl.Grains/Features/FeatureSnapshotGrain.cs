@@ -13,8 +13,8 @@ using OrleansMl.Services.Operations;
 namespace OrleansMl.Grains.Features;
 
 /// <summary>
-/// The cluster's snapshot of features. A reminder wakes it each minute to look whether datasets have newer versions and topics more events;
-/// then it has them published, as work of the cluster.
+/// Maintains the cluster's feature snapshot. Every minute it checks for new dataset versions and topic events, and
+/// submits a task that publishes them.
 /// </summary>
 [GrainType("feature-snapshot")]
 internal sealed partial class FeatureSnapshotGrain(
@@ -31,9 +31,9 @@ internal sealed partial class FeatureSnapshotGrain(
 {
     private const string Reminder = "look";
 
-    // Events that silos hold in memory beside the file before a new one is made, and how long they hold fewer.
-    private const long MostEvents = 100_000;
-    private static readonly TimeSpan LongestHeld = TimeSpan.FromMinutes(10);
+    // Silos buffer new events in memory. The view's file is rebuilt when either limit is reached.
+    private const long MaxBufferedEvents = 100_000;
+    private static readonly TimeSpan MaxBufferTime = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
     private readonly DurableState<FeatureSnapshotState> _state = new(storage, context, logger);
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -55,8 +55,8 @@ internal sealed partial class FeatureSnapshotGrain(
         List<PublishedView> next =
         [
             .. versions.Select(wanted =>
-                known.FirstOrDefault(view => view.Version == wanted.Version) is { } there
-                    ? there with
+                known.FirstOrDefault(view => view.Version == wanted.Version) is { } existing
+                    ? existing with
                     {
                         StaleAfter = wanted.StaleAfter,
                     }
@@ -65,64 +65,66 @@ internal sealed partial class FeatureSnapshotGrain(
         ];
         if (next.SequenceEqual(known))
             return;
+
         await CommitAsync([.. Snapshot.Views.Where(view => view.Name != name), .. next]);
-        foreach (var gone in known.Where(view => next.TrueForAll(n => n.Version != view.Version)))
-            await ReleaseTablesAsync(gone);
-        await LookAsync();
+        foreach (
+            var removed in known.Where(view => next.TrueForAll(n => n.Version != view.Version))
+        )
+            await ReleaseTablesAsync(removed);
+        await PublishDueViewsAsync();
     }
 
     public async Task<FeatureSnapshot> PublishAsync(IReadOnlyList<PublishedView> views)
     {
-        var before = Snapshot.Views;
-        await CommitAsync([
-            .. before.Select(view =>
-                views.FirstOrDefault(made => made.Id == view.Id) is { } made
-                // Of two that publish at a time the slower may have less.
-                && !(made.Table?.Version < view.Table?.Version)
-                    ? made with
-                    {
-                        StaleAfter = view.StaleAfter,
-                        // A file that was recomputed to the same bytes keeps its snapshot.
-                        Facts =
-                            made.Facts!.Snapshot == 0
-                                ? made.Facts with
-                                {
-                                    Snapshot = Snapshot.Number + 1,
-                                }
-                                : made.Facts,
-                    }
-                    : view
-            ),
-        ]);
+        await CommitAsync([.. Snapshot.Views.Select(view => MergePublished(view, views))]);
         foreach (var view in views)
             await ReleaseTablesAsync(view);
         return Snapshot;
     }
 
-    /// <summary>Lets go of tables that a view was published from before, and of their files, also of those that a dead silo left.</summary>
+    private PublishedView MergePublished(PublishedView current, IReadOnlyList<PublishedView> views)
+    {
+        // Of two concurrent publications, the slower one may carry older data.
+        var published = views.FirstOrDefault(view => view.Id == current.Id);
+        if (published is null || published.Table?.Version < current.Table?.Version)
+            return current;
+
+        // A file that was recomputed to the same bytes keeps its snapshot number.
+        var facts = published.Facts!;
+        if (facts.Snapshot == 0)
+            facts = facts with { Snapshot = Snapshot.Number + 1 };
+        return published with { StaleAfter = current.StaleAfter, Facts = facts };
+    }
+
+    /// <summary>Releases the tables and files of a view's earlier publications, including those left by a failed silo.</summary>
     private async Task ReleaseTablesAsync(PublishedView view)
     {
         if (view.Dataset is null)
             return;
+
         var needed = Snapshot.Views.FirstOrDefault(now => now.Id == view.Id);
         var dataset = GrainFactory.GetGrain<IDatasetGrain>(view.Dataset);
-        var there = await dataset.GetAsync(CancellationToken.None);
-        foreach (var hold in there?.Holds ?? [])
+        var existing = await dataset.GetAsync(CancellationToken.None);
+        foreach (var hold in existing?.Holds ?? [])
         {
-            // A newer one is being published.
             if (
                 !hold.Holder.StartsWith(
                     PublishWork.HolderOf(view.Id, null),
                     StringComparison.Ordinal
-                ) || (needed is not null && !(hold.Version < needed.Table?.Version))
+                )
             )
                 continue;
+
+            // Keep the current table, and any newer one that is being published.
+            if (needed is not null && !(hold.Version < needed.Table?.Version))
+                continue;
+
             await references.ReleaseAsync(hold.Holder, CancellationToken.None);
             await dataset.ReleaseAsync(hold.Holder, CancellationToken.None);
         }
     }
 
-    public Task ReceiveReminder(string reminderName, TickStatus status) => LookAsync();
+    public Task ReceiveReminder(string reminderName, TickStatus status) => PublishDueViewsAsync();
 
     private async Task CommitAsync(IReadOnlyList<PublishedView> views)
     {
@@ -132,14 +134,15 @@ internal sealed partial class FeatureSnapshotGrain(
                 Snapshot = new FeatureSnapshot(Snapshot.Number + 1, views),
             }
         );
+
         var changed = _changed;
         _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         changed.TrySetResult();
         LogChanged(Snapshot.Number, views.Count);
     }
 
-    /// <summary>Has published what has newer data, unless that is being done.</summary>
-    private async Task LookAsync()
+    /// <summary>Submits a task that publishes the views with new data, unless one is already running.</summary>
+    private async Task PublishDueViewsAsync()
     {
         if (Snapshot.Views.All(view => view.Dataset is null))
         {
@@ -147,8 +150,10 @@ internal sealed partial class FeatureSnapshotGrain(
                 await this.UnregisterReminder(reminder);
             return;
         }
+
         await this.RegisterOrUpdateReminder(Reminder, Period, Period);
-        await TellStaleAsync();
+        await NotifyStaleViewsAsync();
+
         if (
             _state.Current.Work is { } running
             && await GrainFactory.GetGrain<IWorkGrain>(running).GetAsync(CancellationToken.None)
@@ -156,6 +161,7 @@ internal sealed partial class FeatureSnapshotGrain(
             && !WorkCourse.HasEnded(work.Phase)
         )
             return;
+
         HashSet<string> due = [];
         foreach (var view in Snapshot.Views)
         {
@@ -164,6 +170,7 @@ internal sealed partial class FeatureSnapshotGrain(
         }
         if (due.Count == 0)
             return;
+
         var id = $"features-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}";
         await _state.CommitAsync(_state.Current with { Work = id });
         await GrainFactory
@@ -175,35 +182,37 @@ internal sealed partial class FeatureSnapshotGrain(
     {
         if (view.Dataset is not { } dataset || (view.IsPinned && view.HasCurrentFile()))
             return false;
+
         var age = time.GetUtcNow() - view.TriedAt;
-        // What couldn't be published isn't tried each minute.
-        if (view.Facts?.Error is not null && age < LongestHeld)
+        // Back off after a failed publication.
+        if (view.Facts?.Error is not null && age < MaxBufferTime)
             return false;
         if (!view.HasCurrentFile())
             return true;
+
         try
         {
             if (view.Topic is { } topic)
             {
                 var end = await events.ResolveAsync(topic, "latest", CancellationToken.None);
-                var more =
+                var newEvents =
                     end.Next.Sum()
                     - (TopicPosition.TryParse(view.Next ?? "", out var next) ? next.Next.Sum() : 0);
-                return more >= MostEvents || (more > 0 && age >= LongestHeld);
+                return newEvents >= MaxBufferedEvents || (newEvents > 0 && age >= MaxBufferTime);
             }
-            var there = await GrainFactory
+            var existing = await GrainFactory
                 .GetGrain<IDatasetGrain>(dataset)
                 .GetAsync(CancellationToken.None);
-            return there is not null && there.LatestVersion != view.Table?.Version;
+            return existing is not null && existing.LatestVersion != view.Table?.Version;
         }
         catch (NotFoundException)
         {
-            // Its topic was deleted: what is there goes on to be answered.
+            // The topic was deleted; keep serving the published data.
             return false;
         }
     }
 
-    private async Task TellStaleAsync()
+    private async Task NotifyStaleViewsAsync()
     {
         var stale = Snapshot
             .Views.Where(view => view.StaleSince(time.GetUtcNow()) is not null)
@@ -212,12 +221,14 @@ internal sealed partial class FeatureSnapshotGrain(
         var known = _state.Current.Stale;
         if (stale.SequenceEqual(known))
             return;
+
         foreach (var view in Snapshot.Views)
         {
             var (isStale, wasStale) = (stale.Contains(view.Id), known.Contains(view.Id));
             if (isStale != wasStale && !await notices.TryTellAsync(view, isStale))
                 return;
         }
+
         await _state.CommitAsync(_state.Current with { Stale = stale });
     }
 

@@ -2,7 +2,7 @@ using OrleansMl.Services.Features;
 
 namespace OrleansMl.Grains.Features;
 
-/// <summary>What the snapshot's grain keeps.</summary>
+/// <summary>The persistent state of the feature snapshot grain.</summary>
 [GenerateSerializer]
 [Alias("oml.FeatureSnapshotState")]
 internal sealed record FeatureSnapshotState
@@ -10,11 +10,11 @@ internal sealed record FeatureSnapshotState
     [Id(0)]
     public FeatureSnapshot Snapshot { get; init; } = new(0, []);
 
-    /// <summary>The work that publishes newer data; null: none was submitted.</summary>
+    /// <summary>The ID of the latest publishing task; null if none was submitted.</summary>
     [Id(1)]
     public string? Work { get; init; }
 
-    /// <summary>Views that are stale, and people know.</summary>
+    /// <summary>Stale views for which a notification has been sent.</summary>
     [Id(2)]
     public IReadOnlyList<string> Stale { get; init; } = [];
 }

@@ -14,7 +14,9 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Features;
 
-/// <summary>A feature view's versions. What answers are given from is <see cref="FeatureSnapshotGrain"/>'s.</summary>
+/// <summary>
+/// Stores the versions of a feature view. Reads are served from the snapshot of <see cref="FeatureSnapshotGrain"/>.
+/// </summary>
 [GrainType("feature-view")]
 internal sealed class FeatureViewGrain(
     [PersistentState("feature-view", GrainStorageNames.Default)]
@@ -30,7 +32,7 @@ internal sealed class FeatureViewGrain(
 ) : Grain, IFeatureViewGrain
 {
     private const int MaxVersions = 50;
-    private const int MaxNamed = 5;
+    private const int MaxListedDependents = 5;
     private readonly DurableState<FeatureViewState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
 
@@ -41,11 +43,11 @@ internal sealed class FeatureViewGrain(
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        // A silo may have died between the state and these.
+        // A silo may have failed after writing the state but before updating the catalogue and the snapshot.
         if (_state.Current.Versions.Count == 0)
             return;
         await _catalog.PublishAsync(Row);
-        await WantAsync();
+        await SyncSnapshotAsync();
     }
 
     public async Task<FeatureViewSnapshot> SaveAsync(
@@ -66,56 +68,60 @@ internal sealed class FeatureViewGrain(
                 "Feature views without a time column, or with the keys aggregation, window, ttl, available_at, gap, event_id or corrections,",
                 cancellationToken
             );
+
         var state = _state.Current;
         var newest = state.Versions is [.., var last] ? last : null;
-        var met = await views.MeetAsync(Name, view, cancellationToken);
-        var same =
+        var resolved = await views.MeetAsync(Name, view, cancellationToken);
+        var isUnchanged =
             newest is not null
-            && newest.Of == met.Base
+            && newest.Of == resolved.Base
             && FeatureViewDocument.Parse(newest.Document).Meaning == view.Meaning;
         var version = new FeatureViewVersion
         {
-            Version = same ? newest!.Version : state.LastVersion + 1,
+            Version = isUnchanged ? newest!.Version : state.LastVersion + 1,
             Document = document,
-            Keys = met.Keys,
-            Features = met.Features,
-            Of = met.Base,
+            Keys = resolved.Keys,
+            Features = resolved.Features,
+            Of = resolved.Base,
             SavedAt = time.GetUtcNow(),
             SavedBy = ChangeNotes.CallerOr(by),
         };
+
         List<FeatureViewVersion> kept = [];
         foreach (var old in state.Versions.Where(old => old.Version != version.Version))
         {
-            // What nothing was made of, nobody will ask for again.
+            // Delete versions from which nothing was derived.
             if (await IsUsedAsync(old.Version, cancellationToken))
                 kept.Add(old);
             else
-                await ForgetAsync(old.Version, cancellationToken);
+                await RemoveLineageAsync(old.Version, cancellationToken);
         }
         if (kept.Count >= MaxVersions)
             throw new ConflictException(
                 $"Feature view '{Name}' already has the maximum of {kept.Count} versions in use. Create a new view."
             );
-        // Before the version is there, so that none is without.
+
+        // Record the lineage first, so that no version exists without it.
         var id = $"{Name}@{version.Version}";
-        if (!same)
+        if (!isUnchanged)
             await derivations.RecordAsync(
                 new Derivation
                 {
                     Made = Things.OfView(id),
                     Operation = "view",
                     Hash = Derivations.HashOf("view", id),
-                    Inputs = [met.Source],
+                    Inputs = [resolved.Source],
                     By = version.SavedBy,
                     At = version.SavedAt,
                 },
                 cancellationToken
             );
+
         await _state.CommitAsync(
             new FeatureViewState { LastVersion = version.Version, Versions = [.. kept, version] }
         );
         await _catalog.PublishAsync(Row);
-        await WantAsync();
+        await SyncSnapshotAsync();
         return (await GetAsync(null, cancellationToken))!;
     }
 
@@ -125,11 +131,10 @@ internal sealed class FeatureViewGrain(
     )
     {
         var versions = _state.Current.Versions;
-        var found = version is null
-            ? (versions.Count > 0 ? versions[^1] : null)
-            : versions.FirstOrDefault(each => each.Version == version);
+        var found = versions.LastOrDefault(each => version is null || each.Version == version);
         if (found is null)
             return null;
+
         var snapshot = await Snapshots.GetAsync();
         var published = snapshot.Views.FirstOrDefault(view =>
             view.Name == Name && view.Version == found.Version
@@ -154,23 +159,28 @@ internal sealed class FeatureViewGrain(
     {
         if (_state.Current.Versions.Count == 0)
             return;
-        var users = await FindUsersAsync(cancellationToken);
-        if (users.Count > 0)
+
+        var dependents = await FindDependentsAsync(cancellationToken);
+        if (dependents.Count > 0)
             throw new ConflictException(
-                $"Feature view '{Name}' cannot be deleted because it is used by {string.Join(", ", users.Take(MaxNamed))}{(users.Count > MaxNamed ? $" and {users.Count - MaxNamed} more" : "")}."
+                $"Feature view '{Name}' cannot be deleted because it is used by {string.Join(", ", dependents.Take(MaxListedDependents))}{(dependents.Count > MaxListedDependents ? $" and {dependents.Count - MaxListedDependents} more" : "")}."
             );
+
         await Snapshots.WantAsync(Name, []);
         foreach (var version in _state.Current.Versions)
-            await ForgetAsync(version.Version, cancellationToken);
+            await RemoveLineageAsync(version.Version, cancellationToken);
         await catalog.RemoveAsync(CatalogKinds.FeatureView, Name, cancellationToken);
-        // The number stays: a view of the same name later is another version.
+
+        // Keep the last version number, so that a recreated view does not reuse it.
         await _state.CommitAsync(_state.Current with { Versions = [] });
     }
 
-    /// <summary>Model versions that callers are sent to, and views that are computed of this one.</summary>
-    private async Task<IReadOnlyList<string>> FindUsersAsync(CancellationToken cancellationToken)
+    /// <summary>Lists the latest or aliased model versions, and the other views, that depend on this view.</summary>
+    private async Task<IReadOnlyList<string>> FindDependentsAsync(
+        CancellationToken cancellationToken
+    )
     {
-        List<string> users = [];
+        List<string> dependents = [];
         foreach (var version in _state.Current.Versions)
         {
             var lineage = await derivations.FollowAsync(
@@ -178,11 +188,11 @@ internal sealed class FeatureViewGrain(
                 forwards: true,
                 cancellationToken
             );
-            foreach (var made in lineage.Steps.Select(step => step.Made).Distinct())
+            foreach (var derived in lineage.Steps.Select(step => step.Made).Distinct())
             {
                 if (
-                    made.StartsWith("model/", StringComparison.Ordinal)
-                    && ModelVersionId.TryParse(made["model/".Length..], null, out var model)
+                    derived.StartsWith("model/", StringComparison.Ordinal)
+                    && ModelVersionId.TryParse(derived["model/".Length..], null, out var model)
                     && await GrainFactory
                         .GetGrain<IModelGrain>(model.Name)
                         .GetAsync(cancellationToken)
@@ -192,24 +202,25 @@ internal sealed class FeatureViewGrain(
                         || known.LatestVersion == model.Version
                     )
                 )
-                    users.Add($"model {model}");
+                    dependents.Add($"model {model}");
             }
         }
+
         var snapshot = await Snapshots.GetAsync();
-        users.AddRange(
+        dependents.AddRange(
             snapshot
                 .Views.Where(view => view.Of?.Split('@')[0] == Name && view.Name != Name)
                 .Select(view => $"feature view {view.Id}")
         );
-        return users;
+        return dependents;
     }
 
-    private async Task ForgetAsync(int version, CancellationToken cancellationToken)
+    private async Task RemoveLineageAsync(int version, CancellationToken cancellationToken)
     {
         var view = Things.OfView($"{Name}@{version}");
         var lineage = await derivations.FollowAsync(view, forwards: false, cancellationToken);
-        if (lineage.Steps.FirstOrDefault(step => step.Made == view) is { } made)
-            await derivations.RemoveAsync(made, cancellationToken);
+        if (lineage.Steps.FirstOrDefault(step => step.Made == view) is { } derived)
+            await derivations.RemoveAsync(derived, cancellationToken);
     }
 
     private async Task<bool> IsUsedAsync(int version, CancellationToken cancellationToken)
@@ -225,7 +236,7 @@ internal sealed class FeatureViewGrain(
         return lineage.Steps.Count > 0;
     }
 
-    private Task WantAsync() =>
+    private Task SyncSnapshotAsync() =>
         Snapshots.WantAsync(
             Name,
             [

@@ -1,11 +1,11 @@
 namespace OrleansMl.Grains.Features;
 
-/// <summary>What a feature view's grain keeps.</summary>
+/// <summary>The persistent state of a feature view.</summary>
 [GenerateSerializer]
 [Alias("oml.FeatureViewState")]
 internal sealed record FeatureViewState
 {
-    /// <summary>The newest version's number, also after it was let go of.</summary>
+    /// <summary>The highest version number assigned, even if that version was deleted.</summary>
     [Id(0)]
     public int LastVersion { get; init; }
 

@@ -25,7 +25,7 @@ internal sealed record FeatureViewVersion
     [Id(5)]
     public required string SavedBy { get; init; }
 
-    /// <summary>The version of the view or model that it is computed of.</summary>
+    /// <summary>The view or model version from which this view is derived.</summary>
     [Id(6)]
     public string? Of { get; init; }
 }

@@ -5,10 +5,10 @@ using OrleansMl.Services.Federated.Selection;
 
 namespace OrleansMl.Grains.Federated;
 
-/// <summary>Registers the silo's part in federated jobs.</summary>
+/// <summary>Registers federated learning on a silo.</summary>
 internal static class FederatedSiloBuilderExtensions
 {
-    /// <summary>Adds options and services beside the grains, which Orleans finds by itself.</summary>
+    /// <summary>Adds the options and services. Orleans discovers the grains automatically.</summary>
     public static ISiloBuilder AddFederatedJobs(this ISiloBuilder builder)
     {
         var services = builder.Services;

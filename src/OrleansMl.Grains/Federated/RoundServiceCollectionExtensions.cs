@@ -9,10 +9,14 @@ using OrleansMl.Services.Federated.Updates;
 
 namespace OrleansMl.Grains.Federated;
 
-/// <summary>Registers what becomes of updates.</summary>
+/// <summary>Registers the services that process device updates.</summary>
 internal static class RoundServiceCollectionExtensions
 {
-    /// <summary>Adds the way of updates into their rounds and the rounds' long work. It needs the ledger, the registry of devices, the artifact store, local artifacts, the inference engine and, for jobs with a central dataset, <see cref="IRoundEvaluator"/>.</summary>
+    /// <summary>
+    /// Adds update intake and the background work of rounds. Requires the ledger, the device registry, the artifact
+    /// store, local artifacts, the inference engine and, for jobs with a central dataset,
+    /// <see cref="IRoundEvaluator"/>.
+    /// </summary>
     public static IServiceCollection AddFederatedRounds(this IServiceCollection services)
     {
         services.TryAddSingleton<FoldingService>();

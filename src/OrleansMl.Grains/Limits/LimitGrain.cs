@@ -8,8 +8,8 @@ using OrleansMl.Grains.Operations;
 namespace OrleansMl.Grains.Limits;
 
 /// <summary>
-/// The limit of one key or model. Shares are in memory: after a failover the counts, which are durable, tell which silos may hold
-/// some, and these say how large theirs are when they renew.
+/// Divides the rate limit and quota of one key or model among silos. Allocations are in memory. After a failover, the
+/// durable usage ledger shows which silos may still hold one, and those silos report its size when they renew.
 /// </summary>
 [GrainType("limit")]
 internal sealed class LimitGrain(
@@ -20,16 +20,16 @@ internal sealed class LimitGrain(
     ILogger<LimitGrain> logger
 ) : Grain, ILimitGrain
 {
-    // Longer than any renewal may take, so that no silo is taken for lost that isn't.
-    private static readonly TimeSpan LostMargin = TimeSpan.FromMinutes(1);
+    // Longer than any renewal can take, so that a live silo is never considered lost.
+    private static readonly TimeSpan SiloLossMargin = TimeSpan.FromMinutes(1);
 
-    // Nobody ever used it: every bucket is full.
-    private static readonly TimeSpan EverIdle = TimeSpan.FromDays(365);
+    // The idle time assumed for an unused limit; long enough to fill every token bucket.
+    private static readonly TimeSpan NeverUsedIdleTime = TimeSpan.FromDays(365);
     private readonly DurableState<LimitState> _state = new(state, context, logger);
     private LimitShares? _shares;
 
-    // A silo that still holds a share has reported within so long.
-    private TimeSpan Silence =>
+    // A silo that still holds an allocation reports at least this often.
+    private TimeSpan MaxReportInterval =>
         TimeSpan.FromSeconds(options.Value.FlushSeconds + options.Value.LeaseSeconds);
 
     public async Task<LimitLease> RenewAsync(
@@ -37,15 +37,17 @@ internal sealed class LimitGrain(
         CancellationToken cancellationToken
     )
     {
-        // Before the report changes what is known of the silos.
-        var shares = _shares ??= Begin();
+        // Restore the allocations before the report changes the ledger that they are derived from.
+        var shares = _shares ??= RestoreShares();
         var grant = renewal.Report is { } report ? await ReportAsync(renewal, report) : null;
+
         var now = time.GetTimestamp();
         if (renewal.Release)
         {
             shares.Release(renewal.Instance, now);
             return new LimitLease { Grant = grant };
         }
+
         var (number, share, idle) = shares.Renew(
             renewal.Instance,
             renewal.Held,
@@ -69,18 +71,20 @@ internal sealed class LimitGrain(
     private async Task<UsageGrant> ReportAsync(LimitRenewal renewal, UsageReport report)
     {
         var ledger = _state.Current.Ledger;
-        // Silos hear of a change one after the other; the newest counts.
-        var isNew = renewal.Revision >= ledger.Revision;
+
+        // Silos receive a policy change at different times; the highest revision wins.
+        var isLatestPolicy = renewal.Revision >= ledger.Revision;
         var (next, grant) = UsageLedgers.Apply(
             ledger,
             report,
-            isNew ? renewal.Policy : ledger.Policy,
+            isLatestPolicy ? renewal.Policy : ledger.Policy,
             time.GetUtcNow(),
-            Silence + LostMargin
+            MaxReportInterval + SiloLossMargin
         );
         if (ReferenceEquals(next, ledger))
             return grant;
-        if (isNew)
+
+        if (isLatestPolicy)
             next = next with { Revision = renewal.Revision, Policy = renewal.Policy };
         if (renewal.Release)
             next = next with
@@ -92,23 +96,26 @@ internal sealed class LimitGrain(
                     ),
                 ],
             };
+
         await _state.CommitAsync(new LimitState { Ledger = next });
         return grant;
     }
 
-    private LimitShares Begin()
+    private LimitShares RestoreShares()
     {
         var now = time.GetUtcNow();
         var holdings = _state.Current.Ledger.Holdings;
         var idle =
-            holdings.Count == 0 ? EverIdle : now - holdings.Max(held => held.SeenAt) - Silence;
+            holdings.Count == 0
+                ? NeverUsedIdleTime
+                : now - holdings.Max(held => held.SeenAt) - MaxReportInterval;
         return new LimitShares(
             Ticks(TimeSpan.FromSeconds(options.Value.LeaseSeconds)),
             Ticks(idle < TimeSpan.Zero ? TimeSpan.Zero : idle),
             holdings
-                .Where(held => !held.IsReleased && held.SeenAt + Silence > now)
+                .Where(held => !held.IsReleased && held.SeenAt + MaxReportInterval > now)
                 .Select(held => held.Instance),
-            // Above every number of an activation before, as long as the clock is not set back.
+            // Exceeds all lease numbers of earlier activations, unless the clock was set back.
             now.UtcTicks,
             time.GetTimestamp(),
             time.TimestampFrequency

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Limits;
 
 namespace OrleansMl.Grains.Limits;
 
-/// <summary>What a limit keeps.</summary>
+/// <summary>The persistent state of a limit.</summary>
 [GenerateSerializer]
 [Alias("oml.LimitState")]
 internal sealed record LimitState

@@ -2,7 +2,7 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Grains.Operations;
 
-/// <summary>What a grain's row of the catalogue is to be.</summary>
+/// <summary>An update or removal of a grain's catalogue row.</summary>
 /// <param name="Kind">The row's kind.</param>
 /// <param name="Key">The row's key.</param>
 /// <param name="Row">The row; null removes it.</param>

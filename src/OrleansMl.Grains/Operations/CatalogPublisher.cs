@@ -5,28 +5,32 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Grains.Operations;
 
-/// <summary>Keeps a grain's row of the catalogue: written after the state, and tried again until it is there.</summary>
+/// <summary>Writes a grain's catalogue row after its state, and retries until the write succeeds.</summary>
 internal sealed partial class CatalogPublisher(
     IGrainContext grain,
     ICatalog catalog,
     ILogger logger
 )
 {
-    // How long a row may be behind its grain after the catalogue was away.
+    // Bounds how long a row stays stale after the catalogue recovers from an outage.
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
     private Func<CatalogChange>? _pending;
     private IGrainTimer? _retry;
 
-    /// <summary>For grains that make it in their constructors.</summary>
+    /// <summary>Creates a publisher from within a grain's constructor.</summary>
     public CatalogPublisher(IGrainBase grain, ICatalog catalog, ILogger logger)
         : this(grain.GrainContext, catalog, logger) { }
 
-    /// <summary>Writes the row as it is when it is written. Failing does not fail the caller, whose state is durable: it is tried again.</summary>
+    /// <summary>
+    /// Writes the row, building it at write time. A failure is retried and not thrown, because the caller's state is
+    /// already durable.
+    /// </summary>
     public async Task PublishAsync(Func<CatalogChange> change)
     {
         _pending = change;
         if (await TryAsync(CancellationToken.None))
             return;
+
         _retry ??= ((IGrainBase)grain.GrainInstance!).RegisterGrainTimer(
             async cancellationToken =>
             {
@@ -44,7 +48,7 @@ internal sealed partial class CatalogPublisher(
         );
     }
 
-    /// <summary>A row of which the summary is JSON by <see cref="ContractsJson"/>.</summary>
+    /// <summary>Creates a row whose summary is serialized with <see cref="ContractsJson"/>.</summary>
     public static CatalogEntry Row<T>(
         string kind,
         string key,
@@ -58,6 +62,7 @@ internal sealed partial class CatalogPublisher(
     {
         if (_pending is not { } change)
             return true;
+
         try
         {
             var (kind, key, row) = change();
@@ -65,7 +70,8 @@ internal sealed partial class CatalogPublisher(
                 await catalog.RemoveAsync(kind, key, cancellationToken);
             else
                 await catalog.UpsertAsync(row, cancellationToken);
-            // A newer change may have come while this one was written.
+
+            // A newer change may have arrived during the write.
             if (_pending == change)
                 _pending = null;
             return _pending is null;

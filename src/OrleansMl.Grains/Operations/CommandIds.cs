@@ -2,7 +2,7 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Grains.Operations;
 
-/// <summary>The rule for command ids: they are kept in states, so they are short.</summary>
+/// <summary>Validates command IDs, which must be short because they are stored in grain state.</summary>
 internal static class CommandIds
 {
     public const int MaxLength = 200;

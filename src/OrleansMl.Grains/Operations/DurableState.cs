@@ -4,9 +4,9 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Grains.Operations;
 
 /// <summary>
-/// A grain's state that is only ever seen as it was last written. A write that fails, or may have failed, ends the
-/// activation: the next one reads what is true. An activation that outlived its silo's membership fails here too, by
-/// the storage's etag.
+/// Wraps grain state so that only committed values are observed. A write that fails, or may have failed, deactivates
+/// the grain, and the next activation reloads from storage. The storage's ETag also fences an activation whose silo has
+/// left the cluster.
 /// </summary>
 internal sealed partial class DurableState<T>(
     IPersistentState<T> storage,
@@ -18,14 +18,14 @@ internal sealed partial class DurableState<T>(
 {
     private bool _broken;
 
-    /// <summary>As last written; never changed in place.</summary>
+    /// <summary>The last committed state. Never mutate it.</summary>
     public T Current => storage.State ?? new T();
 
-    /// <summary>Whether there is any.</summary>
+    /// <summary>Whether a stored record exists.</summary>
     public bool Exists => storage.RecordExists;
 
     /// <summary>Writes the next state; when this returns it is durable and <see cref="Current"/>.</summary>
-    /// <exception cref="UnavailableException">It could not be written; nothing is acknowledged.</exception>
+    /// <exception cref="UnavailableException">The write failed and was not acknowledged.</exception>
     public Task CommitAsync(T next) => WriteAsync(next, storage.WriteStateAsync);
 
     /// <summary>Removes the state.</summary>
@@ -37,7 +37,7 @@ internal sealed partial class DurableState<T>(
             async token =>
             {
                 await storage.ClearStateAsync(token);
-                // What the next write must expect differs with how the storage clears; it says so itself.
+                // Storage providers differ in the ETag that they expect after a clear, so read it back.
                 await storage.ReadStateAsync(token);
             }
         );
@@ -48,11 +48,12 @@ internal sealed partial class DurableState<T>(
     {
         if (_broken)
             throw Unavailable("an earlier write failed");
+
         var previous = storage.State;
         storage.State = next;
         try
         {
-            // The caller's token is left out: a write given up half way would be neither done nor undone.
+            // Ignore cancellation: an interrupted write would have an unknown outcome.
             await write(CancellationToken.None);
         }
         catch (Exception error)
@@ -60,8 +61,9 @@ internal sealed partial class DurableState<T>(
             _broken = true;
             storage.State = previous;
             LogWriteFailed(error, context.GrainId);
+
             var unavailable = Unavailable(error.Message);
-            // Calls that were on their way to this activation may get its reason as their answer: they, too, are told to try again.
+            // Pending calls may receive the deactivation reason as their error, so make it retryable.
             context.Deactivate(
                 new DeactivationReason(
                     DeactivationReasonCode.ApplicationError,
@@ -75,8 +77,8 @@ internal sealed partial class DurableState<T>(
         }
     }
 
-    private UnavailableException Unavailable(string why) =>
-        new($"The state of {context.GrainId} could not be written ({why}); try again.");
+    private UnavailableException Unavailable(string reason) =>
+        new($"The state of {context.GrainId} could not be written ({reason}); try again.");
 
     [LoggerMessage(
         LogLevel.Warning,

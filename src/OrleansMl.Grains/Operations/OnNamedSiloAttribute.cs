@@ -2,7 +2,7 @@ using Orleans.Placement;
 
 namespace OrleansMl.Grains.Operations;
 
-/// <summary>Places a grain, of which the key is a silo's name, on that silo and no other.</summary>
+/// <summary>Places a grain on the silo that its key names.</summary>
 [AttributeUsage(AttributeTargets.Class)]
 internal sealed class OnNamedSiloAttribute()
     : PlacementFilterAttribute(new OnNamedSiloFilterStrategy());

@@ -5,7 +5,9 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Operations;
 
-/// <summary>Leaves the silo of the key's name; should one have come back under its name before the old one was voted dead, the younger.</summary>
+/// <summary>
+/// Selects the silo named by the grain's key. If a restarted silo overlaps with its predecessor, the newer one wins.
+/// </summary>
 internal sealed class OnNamedSiloFilterDirector(ISiloMetadataCache metadata)
     : IPlacementFilterDirector
 {

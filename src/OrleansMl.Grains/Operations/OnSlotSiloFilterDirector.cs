@@ -7,8 +7,8 @@ using OrleansMl.Services.Operations;
 namespace OrleansMl.Grains.Operations;
 
 /// <summary>
-/// Leaves the silo whose metadata says that it is the key's silo, that it trains and that it has the device's kind of
-/// accelerator. Should a silo have come back under its name before the old one was voted dead, the younger start wins.
+/// Selects the silo named in the slot's key, provided that it has the train role and the slot's accelerator. If a
+/// restarted silo overlaps with its predecessor, the newer one wins.
 /// </summary>
 internal sealed class OnSlotSiloFilterDirector(ISiloMetadataCache metadata)
     : IPlacementFilterDirector

@@ -6,7 +6,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Operations;
 
-/// <summary>Leaves the silos whose metadata has the role.</summary>
+/// <summary>Selects the silos that have the required role.</summary>
 internal sealed class RequireRoleFilterDirector(ISiloMetadataCache metadata)
     : IPlacementFilterDirector
 {

@@ -3,12 +3,12 @@ using Orleans.Placement;
 
 namespace OrleansMl.Grains.Operations;
 
-/// <summary>The role that silos must have; it travels in the grain type's properties.</summary>
+/// <summary>Carries the required silo role in the grain type's properties.</summary>
 internal sealed class RequireRoleFilterStrategy(string role) : PlacementFilterStrategy(0)
 {
     private const string RoleProperty = "role";
 
-    /// <summary>For the runtime, which reads the role from the properties.</summary>
+    /// <summary>Used by the Orleans runtime, which then reads the role from the properties.</summary>
     public RequireRoleFilterStrategy()
         : this("") { }
 

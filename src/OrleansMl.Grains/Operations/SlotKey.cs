@@ -1,12 +1,12 @@
 namespace OrleansMl.Grains.Operations;
 
-/// <summary>A slot's id in its parts.</summary>
+/// <summary>The components of a slot ID.</summary>
 /// <param name="Silo">The silo's name.</param>
 /// <param name="Accelerator"><c>cpu</c> or <c>cuda</c>.</param>
 /// <param name="Device">For example <c>cuda:1</c>.</param>
 internal sealed record SlotKey(string Silo, string Accelerator, string Device)
 {
-    /// <summary>Reads <c>silo/kind:index</c>; null when the text is something else.</summary>
+    /// <summary>Parses <c>silo/kind:index</c>, or returns null if the text has another format.</summary>
     public static SlotKey? Parse(string slot)
     {
         var slash = slot.LastIndexOf('/');

@@ -7,7 +7,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Grains.Serving;
 
-/// <summary>The way in for callers inside the cluster and Orleans clients. Keeps nothing: any number of it on every silo, each taking all calls side by side.</summary>
+/// <summary>Stateless, reentrant entry point for predictions by Orleans clients and callers inside the cluster.</summary>
 [GrainType("model-inference")]
 [StatelessWorker]
 [Reentrant]

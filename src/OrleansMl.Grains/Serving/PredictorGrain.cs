@@ -9,7 +9,10 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Grains.Serving;
 
-/// <summary>Serves one model version: on the silo where the call arrived when that serves, else on one that does. Interleaves: a call that waits for a load or a thread holds no other back.</summary>
+/// <summary>
+/// Serves one model version, locally if this silo has the serve role and otherwise on a silo that does. Reentrant, so
+/// that a call waiting for a model load or a thread does not block others.
+/// </summary>
 [GrainType("predictor")]
 [StatelessWorker]
 [Reentrant]
@@ -33,7 +36,7 @@ internal sealed class PredictorGrain(
         return await signatures.GetAsync(Version(), cancellationToken);
     }
 
-    // The sequence's own grain answers, where the model keeps sequences.
+    // Routes the request to its sequence's grain if the model has a sequence policy.
     private async Task<InferenceResponse> StepAsync(
         ModelVersionId version,
         InferenceRequest request,

@@ -1,6 +1,6 @@
 namespace OrleansMl.Grains.Trust;
 
-/// <summary>A command that was carried out.</summary>
+/// <summary>An applied command, kept to recognize retries.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ApiKeyCommand")]
 internal sealed record ApiKeyCommand

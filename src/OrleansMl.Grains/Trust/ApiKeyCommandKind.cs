@@ -2,12 +2,12 @@ using OrleansMl.Services.Trust;
 
 namespace OrleansMl.Grains.Trust;
 
-/// <summary>What a command did to its key.</summary>
+/// <summary>The operation that a command performed on its key.</summary>
 [GenerateSerializer]
 [Alias("oml.ApiKeyCommandKind")]
 internal enum ApiKeyCommandKind
 {
-    /// <summary>Written before kinds were kept.</summary>
+    /// <summary>The command was stored before kinds were recorded.</summary>
     Unknown = 0,
     Create = 1,
     Rotate = 2,

@@ -10,7 +10,7 @@ using OrleansMl.Services.Trust;
 
 namespace OrleansMl.Grains.Trust;
 
-/// <summary>The API keys of the cluster. A change is durable first, then pushed to every silo.</summary>
+/// <summary>Stores the cluster's API keys. Each change is persisted and then pushed to every silo.</summary>
 [GrainType("api-key-ring")]
 internal sealed partial class ApiKeyRingGrain(
     [PersistentState("api-key-ring", GrainStorageNames.Default)]
@@ -22,7 +22,7 @@ internal sealed partial class ApiKeyRingGrain(
     ILogger<ApiKeyRingGrain> logger
 ) : Grain, IApiKeyRingGrain
 {
-    // A caller repeats a command soon or never.
+    // Retries arrive soon after the original command, so a short history is enough.
     private const int RecentCommands = 64;
     private static readonly TimeSpan MaxGrace = TimeSpan.FromDays(30);
     private readonly DurableState<ApiKeyRingState> _state = new(state, context, logger);
@@ -57,24 +57,27 @@ internal sealed partial class ApiKeyRingGrain(
     )
     {
         CommandIds.Check(change.CommandId);
-        var now = _state.Current;
+
+        var current = _state.Current;
         var id = change.Id;
         var repeated = false;
-        if (now.Commands.FirstOrDefault(c => c.CommandId == change.CommandId) is { } before)
+        if (current.Commands.FirstOrDefault(c => c.CommandId == change.CommandId) is { } previous)
         {
-            RequireSame(before, kind, change);
-            (id, repeated) = (before.KeyId, true);
+            RequireSame(previous, kind, change);
+            (id, repeated) = (previous.KeyId, true);
         }
         else
         {
-            var next = apply(now, change);
+            var next = apply(current, change);
             await _state.CommitAsync(
                 next with
                 {
-                    Revision = now.Revision + 1,
+                    Revision = current.Revision + 1,
                     Commands =
                     [
-                        .. now.Commands.Skip(Math.Max(0, now.Commands.Count - RecentCommands + 1)),
+                        .. current.Commands.Skip(
+                            Math.Max(0, current.Commands.Count - RecentCommands + 1)
+                        ),
                         new ApiKeyCommand
                         {
                             CommandId = change.CommandId,
@@ -86,7 +89,8 @@ internal sealed partial class ApiKeyRingGrain(
             );
             LogChanged(id, _state.Current.Revision, change.By);
         }
-        // A repeated command is pushed again: the first push may have been cut short.
+
+        // Push again for a retried command, because the first push may have been interrupted.
         var (confirmed, unconfirmed) = await push.SendAsync(Ring(_state.Current));
         return new ApiKeyOutcome
         {
@@ -98,20 +102,20 @@ internal sealed partial class ApiKeyRingGrain(
     }
 
     private static void RequireSame(
-        ApiKeyCommand before,
+        ApiKeyCommand previous,
         ApiKeyCommandKind kind,
         ApiKeyChange change
     )
     {
-        // The gateway draws a new id for every try to create a key.
-        var isSameKey = kind == ApiKeyCommandKind.Create || before.KeyId == change.Id;
-        if (!isSameKey || (before.Kind != kind && before.Kind != ApiKeyCommandKind.Unknown))
+        // The gateway generates a new key ID for each attempt to create a key.
+        var isSameKey = kind == ApiKeyCommandKind.Create || previous.KeyId == change.Id;
+        if (!isSameKey || (previous.Kind != kind && previous.Kind != ApiKeyCommandKind.Unknown))
             throw new ConflictException(
-                $"Command ID '{change.CommandId}' was already used for a different command on key '{before.KeyId}'. Use a new ID for each command."
+                $"Command ID '{change.CommandId}' was already used for a different command on key '{previous.KeyId}'. Use a new ID for each command."
             );
     }
 
-    private ApiKeyRingState Create(ApiKeyRingState now, ApiKeyChange change)
+    private ApiKeyRingState Create(ApiKeyRingState current, ApiKeyChange change)
     {
         var problems = ModelPatterns.Problems(change.Models).ToList();
         problems.AddRange(LimitPolicyChecks.Problems(change.Limits));
@@ -127,15 +131,17 @@ internal sealed partial class ApiKeyRingGrain(
             problems.Add($"expiresAt: expected a time in the future, got {change.ExpiresAt:O}.");
         if (problems.Count > 0)
             throw new InvalidInputException(string.Join(' ', problems));
-        var living = now.Keys.Count(key => key.Key.RevokedAt is null);
-        if (living >= options.Value.KeyLimit)
+
+        var activeKeys = current.Keys.Count(key => key.Key.RevokedAt is null);
+        if (activeKeys >= options.Value.KeyLimit)
             throw new InvalidInputException(
-                $"The limit on API keys has been reached: {living} keys exist ({KeyRingOptions.Section}:{nameof(KeyRingOptions.KeyLimit)}). Revoke unused keys."
+                $"The limit on API keys has been reached: {activeKeys} keys exist ({KeyRingOptions.Section}:{nameof(KeyRingOptions.KeyLimit)}). Revoke unused keys."
             );
-        if (now.Keys.Any(key => key.Key.RevokedAt is null && key.Key.Name == change.Name))
+        if (current.Keys.Any(key => key.Key.RevokedAt is null && key.Key.Name == change.Name))
             throw new ConflictException(
                 $"A key named '{change.Name}' already exists. Rotate or revoke it, or choose another name."
             );
+
         var added = new ApiKeyCredential
         {
             Key = new ApiKeySnapshot
@@ -151,12 +157,12 @@ internal sealed partial class ApiKeyRingGrain(
             },
             Digest = change.Digest,
         };
-        return now with { Keys = [.. Forget(now.Keys), added] };
+        return current with { Keys = [.. PruneRevoked(current.Keys), added] };
     }
 
-    private ApiKeyRingState Rotate(ApiKeyRingState now, ApiKeyChange change)
+    private ApiKeyRingState Rotate(ApiKeyRingState current, ApiKeyChange change)
     {
-        var old = Find(now, change.Id);
+        var old = Find(current, change.Id);
         if (change.Grace < TimeSpan.Zero || change.Grace > MaxGrace)
             throw new InvalidInputException(
                 $"graceSeconds: expected 0 to {MaxGrace.TotalSeconds}, got {change.Grace.TotalSeconds}."
@@ -169,8 +175,9 @@ internal sealed partial class ApiKeyRingGrain(
             throw new ConflictException(
                 $"Key '{old.Key.Name}' ({old.Key.Id}) expired at {old.Key.ExpiresAt:O}. Create a new key."
             );
+
         return Replace(
-            now,
+            current,
             old with
             {
                 Digest = change.Digest,
@@ -184,11 +191,11 @@ internal sealed partial class ApiKeyRingGrain(
         );
     }
 
-    private ApiKeyRingState Revoke(ApiKeyRingState now, ApiKeyChange change)
+    private ApiKeyRingState Revoke(ApiKeyRingState current, ApiKeyChange change)
     {
-        var old = Find(now, change.Id);
+        var old = Find(current, change.Id);
         return Replace(
-            now,
+            current,
             old with
             {
                 Key = old.Key with { RevokedAt = old.Key.RevokedAt ?? time.GetUtcNow() },
@@ -196,32 +203,32 @@ internal sealed partial class ApiKeyRingGrain(
         );
     }
 
-    private ApiKeyRingState Limit(ApiKeyRingState now, ApiKeyChange change)
+    private ApiKeyRingState Limit(ApiKeyRingState current, ApiKeyChange change)
     {
         LimitPolicyChecks.Require(change.Limits);
-        var old = Find(now, change.Id);
-        return Replace(now, old with { Key = old.Key with { Limits = change.Limits } });
+        var old = Find(current, change.Id);
+        return Replace(current, old with { Key = old.Key with { Limits = change.Limits } });
     }
 
-    // Revoked keys stay for the record, as many as may live; the oldest go first.
-    private IEnumerable<ApiKeyCredential> Forget(IReadOnlyList<ApiKeyCredential> keys)
+    // Keep up to KeyLimit revoked keys for the record, and drop the oldest first.
+    private IEnumerable<ApiKeyCredential> PruneRevoked(IReadOnlyList<ApiKeyCredential> keys)
     {
         var surplus = keys.Count(key => key.Key.RevokedAt is not null) - options.Value.KeyLimit;
         return keys.Where(key => key.Key.RevokedAt is null || surplus-- <= 0);
     }
 
-    private static ApiKeyRingState Replace(ApiKeyRingState now, ApiKeyCredential changed) =>
-        now with
+    private static ApiKeyRingState Replace(ApiKeyRingState current, ApiKeyCredential changed) =>
+        current with
         {
-            Keys = [.. now.Keys.Select(key => key.Key.Id == changed.Key.Id ? changed : key)],
+            Keys = [.. current.Keys.Select(key => key.Key.Id == changed.Key.Id ? changed : key)],
         };
 
-    private static ApiKeyCredential Find(ApiKeyRingState now, string id) =>
-        now.Keys.FirstOrDefault(key => key.Key.Id == id)
+    private static ApiKeyCredential Find(ApiKeyRingState current, string id) =>
+        current.Keys.FirstOrDefault(key => key.Key.Id == id)
         ?? throw new NotFoundException($"API key '{id}' was not found.");
 
-    private static ApiKeyRing Ring(ApiKeyRingState of) =>
-        new() { Revision = of.Revision, Keys = of.Keys };
+    private static ApiKeyRing Ring(ApiKeyRingState source) =>
+        new() { Revision = source.Revision, Keys = source.Keys };
 
     [LoggerMessage(LogLevel.Information, "API key {Id} was changed by {By}: revision {Revision}.")]
     private partial void LogChanged(string id, long revision, string by);

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Grains.Trust;
 
-/// <summary>What the key ring keeps.</summary>
+/// <summary>The persistent state of the API key ring.</summary>
 [GenerateSerializer]
 [Alias("oml.ApiKeyRingState")]
 internal sealed record ApiKeyRingState

@@ -4,16 +4,16 @@ using OrleansMl.Services.Trust;
 
 namespace OrleansMl.Grains;
 
-/// <summary>Puts the guard before the grains.</summary>
+/// <summary>Registers authentication of grain calls.</summary>
 public static class GrainCallGuardSiloBuilderExtensions
 {
     /// <summary>
-    /// Adds the cluster's keys and, by <paramref name="check"/>, the proof that this silo shows and the check of calls that show none.
+    /// Adds the cluster's keys and, depending on <paramref name="check"/>, filters that authenticate outgoing and incoming calls.
     /// It needs Core's <see cref="TrustServiceCollectionExtensions.AddOrleansMlTrust"/>, <see cref="IClusterKeys"/> and <see cref="IAuditLog"/>.
     /// </summary>
     /// <param name="services">The silo's services.</param>
-    /// <param name="check">What to do; <see cref="GrainCallCheck.Auto"/> is the caller's to decide.</param>
-    /// <exception cref="ArgumentOutOfRangeException">It is Auto.</exception>
+    /// <param name="check">The mode. The caller must resolve <see cref="GrainCallCheck.Auto"/> first.</param>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="check"/> is Auto.</exception>
     public static IServiceCollection AddGrainCallGuard(
         this IServiceCollection services,
         GrainCallCheck check

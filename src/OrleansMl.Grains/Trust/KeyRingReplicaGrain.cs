@@ -6,7 +6,7 @@ using OrleansMl.Services.Trust;
 
 namespace OrleansMl.Grains.Trust;
 
-/// <summary>A silo's address for pushed keys.</summary>
+/// <summary>Receives the API keys pushed to one silo.</summary>
 [GrainType("key-ring-replica")]
 [Immovable]
 [OnNamedSilo]

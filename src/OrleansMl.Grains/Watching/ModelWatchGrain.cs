@@ -14,8 +14,9 @@ using OrleansMl.Services.Watching;
 namespace OrleansMl.Grains.Watching;
 
 /// <summary>
-/// Adds the silos' counts of a model's calls. Open windows are in memory, and silos report them whole until they are durable; a closed
-/// one is written once, with the alerts that it raised and cleared and the notices of them that are still to be published.
+/// Monitors a model by aggregating the silos' request counts into time windows. Open windows are held in memory, and
+/// silos resend them in full until they are durable. A closed window is written once, together with its alert changes
+/// and their pending notifications.
 /// </summary>
 [GrainType("model-watch")]
 internal sealed partial class ModelWatchGrain(
@@ -33,24 +34,24 @@ internal sealed partial class ModelWatchGrain(
     ILogger<ModelWatchGrain> logger
 ) : Grain, IModelWatchGrain
 {
-    // A row of the catalogue is small.
-    private const int MostListed = 5;
+    // Keeps the catalogue row small.
+    private const int MaxListedAlerts = 5;
 
     private readonly DurableState<ModelWatchState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
     private readonly WatchOptions _options = options.Value;
     private readonly Dictionary<int, OpenWindows> _open = [];
-    private IGrainTimer? _closing;
+    private IGrainTimer? _closingTimer;
 
-    // Whether outcomes are there that a later window may have to be judged with.
-    private bool _judges;
+    // True while stored outcomes may still affect the evaluation of a later window.
+    private bool _hasPendingOutcomes;
 
     private string Model => this.GetPrimaryKeyString();
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         if (_state.Current.Unpublished.Count > 0)
-            Begin();
+            EnsureClosingTimer();
         return _state.Current.Alerts.Count > 0 ? _catalog.PublishAsync(Row) : Task.CompletedTask;
     }
 
@@ -61,21 +62,23 @@ internal sealed partial class ModelWatchGrain(
     {
         if (await ProfileAsync(report, cancellationToken) is not { } profile)
             return new WatchReceipt { DurableThrough = long.MaxValue, Taken = false };
-        if (report.Windows.FirstOrDefault(w => !WatchCounts.Fit(w, profile)) is { } odd)
+        if (report.Windows.FirstOrDefault(w => !WatchCounts.Fit(w, profile)) is { } mismatched)
             throw new InvalidInputException(
-                $"window {odd.Window} of {profile.Version}: the counts do not match monitoring profile {profile.Key}."
+                $"window {mismatched.Window} of {profile.Version}: the counts do not match monitoring profile {profile.Key}."
             );
+
         if (!_open.TryGetValue(report.Version, out var open) || open.Profile.Key != profile.Key)
             _open[report.Version] = open = new OpenWindows(profile);
         var closed = Find(report.Version, profile.Key)?.ClosedThrough ?? -1;
         open.Take(report, closed);
-        Begin();
+
+        EnsureClosingTimer();
         return new WatchReceipt { DurableThrough = closed, Taken = true };
     }
 
     public Task OutcomesAsync(CancellationToken cancellationToken)
     {
-        Begin();
+        EnsureClosingTimer();
         return Task.CompletedTask;
     }
 
@@ -86,6 +89,7 @@ internal sealed partial class ModelWatchGrain(
             throw new NotFoundException(
                 $"Model '{Model}' is not monitored: its serving policy has no 'watch' section."
             );
+
         var versions = new List<WatchedVersion>();
         var numbers = _state.Current.Versions.Select(v => v.Version).Union(_open.Keys);
         foreach (var number in numbers.OrderDescending())
@@ -98,6 +102,7 @@ internal sealed partial class ModelWatchGrain(
             if (Describe(profile, watch, route.Model.Aliases) is { } version)
                 versions.Add(version);
         }
+
         var now = time.GetUtcNow();
         return new WatchSnapshot
         {
@@ -126,14 +131,15 @@ internal sealed partial class ModelWatchGrain(
     )
     {
         var number = profile.Version.Version;
-        var kept = Find(number, profile.Key);
+        var stored = Find(number, profile.Key);
         var open = _open.GetValueOrDefault(number);
         IReadOnlyList<WindowCounts> running =
             open?.Profile.Key == profile.Key ? open.Through(long.MaxValue) : [];
-        IReadOnlyList<WindowCounts> windows = [.. kept?.Closed ?? [], .. running];
-        var counts = running.Prepend(kept?.Total).OfType<WindowCounts>();
+        IReadOnlyList<WindowCounts> windows = [.. stored?.Closed ?? [], .. running];
+        var counts = running.Prepend(stored?.Total).OfType<WindowCounts>();
         if (WatchCounts.Sum(counts) is not { } total)
             return null;
+
         WindowReport Report(WindowCounts counts, DateTimeOffset from, bool histograms) =>
             WatchMeasures.Report(
                 profile,
@@ -143,13 +149,14 @@ internal sealed partial class ModelWatchGrain(
                 watch.Outliers is not null,
                 histograms
             );
+
         return new WatchedVersion
         {
             Version = number,
             Aliases = [.. aliases.Where(a => a.Value == number).Select(a => a.Key).Order()],
             Reference = profile.Reference,
             Problems = profile.Problems,
-            Total = Report(total, kept?.Since ?? profile.BeginOf(windows[0].Window), true),
+            Total = Report(total, stored?.Since ?? profile.BeginOf(windows[0].Window), true),
             Windows =
             [
                 .. windows.Reverse().Select(w => Report(w, profile.BeginOf(w.Window), false)),
@@ -161,7 +168,7 @@ internal sealed partial class ModelWatchGrain(
     private VersionWatchState? Find(int version, string profile) =>
         _state.Current.Versions.FirstOrDefault(v => v.Version == version && v.Profile == profile);
 
-    /// <summary>The report's profile, or null when the model is counted by another now.</summary>
+    /// <summary>Returns the report's profile, or null if the report does not match the current monitoring policy.</summary>
     private async Task<VersionProfile?> ProfileAsync(
         WatchReport report,
         CancellationToken cancellationToken
@@ -182,13 +189,13 @@ internal sealed partial class ModelWatchGrain(
             }
             if (isFresh)
                 return null;
-            // The silo may have seen a newer policy than this one has.
+            // The reporting silo may have a newer policy than the one cached here.
             routes.Invalidate(Model);
         }
     }
 
-    private void Begin() =>
-        _closing ??= this.RegisterGrainTimer(
+    private void EnsureClosingTimer() =>
+        _closingTimer ??= this.RegisterGrainTimer(
             CloseAsync,
             new GrainTimerCreationOptions(_options.ReportPeriod, _options.ReportPeriod)
             {
@@ -196,18 +203,18 @@ internal sealed partial class ModelWatchGrain(
             }
         );
 
-    /// <summary>Closes the windows whose time has come, and publishes what is still to be.</summary>
+    /// <summary>Closes the windows that are due and publishes pending notifications.</summary>
     private async Task CloseAsync(CancellationToken cancellationToken)
     {
         try
         {
             var route = await routes.GetAsync(Model, cancellationToken);
-            _judges = false;
+            _hasPendingOutcomes = false;
             if (route.Serving.Policy.Watch is { } watch)
             {
                 await CloseAsync(watch);
                 if (watch.Quality is not null)
-                    await JudgeAsync(watch, route.Model.Aliases, cancellationToken);
+                    await EvaluateQualityAsync(watch, route.Model.Aliases, cancellationToken);
             }
             else
                 _open.Clear();
@@ -218,10 +225,15 @@ internal sealed partial class ModelWatchGrain(
             LogFailed(error, Model);
             return;
         }
-        if (_open.Values.All(o => o.IsEmpty) && _state.Current.Unpublished.Count == 0 && !_judges)
+
+        if (
+            _open.Values.All(o => o.IsEmpty)
+            && _state.Current.Unpublished.Count == 0
+            && !_hasPendingOutcomes
+        )
         {
-            _closing?.Dispose();
-            _closing = null;
+            _closingTimer?.Dispose();
+            _closingTimer = null;
         }
     }
 
@@ -239,22 +251,24 @@ internal sealed partial class ModelWatchGrain(
             next = WatchClosing.Close(next, open.Profile, watch, version, closed, now, _options);
             done.Add((open, through));
         }
+
         if (done.Count == 0)
             return;
+
         await _state.CommitAsync(next);
         foreach (var (open, through) in done)
             open.DropThrough(through);
     }
 
-    /// <summary>Judges the windows of outcomes that have closed.</summary>
-    private async Task JudgeAsync(
+    /// <summary>Evaluates the quality alerts for the outcome windows that have closed.</summary>
+    private async Task EvaluateQualityAsync(
         WatchPolicy watch,
         IReadOnlyDictionary<string, int> aliases,
         CancellationToken cancellationToken
     )
     {
         var before = _state.Current;
-        (var next, _judges) = await outcomes.CloseAsync(
+        (var next, _hasPendingOutcomes) = await outcomes.CloseAsync(
             Model,
             before,
             watch,
@@ -272,32 +286,36 @@ internal sealed partial class ModelWatchGrain(
         var notices = _state.Current.Unpublished;
         if (notices.Count == 0)
             return;
+
         await _catalog.PublishAsync(Row);
         if (!await publisher.TryPublishAsync(Model, notices, cancellationToken))
             return;
+
         if (notices.Any(notice => notice.Raised))
             await board.TellAsync(Notices.Alert(Model), cancellationToken);
+
         var now = _state.Current;
         await _state.CommitAsync(now with { Unpublished = [.. now.Unpublished.Except(notices)] });
     }
 
     private CatalogChange Row()
     {
-        AlertSnapshot[] standing =
+        AlertSnapshot[] active =
         [
             .. _state.Current.Alerts.Where(alert => alert.ClearedAt is null).Reverse(),
         ];
+
         return new CatalogChange(
             CatalogKinds.StandingAlerts,
             Model,
-            standing.Length == 0
+            active.Length == 0
                 ? null
                 : CatalogPublisher.Row(
                     CatalogKinds.StandingAlerts,
                     Model,
                     "",
-                    standing[0].RaisedAt,
-                    new StandingAlerts(Model, standing.Length, [.. standing.Take(MostListed)])
+                    active[0].RaisedAt,
+                    new StandingAlerts(Model, active.Length, [.. active.Take(MaxListedAlerts)])
                 )
         );
     }

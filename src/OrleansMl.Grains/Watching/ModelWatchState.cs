@@ -4,7 +4,7 @@ using OrleansMl.Services.Watching;
 
 namespace OrleansMl.Grains.Watching;
 
-/// <summary>What a model's watch grain keeps; collections are replaced, never changed.</summary>
+/// <summary>The persistent state of a model's monitoring grain. Collections are immutable.</summary>
 [GenerateSerializer]
 [Alias("oml.ModelWatchState")]
 internal sealed record ModelWatchState
@@ -12,7 +12,7 @@ internal sealed record ModelWatchState
     [Id(0)]
     public IReadOnlyList<VersionWatchState> Versions { get; init; } = [];
 
-    /// <summary>Those that stand, and the last that were cleared; oldest first.</summary>
+    /// <summary>Active and recently cleared alerts, oldest first.</summary>
     [Id(1)]
     public IReadOnlyList<AlertSnapshot> Alerts { get; init; } = [];
 
@@ -20,11 +20,11 @@ internal sealed record ModelWatchState
     [Id(2)]
     public IReadOnlyList<AlertNotice> Unpublished { get; init; } = [];
 
-    /// <summary>Windows of quality that begin up to then, in seconds since 1970, were judged.</summary>
+    /// <summary>The start of the last evaluated quality window, in Unix seconds.</summary>
     [Id(3)]
     public long QualityThrough { get; init; } = -1;
 
-    /// <summary>By rule and version: measurements of quality past the bound, one after the other.</summary>
+    /// <summary>The number of consecutive quality measurements beyond the threshold, by rule and version.</summary>
     [Id(4)]
     public IReadOnlyDictionary<string, int> QualityStreaks { get; init; } =
         new Dictionary<string, int>();

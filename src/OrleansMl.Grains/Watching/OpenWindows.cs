@@ -4,7 +4,10 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Watching;
 
-/// <summary>Windows of one version that are not closed yet: the newest report of each silo. In memory: silos report them again until they are durable.</summary>
+/// <summary>
+/// Holds each silo's latest counts for the open windows of one version. In memory only: silos resend them until they
+/// are durable.
+/// </summary>
 internal sealed class OpenWindows(VersionProfile profile)
 {
     private readonly SortedDictionary<long, Dictionary<string, WindowCounts>> _windows = [];
@@ -14,7 +17,7 @@ internal sealed class OpenWindows(VersionProfile profile)
 
     public bool IsEmpty => _windows.Count == 0;
 
-    /// <summary>Takes a report's windows after a number. A report replaces what its silo said before of the same window.</summary>
+    /// <summary>Records a report's windows after the given window number, replacing that silo's earlier counts.</summary>
     public void Take(WatchReport report, long after)
     {
         foreach (var counts in report.Windows)
@@ -28,7 +31,7 @@ internal sealed class OpenWindows(VersionProfile profile)
         _outliers[report.Reporter] = report.Outliers;
     }
 
-    /// <summary>The windows up to a number, over all silos, oldest first.</summary>
+    /// <summary>Returns the windows up to the given number, summed over all silos, oldest first.</summary>
     public IReadOnlyList<WindowCounts> Through(long window) =>
         [
             .. _windows

@@ -6,7 +6,7 @@ using OrleansMl.Services.Watching;
 
 namespace OrleansMl.Grains.Watching;
 
-/// <summary>What the outcomes of a model's predictions say: reports for readers, and what a closed window does to the model's alerts.</summary>
+/// <summary>Builds quality reports from prediction outcomes, and updates a model's quality alerts when windows close.</summary>
 internal sealed class QualityWatch(IQualityStore store)
 {
     public async Task<IReadOnlyList<WatchedQuality>> ReadAsync(
@@ -26,8 +26,8 @@ internal sealed class QualityWatch(IQualityStore store)
             aliases
         );
 
-    /// <summary>Judges the windows that have closed since the last that was.</summary>
-    /// <returns>The state, which is the same where nothing is new; and whether outcomes may still be judged later.</returns>
+    /// <summary>Evaluates the windows that have closed since the last evaluation.</summary>
+    /// <returns>The new state (the same instance if unchanged), and whether outcomes may need evaluating later.</returns>
     public async Task<(ModelWatchState State, bool GoesOn)> CloseAsync(
         string model,
         ModelWatchState state,
@@ -44,9 +44,10 @@ internal sealed class QualityWatch(IQualityStore store)
             .Select(rule => rule.Windows)
             .DefaultIfEmpty(0)
             .Max();
-        var standing = Standing(state);
-        if (longest == 0 && standing.Count == 0)
+        var active = ActiveAlerts(state);
+        if (longest == 0 && active.Count == 0)
             return (state, false);
+
         var last = QualityClock.Begin(quality, now) - quality.WindowSeconds;
         var first = Math.Max(
             state.QualityThrough < 0 ? last : state.QualityThrough + quality.WindowSeconds,
@@ -58,18 +59,19 @@ internal sealed class QualityWatch(IQualityStore store)
             quality.WindowSeconds,
             cancellationToken
         );
-        // Windows begin at multiples of their length, also where another length was judged before.
+
+        // Align to a multiple of the window length, which may have changed since the last evaluation.
         first += (quality.WindowSeconds - (first % quality.WindowSeconds)) % quality.WindowSeconds;
         for (var closed = first; closed <= last; closed += quality.WindowSeconds)
         {
-            var judged = Standing(state);
+            var evaluated = ActiveAlerts(state);
             var changes = QualityAlerts.AfterWindow(
                 model,
                 policy,
                 windows,
                 closed,
                 aliases,
-                judged,
+                evaluated,
                 state.QualityStreaks,
                 now
             );
@@ -80,14 +82,15 @@ internal sealed class QualityWatch(IQualityStore store)
                     QualityStreaks = changes.Streaks,
                 },
                 changes,
-                judged,
+                evaluated,
                 options
             );
         }
+
         return (state, windows.Count > 0);
     }
 
-    private static IReadOnlyList<AlertSnapshot> Standing(ModelWatchState state) =>
+    private static IReadOnlyList<AlertSnapshot> ActiveAlerts(ModelWatchState state) =>
         [
             .. state.Alerts.Where(alert =>
                 alert.ClearedAt is null && QualityMeasures.IsQuality(alert.Measure)

@@ -3,7 +3,7 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Watching;
 
-/// <summary>What is kept of a watched version.</summary>
+/// <summary>The stored monitoring data of one model version.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.VersionWatchState")]
 internal sealed record VersionWatchState
@@ -11,7 +11,7 @@ internal sealed record VersionWatchState
     [Id(0)]
     public required int Version { get; init; }
 
-    /// <summary>The profile's key: counts by another one say something else.</summary>
+    /// <summary>The profile's key. Counts from different profiles are not comparable.</summary>
     [Id(1)]
     public required string Profile { get; init; }
 
@@ -31,7 +31,7 @@ internal sealed record VersionWatchState
     [Id(5)]
     public DateTimeOffset Since { get; init; }
 
-    /// <summary>By rule and feature: measurements past the bound, one after the other.</summary>
+    /// <summary>The number of consecutive measurements beyond the threshold, by rule and feature.</summary>
     [Id(6)]
     public IReadOnlyDictionary<string, int> Streaks { get; init; } = new Dictionary<string, int>();
 }

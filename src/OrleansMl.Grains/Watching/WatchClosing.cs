@@ -6,7 +6,7 @@ using OrleansMl.Services.Watching;
 
 namespace OrleansMl.Grains.Watching;
 
-/// <summary>What a model's state is after windows have closed.</summary>
+/// <summary>Computes a model's monitoring state after windows have closed.</summary>
 internal static class WatchClosing
 {
     public static ModelWatchState Close(
@@ -19,7 +19,7 @@ internal static class WatchClosing
         WatchOptions options
     )
     {
-        var kept =
+        var stored =
             state.Versions.FirstOrDefault(v => v.Version == version && v.Profile == profile.Key)
             ?? new VersionWatchState
             {
@@ -27,15 +27,16 @@ internal static class WatchClosing
                 Profile = profile.Key,
                 Since = profile.BeginOf(closed[0].Window),
             };
+
         foreach (var window in closed)
         {
-            kept = kept with
+            stored = stored with
             {
-                Total = kept.Total is null ? window : WatchCounts.Add(kept.Total, window),
-                Closed = [.. kept.Closed.Append(window).TakeLast(policy.KeptWindows)],
+                Total = stored.Total is null ? window : WatchCounts.Add(stored.Total, window),
+                Closed = [.. stored.Closed.Append(window).TakeLast(policy.KeptWindows)],
                 ClosedThrough = window.Window,
             };
-            List<AlertSnapshot> standing =
+            List<AlertSnapshot> active =
             [
                 .. state.Alerts.Where(a =>
                     a.Version == version
@@ -46,34 +47,35 @@ internal static class WatchClosing
             var changes = AlertEvaluation.AfterWindow(
                 policy,
                 profile,
-                kept.Closed,
-                standing,
-                kept.Streaks,
+                stored.Closed,
+                active,
+                stored.Streaks,
                 now
             );
-            kept = kept with { Streaks = changes.Streaks };
-            state = Apply(state, changes, standing, options);
+            stored = stored with { Streaks = changes.Streaks };
+            state = Apply(state, changes, active, options);
         }
+
         VersionWatchState[] versions =
         [
             .. state
                 .Versions.Where(v => v.Version != version)
-                .Append(kept)
+                .Append(stored)
                 .OrderBy(v => v.Closed.Count == 0 ? 0 : v.Closed[^1].Window)
                 .TakeLast(options.VersionsPerModel),
         ];
-        return Forget(state with { Versions = versions }, now, options);
+        return ClearOrphanedAlerts(state with { Versions = versions }, now, options);
     }
 
-    /// <summary>The state with what became of the alerts that were judged.</summary>
+    /// <summary>Replaces the evaluated alerts with their new state, and queues notifications.</summary>
     public static ModelWatchState Apply(
         ModelWatchState state,
         AlertChanges changes,
-        IReadOnlyList<AlertSnapshot> judged,
+        IReadOnlyList<AlertSnapshot> evaluated,
         WatchOptions options
     )
     {
-        var others = state.Alerts.Where(a => !judged.Any(j => j.Id == a.Id));
+        var others = state.Alerts.Where(a => !evaluated.Any(j => j.Id == a.Id));
         return Trim(
             state with
             {
@@ -95,8 +97,8 @@ internal static class WatchClosing
         );
     }
 
-    /// <summary>Nothing would ever clear the alerts of a version that is not kept.</summary>
-    private static ModelWatchState Forget(
+    /// <summary>Clears the alerts of versions that are no longer tracked, since nothing else would clear them.</summary>
+    private static ModelWatchState ClearOrphanedAlerts(
         ModelWatchState state,
         DateTimeOffset now,
         WatchOptions options
@@ -117,23 +119,24 @@ internal static class WatchClosing
                 }
             )
             .ToList();
-        return orphans.Count == 0
-            ? state
-            : Trim(
-                state with
-                {
-                    Alerts =
-                    [
-                        .. state.Alerts.Select(a => orphans.FirstOrDefault(o => o.Id == a.Id) ?? a),
-                    ],
-                    Unpublished =
-                    [
-                        .. state.Unpublished,
-                        .. orphans.Select(a => new AlertNotice { Raised = false, Alert = a }),
-                    ],
-                },
-                options
-            );
+        if (orphans.Count == 0)
+            return state;
+
+        return Trim(
+            state with
+            {
+                Alerts =
+                [
+                    .. state.Alerts.Select(a => orphans.FirstOrDefault(o => o.Id == a.Id) ?? a),
+                ],
+                Unpublished =
+                [
+                    .. state.Unpublished,
+                    .. orphans.Select(a => new AlertNotice { Raised = false, Alert = a }),
+                ],
+            },
+            options
+        );
     }
 
     private static ModelWatchState Trim(ModelWatchState state, WatchOptions options)
@@ -141,11 +144,12 @@ internal static class WatchClosing
         var cleared = state.Alerts.Count(a => a.ClearedAt is not null) - options.ClearedAlerts;
         if (cleared <= 0)
             return state;
-        var gone = state
+
+        var expired = state
             .Alerts.Where(a => a.ClearedAt is not null)
             .Take(cleared)
             .Select(a => a.Id)
             .ToHashSet();
-        return state with { Alerts = [.. state.Alerts.Where(a => !gone.Contains(a.Id))] };
+        return state with { Alerts = [.. state.Alerts.Where(a => !expired.Contains(a.Id))] };
     }
 }

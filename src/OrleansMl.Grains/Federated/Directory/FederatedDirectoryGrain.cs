@@ -6,31 +6,31 @@ using OrleansMl.Services.Operations;
 namespace OrleansMl.Grains.Federated.Directory;
 
 /// <summary>
-/// The open rounds of all jobs, in memory. One that begins anew has lost nothing for long: jobs publish every two seconds, and silos
-/// keep their last book and tell what they accepted.
+/// Tracks the open rounds of all jobs in memory. A new activation recovers quickly: jobs republish every two seconds,
+/// and silos keep their last offer book and report the devices that they admitted.
 /// </summary>
 [GrainType("federated-directory")]
 internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
     : Grain,
         IFederatedDirectoryGrain
 {
-    // A job of a dead silo goes on within a minute; until then its round is as good as open.
-    private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(2);
+    // A job on a failed silo resumes within a minute, so its round stays on offer meanwhile.
+    private static readonly TimeSpan OfferTimeout = TimeSpan.FromMinutes(2);
 
-    // Two of the jobs' periods, and some.
-    private static readonly TimeSpan GatherFor = TimeSpan.FromSeconds(5);
+    // Two publishing periods of a job, plus a margin.
+    private static readonly TimeSpan WarmUpPeriod = TimeSpan.FromSeconds(5);
 
-    // Two waits without a word.
-    private static readonly TimeSpan SiloGoneAfter = TimeSpan.FromSeconds(40);
+    // Two long polls without contact.
+    private static readonly TimeSpan SiloTimeout = TimeSpan.FromSeconds(40);
     private readonly Dictionary<string, OpenOffer> _offers = [];
     private readonly Dictionary<string, SiloView> _silos = [];
     private readonly TaskCompletionSource _never = new();
     private long _revision;
-    private DateTimeOffset _begunAt;
+    private DateTimeOffset _activatedAt;
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        _begunAt = time.GetUtcNow();
+        _activatedAt = time.GetUtcNow();
         return Task.CompletedTask;
     }
 
@@ -55,14 +55,17 @@ internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
             known.Offer = offer;
             changed = true;
         }
+
         if (known is not null)
             known.PublishedAt = now;
+
         foreach (var (name, old) in _offers)
-            if (now - old.PublishedAt > ForgetAfter)
+            if (now - old.PublishedAt > OfferTimeout)
                 changed |= _offers.Remove(name);
+
         if (changed)
             foreach (var silo in _silos.Keys)
-                Change(silo);
+                NotifySilo(silo);
         return Task.FromResult(known?.Shares.Admitted ?? 0);
     }
 
@@ -72,60 +75,73 @@ internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
     )
     {
         var silo = report.Silo;
-        if (report.Seen > 0 && _begunAt + GatherFor - time.GetUtcNow() is { Ticks: > 0 } left)
+        if (
+            report.Seen > 0
+            && _activatedAt + WarmUpPeriod - time.GetUtcNow() is { Ticks: > 0 } left
+        )
         {
-            // Its last book is better than one for which not every job has told yet.
+            // Not all jobs have republished yet, so the silo's previous offer book is more complete.
             await polls.WaitAsync(_never.Task, left, cancellationToken);
             if (polls.IsOver)
                 throw new UnavailableException(
                     "The directory of open rounds is moving to another silo; try again."
                 );
         }
+
         if (!_silos.TryGetValue(silo, out var view))
         {
             _silos[silo] = view = new SiloView();
             _revision = Math.Max(_revision, report.Seen);
-            Change(silo);
+            NotifySilo(silo);
         }
+
         view.SeenAt = time.GetUtcNow();
         foreach (var (name, other) in _silos)
-            if (view.SeenAt - other.SeenAt > SiloGoneAfter)
+            if (view.SeenAt - other.SeenAt > SiloTimeout)
                 _silos.Remove(name);
-        Take(report);
-        // A silo has one call at a time: a newer one ends the older.
+
+        ApplyReport(report);
+
+        // Each silo has one pending poll: a new call completes the previous one.
         view.Changed.TrySetResult();
         view.Changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         if (view.Revision <= report.Seen)
-            // Without a change: the book as it is, then.
+            // If nothing changes before the timeout, return the current offer book.
             await polls.WaitAsync(view.Changed.Task, LongPoll.Longest, cancellationToken);
-        return Book(silo);
+        return CreateOfferBook(silo);
     }
 
-    private void Take(SelectorReport report)
+    private void ApplyReport(SelectorReport report)
     {
-        foreach (var told in report.Admitted)
+        foreach (var admitted in report.Admitted)
+        {
             if (
-                _offers.GetValueOrDefault(told.Job) is { } open
-                && open.Offer.Round.Round == told.Round
+                _offers.GetValueOrDefault(admitted.Job) is not { } open
+                || open.Offer.Round.Round != admitted.Round
             )
-                foreach (
-                    var silo in open.Shares.Report(
-                        report.Silo,
-                        told.Devices,
-                        told.Refused,
-                        _silos.Count
-                    )
-                )
-                    // Where devices were drawn, shares only count them.
-                    if (open.IsShared)
-                        Change(silo);
+                continue;
+
+            var changedSilos = open.Shares.Report(
+                report.Silo,
+                admitted.Devices,
+                admitted.Refused,
+                _silos.Count
+            );
+
+            // For a sampled cohort, quotas only count devices and do not affect the offer books.
+            if (!open.IsShared)
+                continue;
+            foreach (var silo in changedSilos)
+                NotifySilo(silo);
+        }
     }
 
-    private OfferBook Book(string silo)
+    private OfferBook CreateOfferBook(string silo)
     {
         foreach (var open in _offers.Values)
             if (open.IsShared)
                 open.Shares.Join(silo, Math.Max(1, _silos.Count));
+
         return new OfferBook
         {
             Revision = _revision,
@@ -140,7 +156,7 @@ internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
         };
     }
 
-    private void Change(string silo)
+    private void NotifySilo(string silo)
     {
         if (!_silos.TryGetValue(silo, out var view))
             return;
@@ -150,7 +166,7 @@ internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
 
     private sealed class SiloView
     {
-        /// <summary>Of the newest book that differs from the one before.</summary>
+        /// <summary>The revision at which this silo's offer book last changed.</summary>
         public long Revision { get; set; }
 
         public DateTimeOffset SeenAt { get; set; }

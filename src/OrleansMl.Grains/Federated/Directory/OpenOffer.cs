@@ -2,18 +2,21 @@ using OrleansMl.Core.Federated;
 
 namespace OrleansMl.Grains.Federated.Directory;
 
-/// <summary>A round in the directory.</summary>
+/// <summary>An open round in the directory.</summary>
 internal sealed class OpenOffer(RoundOffer offer)
 {
-    /// <summary>As it was published last.</summary>
+    /// <summary>The most recently published offer.</summary>
     public RoundOffer Offer { get; set; } = offer;
 
-    /// <summary>When that was.</summary>
+    /// <summary>When the offer was last published.</summary>
     public DateTimeOffset PublishedAt { get; set; }
 
     /// <summary>How many devices each silo may accept.</summary>
     public OfferShares Shares { get; } = new(offer.Round.Target);
 
-    /// <summary>Whether the first to come are taken, by shares; else the drawn ones alone, wherever they come.</summary>
+    /// <summary>
+    /// Whether devices are admitted in arrival order under per-silo quotas. If false, only sampled devices are
+    /// admitted, at any silo.
+    /// </summary>
     public bool IsShared => Offer.Members.IsEmpty;
 }

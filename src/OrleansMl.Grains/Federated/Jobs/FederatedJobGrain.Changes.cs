@@ -6,56 +6,67 @@ using OrleansMl.Services.Federated.Starting;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>What operators do to a job, and what is done after its rounds.</summary>
+/// <summary>Handles operator commands and the cleanup after rounds.</summary>
 internal sealed partial class FederatedJobGrain
 {
-    private bool IsTidy => _tidied == Untidy(_state.Current);
+    private bool IsCleanedUp => _cleanedUp == CleanupTarget(_state.Current);
 
     public async Task<FederatedJobSnapshot> PauseAsync(CancellationToken cancellationToken)
     {
-        var state = Existing();
+        var state = RequireState();
         if (RoundTransitions.IsEnded(state.Phase))
             throw new ConflictException(
                 $"Federated job '{Job}' cannot be paused because its phase is {state.Phase}."
             );
+
         if (state.Phase is FederatedJobPhase.Running && IsBetweenRounds(state))
-            await MoveAsync(state with { Phase = FederatedJobPhase.Paused }, cancellationToken);
+            await TransitionAsync(
+                state with
+                {
+                    Phase = FederatedJobPhase.Paused,
+                },
+                cancellationToken
+            );
         else if (
             state.Phase is FederatedJobPhase.Running or FederatedJobPhase.Preparing
             && !state.PauseRequested
         )
             await CommitAsync(state with { PauseRequested = true });
-        return Snapshot();
+
+        return CreateSnapshot();
     }
 
     public async Task<FederatedJobSnapshot> ResumeAsync(CancellationToken cancellationToken)
     {
-        var state = Existing();
+        var state = RequireState();
         if (state.PauseRequested)
             await CommitAsync(state with { PauseRequested = false });
         else if (state.Phase is FederatedJobPhase.Paused)
         {
             await CommitAsync(state with { Phase = FederatedJobPhase.Running, OpenAt = null });
-            Wake();
+            ScheduleAdvance();
         }
         else if (state.Phase is FederatedJobPhase.Succeeded)
             throw new ConflictException(
                 $"Federated job '{Job}' cannot be resumed because its phase is {state.Phase}. To continue training, submit a new job that starts from {state.Version}."
             );
         else if (RoundTransitions.IsEnded(state.Phase))
-            await ReviveAsync(cancellationToken);
-        return Snapshot();
+            await RestartAsync(cancellationToken);
+
+        return CreateSnapshot();
     }
 
-    /// <summary>Lets a job that failed or was cancelled go on from its last weights: it prepares again what its end gave away.</summary>
-    private async Task ReviveAsync(CancellationToken cancellationToken)
+    /// <summary>Resumes a failed or cancelled job from its last weights, reacquiring the resources released when it ended.</summary>
+    private async Task RestartAsync(CancellationToken cancellationToken)
     {
-        // Later it would take away what the next rounds need.
-        await TidyAsync();
+        // Finish the cleanup first, or it would later delete what the next rounds need.
+        await EnsureCleanedUpAsync();
+
         var state = _state.Current;
         await HoldDatasetAsync(RoundDecisions.Coming(state), cancellationToken);
         if (state.Spec!.Model is { Start: null, Config: { } config })
             await StartTraining.ResumeAsync(GrainFactory, Job, config, cancellationToken);
+
         await this.RegisterOrUpdateReminder(
             Reminder,
             ReminderPeriod,
@@ -74,22 +85,24 @@ internal sealed partial class FederatedJobGrain
                 EndedAt = null,
             }
         );
-        (_actedAt, _workFailures, _heldUp) = (null, 0, null);
-        Wake();
+
+        (_lastAttemptAt, _workFailures, _blockedReason) = (null, 0, null);
+        ScheduleAdvance();
     }
 
     public async Task<FederatedJobSnapshot> CancelAsync(CancellationToken cancellationToken)
     {
-        var state = Existing();
+        var state = RequireState();
         if (RoundTransitions.IsEnded(state.Phase))
-            return Snapshot();
+            return CreateSnapshot();
+
         if (!state.CancelRequested)
             await CommitAsync(state with { CancelRequested = true });
         await EndCancelledAsync(cancellationToken);
-        return Snapshot();
+        return CreateSnapshot();
     }
 
-    /// <summary>Does what was asked for by <see cref="CancelAsync"/>; may be repeated.</summary>
+    /// <summary>Completes the cancellation requested by <see cref="CancelAsync"/>. Idempotent.</summary>
     private async Task EndCancelledAsync(CancellationToken cancellationToken)
     {
         var state = _state.Current;
@@ -97,17 +110,15 @@ internal sealed partial class FederatedJobGrain
         if (state.Spec!.Model is { Start: null, Config: { } config })
             await StartTraining.CancelAsync(GrainFactory, Job, config, cancellationToken);
         _offers.Publish(null);
-        await TidyAsync();
-        await EndAsync(
-            IsBetweenRounds(state)
-                ? state
-                : RoundDecisions.Fail(
-                    state,
-                    Record(state, RoundPhase.Failed, "The job was cancelled.")
-                ),
-            FederatedJobPhase.Cancelled,
-            null
-        );
+        await EnsureCleanedUpAsync();
+
+        var cancelled = IsBetweenRounds(state)
+            ? state
+            : RoundDecisions.Fail(
+                state,
+                RecordRound(state, RoundPhase.Failed, "The job was cancelled.")
+            );
+        await EndAsync(cancelled, FederatedJobPhase.Cancelled, null);
     }
 
     public async Task<FederatedJobSnapshot> ChangeAsync(
@@ -116,66 +127,70 @@ internal sealed partial class FederatedJobGrain
         CancellationToken cancellationToken
     )
     {
-        var state = Existing();
+        var state = RequireState();
         if (RoundTransitions.IsEnded(state.Phase))
             throw new ConflictException(
                 $"Federated job '{Job}' cannot be changed because its phase is {state.Phase}. Submit a new job."
             );
         if (FederatedSpecs.AreSame(RoundDecisions.Coming(state), next))
-            return Snapshot();
-        // Rounds count as changes too; what must not have changed unseen is the definition.
+            return CreateSnapshot();
+
+        // Rounds also increase the revision, so only an unseen change of the definition is a conflict.
         if (expectedRevision < state.SpecRevision || expectedRevision > state.Revision)
             throw new ConflictException(
                 $"Federated job '{Job}' was last changed at revision {state.SpecRevision}, but this request is based on revision {expectedRevision}. Reload the job and try again."
             );
-        // What a run made, or still makes, of the configuration.
+
+        // Keep the initial version that was, or is being, trained from the same configuration.
         if (next.Model is { Start: null, Config: { } config } && config == state.Spec!.Model.Config)
             next = next with { Model = next.Model with { Start = state.Spec.Model.Start } };
         if (next.Privacy is { Noise: 0 } privacy)
             next = next with { Privacy = privacy with { Noise = state.Spec!.Privacy?.Noise ?? 0 } };
+
         FederatedSpecs.Check(Job, next, _options);
         FederatedSpecs.CheckChange(state, next);
+
         await HoldDatasetAsync(next, cancellationToken);
         await CommitAsync(state with { NextSpec = next, SpecRevision = state.Revision + 1 });
         LogChanged(_logger, Job, next.SubmittedBy);
-        return Snapshot();
+        return CreateSnapshot();
     }
 
     private static bool IsBetweenRounds(FederatedJobState state) =>
         state.Round is null || RoundTransitions.IsOver(state.RoundPhase);
 
-    private FederatedJobState Existing() =>
+    private FederatedJobState RequireState() =>
         _state.Current.Spec is null
             ? throw new NotFoundException($"Federated job '{Job}' was not found.")
             : _state.Current;
 
-    /// <summary>What there is to tidy up after; nothing at the beginning.</summary>
-    private static (int Round, bool Ended) Untidy(FederatedJobState state) =>
+    /// <summary>Identifies the cleanup that the state requires. A new job yields the default value and needs none.</summary>
+    private static (int Round, bool Ended) CleanupTarget(FederatedJobState state) =>
         (
             state.LastRound?.Round ?? 0,
             state.Spec is not null && RoundTransitions.IsEnded(state.Phase)
         );
 
-    /// <summary>Tidies up after the last round, beside the calls that the next one needs.</summary>
-    private void BeginTidying()
+    /// <summary>Starts cleaning up after the last round without blocking the next one.</summary>
+    private void BeginCleanup()
     {
-        if (_tidyingNow.IsCompleted && !IsTidy)
-            _tidyingNow = TryTidyAsync();
+        if (_cleanupTask.IsCompleted && !IsCleanedUp)
+            _cleanupTask = TryCleanUpAsync();
     }
 
-    /// <summary>Ends when the last round's record is kept: before it the next one must not take its place.</summary>
-    private async Task TidyAsync()
+    /// <summary>Waits until the last round is stored in the history, so that the next round can replace it in the state.</summary>
+    private async Task EnsureCleanedUpAsync()
     {
-        await _tidyingNow;
-        if (!IsTidy)
-            await TidyOnceAsync();
+        await _cleanupTask;
+        if (!IsCleanedUp)
+            await CleanUpAsync();
     }
 
-    private async Task TryTidyAsync()
+    private async Task TryCleanUpAsync()
     {
         try
         {
-            await TidyOnceAsync();
+            await CleanUpAsync();
         }
         catch (Exception error)
         {
@@ -183,20 +198,22 @@ internal sealed partial class FederatedJobGrain
         }
     }
 
-    private async Task TidyOnceAsync()
+    private async Task CleanUpAsync()
     {
         var state = _state.Current;
-        var done = Untidy(state);
-        await _tidying.TidyAsync(state, _options.KeepRounds);
+        var done = CleanupTarget(state);
+        await _cleanup.TidyAsync(state, _options.KeepRounds);
+
         if (done.Ended)
         {
             if (state.Spec!.Evaluation?.Dataset is { } dataset)
                 await GrainFactory
                     .GetGrain<IDatasetGrain>(dataset.Name)
                     .ReleaseAsync(Owner, CancellationToken.None);
-            // It comes once more, to forget what devices may still repeat.
-            await this.RegisterOrUpdateReminder(Reminder, ForgetAfter, ForgetAfter);
+            // The reminder fires once more, to delete the updates kept for device retries.
+            await this.RegisterOrUpdateReminder(Reminder, UpdateRetention, UpdateRetention);
         }
-        _tidied = done;
+
+        _cleanedUp = done;
     }
 }

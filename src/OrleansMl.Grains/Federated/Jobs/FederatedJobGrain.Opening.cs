@@ -9,12 +9,15 @@ using OrleansMl.Services.Federated.Starting;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>From one round to the next.</summary>
+/// <summary>Opens rounds and samples their cohorts.</summary>
 internal sealed partial class FederatedJobGrain
 {
-    private int _draw;
+    private int _redraws;
 
-    /// <summary>The spec with a version to begin with; null while a run makes it, or when none will come.</summary>
+    /// <summary>
+    /// Returns the spec with its initial model version, or null while that version is being trained or if its training
+    /// failed.
+    /// </summary>
     private async Task<FederatedSpec?> FindStartAsync(
         FederatedJobState state,
         CancellationToken cancellationToken
@@ -23,6 +26,7 @@ internal sealed partial class FederatedJobGrain
         var spec = state.Spec!;
         if (spec.Model.Start is not null)
             return spec;
+
         try
         {
             if (
@@ -44,6 +48,7 @@ internal sealed partial class FederatedJobGrain
             await EndAsync(state, FederatedJobPhase.Failed, error.Message);
             return null;
         }
+
         await CommitAsync(
             state with
             {
@@ -59,8 +64,11 @@ internal sealed partial class FederatedJobGrain
         return spec;
     }
 
-    /// <summary>Writes the state between two rounds; the next round opens with the same write, if it may.</summary>
-    private async Task GoOnAsync(FederatedJobState state, CancellationToken cancellationToken)
+    /// <summary>Persists the state between two rounds and, if possible, opens the next round in the same write.</summary>
+    private async Task StartNextRoundAsync(
+        FederatedJobState state,
+        CancellationToken cancellationToken
+    )
     {
         var next = state with { Spec = RoundDecisions.Coming(state), NextSpec = null };
         if (
@@ -68,6 +76,7 @@ internal sealed partial class FederatedJobGrain
             && (next.BudgetRounds is null || state.NextSpec is not null)
         )
             next = next with { BudgetRounds = await CountBudgetAsync(next, cancellationToken) };
+
         if (next.Succeeded >= next.BudgetRounds)
         {
             await EndAsync(
@@ -77,6 +86,7 @@ internal sealed partial class FederatedJobGrain
             );
             return;
         }
+
         if (next.PauseRequested)
             next = next with { Phase = FederatedJobPhase.Paused, PauseRequested = false };
         else if (next.OpenAt is not { } opening || Now >= opening)
@@ -87,17 +97,18 @@ internal sealed partial class FederatedJobGrain
             }
             catch (Exception error)
             {
-                // The round that ended must not wait for the next one's cohort.
+                // A failure to sample the next cohort must not prevent the finished round from being persisted.
                 LogOpenFailed(_logger, error, Job);
-                next = next with { OpenAt = Now + RepeatAfter };
+                next = next with { OpenAt = Now + RetryInterval };
             }
         }
+
         if (IsIn(next, RoundPhase.Open))
-            ForgetRound();
-        await MoveAsync(next, cancellationToken);
+            ResetRoundTracking();
+        await TransitionAsync(next, cancellationToken);
     }
 
-    /// <summary>Rounds that may succeed in all before the privacy budget is spent.</summary>
+    /// <summary>Counts the total number of successful rounds that the privacy budget allows.</summary>
     private static async Task<int> CountBudgetAsync(
         FederatedJobState state,
         CancellationToken cancellationToken
@@ -113,7 +124,7 @@ internal sealed partial class FederatedJobGrain
             cancellationToken
         );
 
-    /// <summary>The state with the next round open, or, when there are too few devices, with the time to look again.</summary>
+    /// <summary>Returns the state with the next round open, or with a retry time if too few devices are available.</summary>
     private async Task<FederatedJobState> OpenAsync(
         FederatedJobState state,
         CancellationToken cancellationToken
@@ -124,26 +135,29 @@ internal sealed partial class FederatedJobGrain
         var seed =
             spec.Seed == 0
                 ? (long)(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 11)
-                : RoundPlans.Seed(spec.Seed, round + ((long)_draw << 32));
+                : RoundPlans.Seed(spec.Seed, round + ((long)_redraws << 32));
         var cohort = await _draws.DrawAsync(
             spec,
             seed,
             [.. state.Earlier.SelectMany(packed => DeviceNumbers.Unpack(packed.Span))],
             cancellationToken
         );
+
         if (cohort.Members is { } drawn && drawn.Count < spec.Cohort.Quorum)
         {
-            // A draw that gave too few would give them again with the same seed; where a number is drawn, more devices help alone.
+            // Poisson sampling needs a new seed to produce a different cohort. A fixed-size sample only grows when
+            // more devices register.
             if (spec.Cohort.Selection is CohortSelection.Poisson)
-                _draw++;
+                _redraws++;
             return state with
             {
-                OpenAt = Now + RepeatAfter,
+                OpenAt = Now + RetryInterval,
                 Error =
                     $"Waiting for devices: {drawn.Count} of {cohort.Population} eligible devices were sampled, but a round needs {spec.Cohort.Quorum}.",
             };
         }
-        _draw = 0;
+
+        _redraws = 0;
         var members = cohort.Members is null ? default : DeviceNumbers.Pack(cohort.Members);
         var plan = RoundPlans.Make(state, round, seed, cohort, CountLeaves(spec, cohort), Now);
         LogOpened(_logger, Job, round, plan.Target, plan.Leaves);
@@ -167,13 +181,13 @@ internal sealed partial class FederatedJobGrain
         };
     }
 
-    /// <summary>The devices whose updates count in a round that is sealed, packed.</summary>
+    /// <summary>Returns the packed numbers of the devices whose updates were accepted in a sealed round.</summary>
     private async Task<ReadOnlyMemory<byte>> FindDevicesAsync(
         RoundPlan plan,
         CancellationToken cancellationToken
     )
     {
-        // One may be there twice where rounds are buffered.
+        // A device can appear twice in a buffered round.
         SortedSet<long> devices = [];
         for (var leaf = 0; leaf < plan.Leaves; leaf++)
             await foreach (
@@ -191,9 +205,10 @@ internal sealed partial class FederatedJobGrain
 
     private int CountLeaves(FederatedSpec spec, Cohort cohort)
     {
-        // Under masks nobody shall learn the sum of a part of the cohort.
+        // Secure aggregation must not reveal the sum of a subset of the cohort.
         if (spec.Secure is not null)
             return 1;
+
         var silos = _membership.CurrentSnapshot.Members.Values.Count(member =>
             member.Status == SiloStatus.Active
         );

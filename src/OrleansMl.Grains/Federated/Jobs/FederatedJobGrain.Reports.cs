@@ -7,7 +7,7 @@ using OrleansMl.Services.Federated.Updates;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>The open round: what leaves and long work report, and when it ends.</summary>
+/// <summary>Handles reports from leaves and background work, and decides when the open round closes.</summary>
 internal sealed partial class FederatedJobGrain
 {
     private static readonly RoundPhase[] Closing =
@@ -16,52 +16,53 @@ internal sealed partial class FederatedJobGrain
         RoundPhase.Combining,
         RoundPhase.Registering,
     ];
-    private const string Waits = "The job is waiting and will continue automatically:";
-    private readonly Dictionary<int, int> _counts = [];
+    private const string WaitingPrefix = "The job is waiting and will continue automatically:";
+    private readonly Dictionary<int, int> _acceptedByLeaf = [];
     private readonly Dictionary<int, LeafResult> _sealed = [];
-    private readonly ToldDevices _told = new();
-    private readonly HashSet<int> _through = [];
+    private readonly ToldDevices _deviceReports = new();
+    private readonly HashSet<int> _finishedSecureLeaves = [];
     private bool _opened;
-    private bool _recount;
-    private bool _takenOver;
-    private DateTimeOffset? _waitsSince;
-    private string? _absence;
-    private bool _away;
-    private string? _heldUp;
+    private bool _needsRecount;
+    private bool _failedOver;
+    private DateTimeOffset? _waitingSince;
+    private string? _missingDevicesMessage;
+    private bool _databaseUnavailable;
+    private string? _blockedReason;
     private DateTimeOffset _reachableAt;
-    private TimeSpan _extension;
-    private MembershipVersion _countedIn;
+    private TimeSpan _deadlineExtension;
+    private MembershipVersion _recountMembership;
 
-    private int Accepted => _counts.Values.Sum();
+    private int Accepted => _acceptedByLeaf.Values.Sum();
 
     public async Task<RoundBrief?> GetRoundAsync(int round, CancellationToken cancellationToken)
     {
         var state = _state.Current;
         if (round == 0 && IsIn(state, Closing) && IsBuffered(state))
         {
-            // Updates of buffered rounds never come too late: the next buffer, about to open, takes them.
-            return await _polls.WaitAsync(_changed.Task, RepeatAfter, cancellationToken)
+            // A buffered update is never late: wait for the next buffer to open.
+            return await _polls.WaitAsync(_changed.Task, RetryInterval, cancellationToken)
                 ? await GetRoundAsync(round, cancellationToken)
                 : null;
         }
-        return
-            state.Round is { } plan
-            && state.Phase is FederatedJobPhase.Running
-            && (
-                round == 0
-                    ? state.RoundPhase is RoundPhase.Open
-                    : round == plan.Round && !RoundTransitions.IsOver(state.RoundPhase)
-            )
-            ? new RoundBrief
-            {
-                Plan = plan,
-                Spec = state.Spec!,
-                Oldest = RoundPlans.Oldest(state.Spec!, plan.Round),
-                PreviousBase = state.Bases.Count > 1 ? state.Bases[^2] : null,
-                MedianNorm =
-                    state.Newest?.DeviceMetrics.GetValueOrDefault(LeafFacts.MedianNorm) ?? 0,
-            }
-            : null;
+
+        if (state.Round is not { } plan || state.Phase is not FederatedJobPhase.Running)
+            return null;
+
+        var isAvailable =
+            round == 0
+                ? state.RoundPhase is RoundPhase.Open
+                : round == plan.Round && !RoundTransitions.IsOver(state.RoundPhase);
+        if (!isAvailable)
+            return null;
+
+        return new RoundBrief
+        {
+            Plan = plan,
+            Spec = state.Spec!,
+            Oldest = RoundPlans.Oldest(state.Spec!, plan.Round),
+            PreviousBase = state.Bases.Count > 1 ? state.Bases[^2] : null,
+            MedianNorm = state.Newest?.DeviceMetrics.GetValueOrDefault(LeafFacts.MedianNorm) ?? 0,
+        };
     }
 
     public Task CountAsync(int round, int leaf, int accepted)
@@ -69,10 +70,11 @@ internal sealed partial class FederatedJobGrain
         var state = _state.Current;
         if (state.Round?.Round != round || !IsIn(state, RoundPhase.Open, RoundPhase.Sealing))
             return Task.CompletedTask;
-        _counts[leaf] = Math.Max(accepted, _counts.GetValueOrDefault(leaf));
-        // This call interleaves with others: what follows from it is a call of its own.
+
+        _acceptedByLeaf[leaf] = Math.Max(accepted, _acceptedByLeaf.GetValueOrDefault(leaf));
+        // This call interleaves with others, so the round is sealed in a separate turn.
         if (state.RoundPhase is RoundPhase.Open && IsFull(state.Round))
-            Wake();
+            ScheduleAdvance();
         return Task.CompletedTask;
     }
 
@@ -81,15 +83,16 @@ internal sealed partial class FederatedJobGrain
         var state = _state.Current;
         if (state.Round?.Round != round || !IsIn(state, RoundPhase.Open))
             return Task.CompletedTask;
-        if (_through.Add(leaf) && IsFull(state.Round))
-            Wake();
+
+        if (_finishedSecureLeaves.Add(leaf) && IsFull(state.Round))
+            ScheduleAdvance();
         return Task.CompletedTask;
     }
 
     public Task CountDevicesAsync(int round, string from, DeviceCounts counts)
     {
         if (_state.Current.Round?.Round == round)
-            _told.Take(from, counts);
+            _deviceReports.Take(from, counts);
         return Task.CompletedTask;
     }
 
@@ -98,11 +101,13 @@ internal sealed partial class FederatedJobGrain
         var state = _state.Current;
         if (state.Spec is null || state.Phase is not FederatedJobPhase.Preparing)
             return;
-        // A job that was resumed goes on with the weights that it has.
+
+        // A resumed job keeps its current weights.
         var bases = state.Bases.Count > 0 ? state.Bases : [model.Base];
         await _references.AddAsync(Owner, [.. bases, model.Layout], cancellationToken);
         LogPrepared(_logger, Job, model.Start, model.Elements);
-        await GoOnAsync(
+
+        await StartNextRoundAsync(
             state with
             {
                 Phase = FederatedJobPhase.Running,
@@ -118,12 +123,14 @@ internal sealed partial class FederatedJobGrain
         var state = _state.Current;
         if (state.Round?.Round != round || !IsIn(state, RoundPhase.Sealing))
             return;
+
         _sealed[leaf.Leaf] = leaf;
         if (_sealed.Count < state.Round.Leaves)
             return;
+
         var closed = state with { Leaves = [.. _sealed.Values.OrderBy(result => result.Leaf)] };
         var updates = closed.Leaves.Sum(result => result.Updates);
-        _absence = null;
+        _missingDevicesMessage = null;
         if (updates < state.Round.Quorum)
         {
             var error =
@@ -131,12 +138,18 @@ internal sealed partial class FederatedJobGrain
                 ?? $"only {updates} of the {state.Round.Quorum} required updates were received within {(state.SealedAt - state.Round.OpenedAt)?.TotalSeconds:0.#} s.";
             var counts = RoundDecisions.CountsAbsence(RoundDecisions.Coming(state).Stop);
             if (!counts)
-                _absence =
-                    $"{Waits} too few devices took part in round {state.Round.Round}: {error}";
+                _missingDevicesMessage =
+                    $"{WaitingPrefix} too few devices took part in round {state.Round.Round}: {error}";
             await FailRoundAsync(closed, error, counts, cancellationToken);
         }
         else
-            await MoveAsync(closed with { RoundPhase = RoundPhase.Combining }, cancellationToken);
+            await TransitionAsync(
+                closed with
+                {
+                    RoundPhase = RoundPhase.Combining,
+                },
+                cancellationToken
+            );
     }
 
     public async Task CombinedAsync(
@@ -148,17 +161,20 @@ internal sealed partial class FederatedJobGrain
         var state = _state.Current;
         if (state.Round?.Round != round)
             return;
+
         if (RoundDecisions.HasWeightsLeft(state))
         {
-            // Not what became of a round that was dropped meanwhile.
+            // Ignore the result of a round that was abandoned in the meantime.
             if (result.Onnx is not null && result.Base == state.Newest?.Base)
-                await RegisterLastAsync(state, result, cancellationToken);
+                await RegisterFinalWeightsAsync(state, result, cancellationToken);
             return;
         }
+
         if (!IsIn(state, RoundPhase.Combining))
             return;
+
         await _references.AddAsync(Owner, RoundDecisions.Made(result), cancellationToken);
-        // Without a model file nobody knew that this could be the last: then the next round is.
+        // Without an ONNX file no version can be registered, so the job cannot end before the next round.
         var end = result.Onnx is null ? null : RoundDecisions.FindEnd(state, result.Evaluations);
         var due =
             end is not null
@@ -166,8 +182,9 @@ internal sealed partial class FederatedJobGrain
                 result.Onnx is not null
                 && RoundDecisions.IsDue(RoundDecisions.Coming(state), state.Succeeded + 1)
             );
+
         if (due)
-            await MoveAsync(
+            await TransitionAsync(
                 state with
                 {
                     RoundPhase = RoundPhase.Registering,
@@ -188,7 +205,7 @@ internal sealed partial class FederatedJobGrain
                 ? state.Phase is FederatedJobPhase.Preparing
                 : state.Round?.Round == round && IsIn(state, Closing)
         )
-            _heldUp = $"{Waits} {reason}";
+            _blockedReason = $"{WaitingPrefix} {reason}";
         return Task.CompletedTask;
     }
 
@@ -209,94 +226,116 @@ internal sealed partial class FederatedJobGrain
             && (state.Round?.Round != round || !IsIn(state, RoundPhase.Combining))
         )
             return;
+
         LogWorkFailed(_logger, Job, round, error, mayRetry);
         if (mayRetry && ++_workFailures < _options.WorkTries)
         {
             await HeldUpAsync(round, error);
             return;
         }
+
         if (preparing)
             await EndAsync(state, FederatedJobPhase.Failed, error);
         else if (isLast)
-            await GiveLastUpAsync(state, error);
+            await AbandonFinalWeightsAsync(state, error);
         else
             await FailRoundAsync(state, error, counts: true, cancellationToken);
     }
 
-    /// <summary>Opens the round to updates and devices, and ends it when it is full or its time is over.</summary>
-    private async Task WatchAsync(FederatedJobState state, CancellationToken cancellationToken)
+    /// <summary>Opens the round to devices and updates, and seals it when it is full or its deadline has passed.</summary>
+    private async Task AdvanceOpenRoundAsync(
+        FederatedJobState state,
+        CancellationToken cancellationToken
+    )
     {
         var plan = state.Round!;
         if (!_opened)
         {
-            await ReachAsync(
+            await CallDatabaseAsync(
                 state,
                 () => _ledger.OpenAsync(Job, plan.Round, plan.Leaves, cancellationToken)
             );
             _opened = true;
-            _offers.Publish(Offer(state));
+            _offers.Publish(CreateOffer(state));
         }
-        if (_recount)
+
+        if (_needsRecount)
         {
-            await ReachAsync(state, () => RecountAsync(plan, cancellationToken));
-            _recount = false;
+            await CallDatabaseAsync(state, () => RecountAsync(plan, cancellationToken));
+            _needsRecount = false;
         }
+
         if (IsFull(plan))
         {
             await SealAsync(state, cancellationToken);
             return;
         }
-        if (Now < Deadline(state) && Now - _reachableAt < RepeatAfter)
+
+        if (Now < Deadline(state) && Now - _reachableAt < RetryInterval)
             return;
-        await ReachAsync(state, () => _ledger.FindSealedAsync(Job, plan.Round, cancellationToken));
+
+        await CallDatabaseAsync(
+            state,
+            () => _ledger.FindSealedAsync(Job, plan.Round, cancellationToken)
+        );
         if (plan.Plan.Secure is not null)
             for (var leaf = 0; leaf < plan.Leaves; leaf++)
                 _ = Leaf(plan, leaf).ContinueAsync();
-        // A leaf that died with its silo may have taken more than it told of; nobody else would.
-        if (_countedIn != _membership.CurrentSnapshot.Version)
-            await ReachAsync(state, () => RecountAsync(plan, cancellationToken));
-        // A masked round that has all its devices still has steps to go.
+
+        // A leaf on a failed silo may have accepted updates that it never reported.
+        if (_recountMembership != _membership.CurrentSnapshot.Version)
+            await CallDatabaseAsync(state, () => RecountAsync(plan, cancellationToken));
+
+        // Keep the round open until its deadline; secure aggregation has further steps even after all updates arrived.
         if (Now < Deadline(state))
             return;
+
         var verdict = RoundClosing.Judge(Accepted, plan.Size, plan.Quorum, isLate: true);
-        if (verdict is RoundVerdict.Short && (IsBuffered(state) || _takenOver || MayWait(state)))
+        if (verdict is RoundVerdict.Short && (IsBuffered(state) || _failedOver || MayWait(state)))
         {
-            // A buffer has no end but its size, and the deadline when enough came. Any round gets its time once more when its grain
-            // died meanwhile: for how long devices reached nobody, and by how much the end had been moved, died with it.
-            _takenOver = false;
-            _waitsSince = Now;
-            _extension += Now - Deadline(state) + (plan.Deadline - plan.OpenedAt);
-            _offers.Publish(Offer(state));
+            // A buffered round stays open until it reaches its quorum. Any round is also extended once after a
+            // failover, because the length of the outage and earlier extensions were lost with the previous
+            // activation.
+            _failedOver = false;
+            _waitingSince = Now;
+            _deadlineExtension += Now - Deadline(state) + (plan.Deadline - plan.OpenedAt);
+            _offers.Publish(CreateOffer(state));
         }
         else
             await SealAsync(state, cancellationToken);
     }
 
     /// <summary>
-    /// Whether devices that come later may still make the round whole: its weights don't age meanwhile. Those that were drawn may be gone for
-    /// good, masks need all at once, and a change or pause holds from the next round on.
+    /// Checks whether the round can wait for late devices, which is safe because its weights do not change meanwhile.
+    /// It cannot if the cohort was sampled (members may never return), if secure aggregation needs all devices at once,
+    /// or if a change or pause is pending for the next round.
     /// </summary>
     private bool MayWait(FederatedJobState state) =>
         state is { Members.IsEmpty: true, NextSpec: null, PauseRequested: false, Spec.Secure: null }
         && !RoundDecisions.CountsAbsence(state.Spec.Stop)
         && _offers.Selected < state.Round!.Target;
 
-    /// <summary>Which devices a running job waits for; null: none.</summary>
-    private string? FindAbsence(FederatedJobState state) =>
-        !IsIn(state, RoundPhase.Open) ? null
-        : _waitsSince is not null && Accepted < state.Round!.Quorum
-            ? $"{Waits} round {state.Round.Round} has {Accepted} of the {state.Round.Quorum} required updates and needs more devices."
-        : _absence;
+    /// <summary>Explains that the job is waiting for devices, or returns null if it is not.</summary>
+    private string? DescribeMissingDevices(FederatedJobState state)
+    {
+        if (!IsIn(state, RoundPhase.Open))
+            return null;
+        if (_waitingSince is not null && Accepted < state.Round!.Quorum)
+            return $"{WaitingPrefix} round {state.Round.Round} has {Accepted} of the {state.Round.Quorum} required updates and needs more devices.";
+        return _missingDevicesMessage;
+    }
 
-    /// <summary>Whether nothing more is to come. Masked updates are of no use before their devices helped to unmask them.</summary>
+    /// <summary>Checks whether the round has all its updates. Masked updates only count after the unmasking step.</summary>
     private bool IsFull(RoundPlan plan) =>
-        plan.Plan.Secure is null ? Accepted >= plan.Size : _through.Count == plan.Leaves;
+        plan.Plan.Secure is null
+            ? Accepted >= plan.Size
+            : _finishedSecureLeaves.Count == plan.Leaves;
 
     private IRoundLeafGrain Leaf(RoundPlan plan, int leaf) =>
         GrainFactory.GetGrain<IRoundLeafGrain>(RoundLeaves.Key(Job, plan.Round, leaf));
 
-    /// <summary>Calls the ledger. While it was away no update could count: the round's end moves by as long.</summary>
-    private async Task ReachAsync(FederatedJobState state, Func<Task> call)
+    /// <summary>Calls the database and extends the round's deadline by any outage, during which no update could be accepted.</summary>
+    private async Task CallDatabaseAsync(FederatedJobState state, Func<Task> call)
     {
         var began = Now;
         try
@@ -305,25 +344,31 @@ internal sealed partial class FederatedJobGrain
         }
         catch
         {
-            _away = true;
+            _databaseUnavailable = true;
             throw;
         }
-        var lost =
-            _away ? Now - _reachableAt
-            // The database's own patience may outlast its absence: then the call went well, but took as long.
-            : Now - began >= RepeatAfter ? Now - began
-            : TimeSpan.Zero;
+
+        var lost = TimeSpan.Zero;
+        if (_databaseUnavailable)
+            lost = Now - _reachableAt;
+        else if (Now - began >= RetryInterval)
+        {
+            // The call succeeded, but the database client's own retries may have hidden an outage.
+            lost = Now - began;
+        }
+
         if (lost > TimeSpan.Zero)
         {
-            _extension += lost;
-            _away = false;
+            _deadlineExtension += lost;
+            _databaseUnavailable = false;
             if (_opened)
-                _offers.Publish(Offer(state));
+                _offers.Publish(CreateOffer(state));
         }
+
         _reachableAt = Now;
     }
 
-    /// <summary>Counts what leaves told an earlier activation, or died before they told it.</summary>
+    /// <summary>Recounts updates from the ledger, since reports to an earlier activation or from failed leaves are lost.</summary>
     private async Task RecountAsync(RoundPlan plan, CancellationToken cancellationToken)
     {
         var silos = _membership.CurrentSnapshot.Version;
@@ -340,16 +385,17 @@ internal sealed partial class FederatedJobGrain
                 )
             )
                 count++;
-            _counts[leaf] = Math.Max(count, _counts.GetValueOrDefault(leaf));
+            _acceptedByLeaf[leaf] = Math.Max(count, _acceptedByLeaf.GetValueOrDefault(leaf));
         }
-        _countedIn = silos;
+
+        _recountMembership = silos;
     }
 
     private async Task SealAsync(FederatedJobState state, CancellationToken cancellationToken)
     {
         if (!IsBuffered(state))
             _offers.Publish(null);
-        await MoveAsync(
+        await TransitionAsync(
             state with
             {
                 RoundPhase = RoundPhase.Sealing,
@@ -378,15 +424,16 @@ internal sealed partial class FederatedJobGrain
         }
     }
 
-    private DateTimeOffset Deadline(FederatedJobState state) => state.Round!.Deadline + _extension;
+    private DateTimeOffset Deadline(FederatedJobState state) =>
+        state.Round!.Deadline + _deadlineExtension;
 
-    private RoundOffer Offer(FederatedJobState state) =>
+    private RoundOffer CreateOffer(FederatedJobState state) =>
         new()
         {
-            // Devices are paced by how long a round takes, and not by how long it waited for them.
+            // Exclude the time spent waiting for devices from the duration that paces them.
             Round = state.Round! with
             {
-                OpenedAt = _waitsSince ?? state.Round.OpenedAt,
+                OpenedAt = _waitingSince ?? state.Round.OpenedAt,
                 Deadline = Deadline(state),
             },
             LabelSets = state.LabelSets,
@@ -397,14 +444,18 @@ internal sealed partial class FederatedJobGrain
             Resting = RoundPlans.Resting(state),
         };
 
-    private void ForgetRound()
+    private void ResetRoundTracking()
     {
-        _counts.Clear();
+        _acceptedByLeaf.Clear();
         _sealed.Clear();
-        _told.Clear();
-        _through.Clear();
-        (_opened, _recount, _away, _takenOver, _waitsSince) = (false, false, false, false, null);
+        _deviceReports.Clear();
+        _finishedSecureLeaves.Clear();
+        _opened = false;
+        _needsRecount = false;
+        _databaseUnavailable = false;
+        _failedOver = false;
+        _waitingSince = null;
         _reachableAt = Now;
-        _extension = TimeSpan.Zero;
+        _deadlineExtension = TimeSpan.Zero;
     }
 }

@@ -11,108 +11,126 @@ namespace OrleansMl.Grains.Federated.Jobs;
 
 internal sealed partial class FederatedJobGrain
 {
-    // An act that wasn't answered within this is repeated; so is the look for devices when there were too few.
-    private static readonly TimeSpan RepeatAfter = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan RowPeriod = TimeSpan.FromSeconds(1);
-    private DateTimeOffset _rowAt;
-    private DateTimeOffset? _actedAt;
+    // Delay before an unacknowledged step is retried, or an undersized cohort is sampled again.
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CatalogInterval = TimeSpan.FromSeconds(1);
+    private DateTimeOffset _catalogPublishedAt;
+    private DateTimeOffset? _lastAttemptAt;
     private int _workFailures;
-    private (int Round, bool Ended) _tidied;
-    private Task _tidyingNow = Task.CompletedTask;
+    private (int Round, bool Ended) _cleanedUp;
+    private Task _cleanupTask = Task.CompletedTask;
 
-    /// <summary>Does what the state asks for. What fails is done again by the next tick, or by the next activation.</summary>
+    /// <summary>Runs the step that the state requires. Failures are retried by the next tick or activation.</summary>
     private async Task AdvanceAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await ActAsync(cancellationToken);
-            if (_rowBehind && Now - _rowAt >= RowPeriod)
+            await RunPendingStepAsync(cancellationToken);
+            if (_catalogStale && Now - _catalogPublishedAt >= CatalogInterval)
             {
-                _rowBehind = false;
-                _rowAt = Now;
-                // It waits for the database too: that time is given back as well.
-                await (
-                    IsIn(_state.Current, RoundPhase.Open)
-                        ? ReachAsync(_state.Current, () => _catalog.PublishAsync(Row))
-                        : _catalog.PublishAsync(Row)
-                );
+                _catalogStale = false;
+                _catalogPublishedAt = Now;
+                // Publishing also waits for the database, so an outage here extends the open round too.
+                if (IsIn(_state.Current, RoundPhase.Open))
+                    await CallDatabaseAsync(
+                        _state.Current,
+                        () => _catalog.PublishAsync(BuildCatalogRow)
+                    );
+                else
+                    await _catalog.PublishAsync(BuildCatalogRow);
             }
         }
         catch (Exception error)
         {
             LogAdvanceFailed(_logger, error, Job, _state.Current.Phase, _state.Current.RoundPhase);
         }
+
         if (_state.Current.Phase is not FederatedJobPhase.Running && _offers.IsOpen)
             _offers.Publish(null);
         _offers.Repeat();
-        BeginTidying();
-        if (
-            _state.Current
-                is { Phase: FederatedJobPhase.Preparing or FederatedJobPhase.Running }
-                    or { CancelRequested: true, EndedAt: null }
-            || RoundDecisions.HasWeightsLeft(_state.Current)
-        )
-            return;
-        if (_offers.IsWithdrawn && IsTidy)
+        BeginCleanup();
+
+        if (!HasPendingSteps(_state.Current) && _offers.IsWithdrawn && IsCleanedUp)
         {
             _timer?.Dispose();
             _timer = null;
         }
     }
 
-    private async Task ActAsync(CancellationToken cancellationToken)
+    private static bool HasPendingSteps(FederatedJobState state) =>
+        state
+            is { Phase: FederatedJobPhase.Preparing or FederatedJobPhase.Running }
+                or { CancelRequested: true, EndedAt: null }
+        || RoundDecisions.HasWeightsLeft(state);
+
+    private async Task RunPendingStepAsync(CancellationToken cancellationToken)
     {
         var state = _state.Current;
         if (state.CancelRequested && !RoundTransitions.IsEnded(state.Phase))
             await EndCancelledAsync(cancellationToken);
         else if (state.Phase is FederatedJobPhase.Preparing && state.Spec is not null)
         {
-            if (IsDue() && await FindStartAsync(state, cancellationToken) is { } spec)
+            if (TryBeginAttempt() && await FindStartAsync(state, cancellationToken) is { } spec)
                 _work.Prepare(new PreparationSpec { Job = Job, Spec = spec });
         }
         else if (RoundDecisions.HasWeightsLeft(state))
         {
-            if (IsDue())
-                _work.Combine(Combining(state) with { Made = state.Newest });
+            if (TryBeginAttempt())
+                _work.Combine(CreateCombineRequest(state) with { Made = state.Newest });
         }
-        else if (state.Phase is not FederatedJobPhase.Running)
-            return;
-        else if (state.Round is null || RoundTransitions.IsOver(state.RoundPhase))
+        else if (state.Phase is FederatedJobPhase.Running)
+            await AdvanceRoundAsync(state, cancellationToken);
+    }
+
+    private async Task AdvanceRoundAsync(
+        FederatedJobState state,
+        CancellationToken cancellationToken
+    )
+    {
+        if (state.Round is null || RoundTransitions.IsOver(state.RoundPhase))
         {
             if (state.OpenAt is not { } opening || Now >= opening)
-                await GoOnAsync(state, cancellationToken);
-        }
-        else if (state.RoundPhase is RoundPhase.Open)
-            await WatchAsync(state, cancellationToken);
-        else if (!IsDue())
+                await StartNextRoundAsync(state, cancellationToken);
             return;
-        else if (state.RoundPhase is RoundPhase.Sealing)
+        }
+
+        if (state.RoundPhase is RoundPhase.Open)
+        {
+            await AdvanceOpenRoundAsync(state, cancellationToken);
+            return;
+        }
+
+        if (!TryBeginAttempt())
+            return;
+
+        if (state.RoundPhase is RoundPhase.Sealing)
             SealLeaves(state.Round);
         else if (state.RoundPhase is RoundPhase.Combining)
-            _work.Combine(Combining(state));
+            _work.Combine(CreateCombineRequest(state));
         else
             await RegisterAsync(state, cancellationToken);
     }
 
-    /// <summary>Writes a new phase and does at once what it asks for.</summary>
-    private async Task MoveAsync(FederatedJobState next, CancellationToken cancellationToken)
+    /// <summary>Persists a new phase and immediately runs its first step.</summary>
+    private async Task TransitionAsync(FederatedJobState next, CancellationToken cancellationToken)
     {
         await CommitAsync(next);
-        _actedAt = null;
+        _lastAttemptAt = null;
         _workFailures = 0;
-        _heldUp = null;
+        _blockedReason = null;
         await AdvanceAsync(cancellationToken);
     }
 
-    private bool IsDue()
+    /// <summary>Records an attempt at the current step, unless the previous attempt is too recent.</summary>
+    private bool TryBeginAttempt()
     {
-        if (_actedAt is { } acted && Now - acted < RepeatAfter)
+        if (_lastAttemptAt is { } acted && Now - acted < RetryInterval)
             return false;
-        _actedAt = Now;
+        _lastAttemptAt = Now;
         return true;
     }
 
-    private static CombineRound Combining(FederatedJobState state) =>
+    private static CombineRound CreateCombineRequest(FederatedJobState state) =>
         new()
         {
             Round = state.Round!,
@@ -137,26 +155,31 @@ internal sealed partial class FederatedJobGrain
         catch (Exception error)
             when (error is Contracts.InvalidInputException or Contracts.ConflictException)
         {
-            var refused = $"the round's model was rejected: {error.Message}";
-            await TidyAsync();
+            var failure = $"the round's model was rejected: {error.Message}";
+            await EnsureCleanedUpAsync();
             await EndAsync(
-                RoundDecisions.Fail(state, Record(state, RoundPhase.Failed, refused)),
+                RoundDecisions.Fail(state, RecordRound(state, RoundPhase.Failed, failure)),
                 FederatedJobPhase.Failed,
-                refused
+                failure
             );
             return;
         }
+
         await SucceedAsync(state, result, versions, state.Last, cancellationToken);
     }
 
-    /// <summary>Registers the last weights of a job that failed or was cancelled. No alias moves: nobody said that they are good enough.</summary>
-    private async Task RegisterLastAsync(
+    /// <summary>
+    /// Registers the last weights of a failed or cancelled job. Promotion is skipped, because the job did not meet its
+    /// stopping condition.
+    /// </summary>
+    private async Task RegisterFinalWeightsAsync(
         FederatedJobState state,
         CombinedRound result,
         CancellationToken cancellationToken
     )
     {
         await _references.AddAsync(Owner, RoundDecisions.Made(result), cancellationToken);
+
         IReadOnlyList<ModelVersionId> versions;
         try
         {
@@ -173,9 +196,10 @@ internal sealed partial class FederatedJobGrain
         catch (Exception error)
             when (error is Contracts.InvalidInputException or Contracts.ConflictException)
         {
-            await GiveLastUpAsync(state, error.Message);
+            await AbandonFinalWeightsAsync(state, error.Message);
             return;
         }
+
         await _references.RemoveAsync(
             Owner,
             [
@@ -189,7 +213,7 @@ internal sealed partial class FederatedJobGrain
         await CommitAsync(state with { Unversioned = false, Version = versions[0] });
     }
 
-    private Task GiveLastUpAsync(FederatedJobState state, string error) =>
+    private Task AbandonFinalWeightsAsync(FederatedJobState state, string error) =>
         CommitAsync(
             state with
             {
@@ -207,7 +231,8 @@ internal sealed partial class FederatedJobGrain
         CancellationToken cancellationToken
     )
     {
-        await TidyAsync();
+        await EnsureCleanedUpAsync();
+
         if (state.Spec!.Privacy is not null && result.Privacy is null)
             result = result with
             {
@@ -216,13 +241,15 @@ internal sealed partial class FederatedJobGrain
                     cancellationToken
                 ),
             };
-        var record = Record(state, RoundPhase.Done, null) with
+
+        var record = RecordRound(state, RoundPhase.Done, null) with
         {
             Result = result,
             Version = versions.Count > 0 ? versions[0] : null,
             Versions = versions.Count > 1 ? versions : [],
         };
         var next = RoundDecisions.Succeed(state, record, _options.KeepBases);
+
         if (
             RoundDecisions.Coming(state).Cohort is
             { Selection: CohortSelection.Arrival, SitOutRounds: > 0 and var rounds }
@@ -236,8 +263,9 @@ internal sealed partial class FederatedJobGrain
                         .Take(rounds),
                 ],
             };
+
         if (end is null)
-            await GoOnAsync(next, cancellationToken);
+            await StartNextRoundAsync(next, cancellationToken);
         else
             await EndAsync(next, FederatedJobPhase.Succeeded, end.Length == 0 ? null : end);
     }
@@ -249,9 +277,10 @@ internal sealed partial class FederatedJobGrain
         CancellationToken cancellationToken
     )
     {
-        await TidyAsync();
+        await EnsureCleanedUpAsync();
         LogRoundFailed(_logger, Job, state.Round!.Round, error);
-        var next = RoundDecisions.Fail(state, Record(state, RoundPhase.Failed, error), counts);
+
+        var next = RoundDecisions.Fail(state, RecordRound(state, RoundPhase.Failed, error), counts);
         if (counts && next.FailedRounds >= RoundDecisions.Coming(state).Stop.FailedRounds)
             await EndAsync(
                 next,
@@ -259,27 +288,29 @@ internal sealed partial class FederatedJobGrain
                 $"{next.FailedRounds} consecutive rounds failed. Last error: {error}"
             );
         else
-            await GoOnAsync(next, cancellationToken);
+            await StartNextRoundAsync(next, cancellationToken);
     }
 
-    private RoundRecord Record(FederatedJobState state, RoundPhase phase, string? error)
+    private RoundRecord RecordRound(FederatedJobState state, RoundPhase phase, string? error)
     {
         var plan = state.Round!;
         var accepted = state.Leaves.Count > 0 ? state.Leaves.Sum(leaf => leaf.Updates) : Accepted;
+
         FederatedTelemetry.Rounds.Add(1, GrainTelemetry.Tag("outcome", phase));
         FederatedTelemetry.Updates.Add(accepted);
         FederatedTelemetry.RoundSeconds.Record((Now - plan.OpenedAt).TotalSeconds);
-        var steps = _told.Steps(_offers.Selected, accepted, state.Leaves);
+
+        var steps = _deviceReports.Steps(_offers.Selected, accepted, state.Leaves);
         return new RoundRecord
         {
             Round = plan.Round,
             Phase = phase,
             Selected = steps[RoundSteps.Task],
             Accepted = accepted,
-            Refused = _told.Refused,
+            Refused = _deviceReports.Refused,
             Steps = steps,
-            BytesDown = _told.BytesDown,
-            BytesUp = _told.BytesUp,
+            BytesDown = _deviceReports.BytesDown,
+            BytesUp = _deviceReports.BytesUp,
             OpenedAt = plan.OpenedAt,
             SealedAt = state.SealedAt ?? Now,
             EndedAt = Now,
@@ -287,12 +318,15 @@ internal sealed partial class FederatedJobGrain
         };
     }
 
-    /// <summary>Ends the job. The newest weights stay, for whoever wants to go on from them; what the strategy remembers, where it failed and may be resumed.</summary>
+    /// <summary>
+    /// Ends the job and keeps its latest weights for further training. A failed job also keeps the strategy's state, so
+    /// that it can resume.
+    /// </summary>
     private async Task EndAsync(FederatedJobState state, FederatedJobPhase phase, string? error)
     {
         var kept = state.Bases.TakeLast(1).ToArray();
         var server = phase is FederatedJobPhase.Failed ? state.ServerState : null;
-        await MoveAsync(
+        await TransitionAsync(
             state with
             {
                 Phase = phase,

@@ -19,12 +19,12 @@ using OrleansMl.Services.Training;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>
-/// A federated job from its submission to its last version. It holds the one round that isn't over, so that a round's end and the next
-/// one's opening are a single write. Every step is written before it is acted on, and each act may be repeated: once a second it looks
-/// at its state and the clock and does again what wasn't answered. It awaits models, datasets and the database; leaves and long
-/// work are begun, not awaited, and report here.
-/// </summary>
+/// <summary>Coordinates a federated job from its submission to its last model version.</summary>
+/// <remarks>
+/// The state includes the current round, so ending one round and opening the next is a single write. Every step is
+/// persisted before it runs and is idempotent: a one-second timer inspects the state and retries unacknowledged steps.
+/// Calls to models, datasets and the database are awaited. Leaves and long-running work are only started, and call back.
+/// </remarks>
 [GrainType("federated-job")]
 internal sealed partial class FederatedJobGrain
     : Grain,
@@ -35,11 +35,11 @@ internal sealed partial class FederatedJobGrain
     private const string Reminder = "advance";
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
-    // A dead silo's jobs wake so late at most without a caller; Orleans allows no shorter period.
+    // Bounds how long a job of a failed silo stays inactive. Orleans allows no shorter reminder period.
     private static readonly TimeSpan ReminderPeriod = TimeSpan.FromMinutes(1);
 
-    // A device gives up a task within this after its job's end.
-    private static readonly TimeSpan ForgetAfter = TimeSpan.FromHours(1);
+    // Devices stop retrying their uploads within this time after the job ends.
+    private static readonly TimeSpan UpdateRetention = TimeSpan.FromHours(1);
     private readonly DurableState<FederatedJobState> _state;
     private readonly CatalogPublisher _catalog;
     private readonly IUpdateLedger _ledger;
@@ -48,7 +48,7 @@ internal sealed partial class FederatedJobGrain
     private readonly IRoundWork _work;
     private readonly RunSubmission _runs;
     private readonly CohortDraws _draws;
-    private readonly RoundTidying _tidying;
+    private readonly RoundTidying _cleanup;
     private readonly OfferPublisher _offers;
     private readonly IClusterMembershipService _membership;
     private readonly FederatedOptions _options;
@@ -58,7 +58,7 @@ internal sealed partial class FederatedJobGrain
     private readonly ILogger _logger;
     private TaskCompletionSource _changed = new();
     private IGrainTimer? _timer;
-    private bool _rowBehind;
+    private bool _catalogStale;
 
     public FederatedJobGrain(
         [PersistentState("federated-job", GrainStorageNames.Default)]
@@ -79,7 +79,7 @@ internal sealed partial class FederatedJobGrain
         ILogger<FederatedJobGrain> logger
     )
     {
-        _state = new DurableState<FederatedJobState>(state, GrainContext, logger, Tell);
+        _state = new DurableState<FederatedJobState>(state, GrainContext, logger, NotifyWaiters);
         _catalog = new CatalogPublisher(this, catalog, logger);
         _ledger = ledger;
         _history = history;
@@ -87,7 +87,7 @@ internal sealed partial class FederatedJobGrain
         _work = work;
         _runs = runs;
         _draws = new CohortDraws(devices);
-        _tidying = new RoundTidying(history, ledger, messages, references);
+        _cleanup = new RoundTidying(history, ledger, messages, references);
         _offers = new OfferPublisher(
             GrainFactory.GetGrain<IFederatedDirectoryGrain>(IFederatedDirectoryGrain.Key),
             this.GetPrimaryKeyString(),
@@ -113,15 +113,19 @@ internal sealed partial class FederatedJobGrain
         var state = _state.Current;
         if (state.Spec is null)
             return;
+
         _privacy.Show(Job, state);
-        await _catalog.PublishAsync(Row);
-        _recount = _takenOver = IsIn(state, RoundPhase.Open);
-        // The state was just read: from now on counts how long the database is away.
+        await _catalog.PublishAsync(BuildCatalogRow);
+
+        _needsRecount = _failedOver = IsIn(state, RoundPhase.Open);
+        // The state was just read, so any database outage is measured from now.
         _reachableAt = Now;
-        // What was open before may still be offered.
-        if (!_recount)
-            _offers.Publish(IsBuffered(state) && IsIn(state, Closing) ? Offer(state) : null);
-        Wake();
+
+        // The directory may still offer a round from the previous activation.
+        if (!_needsRecount)
+            _offers.Publish(IsBuffered(state) && IsIn(state, Closing) ? CreateOffer(state) : null);
+
+        ScheduleAdvance();
     }
 
     public override Task OnDeactivateAsync(
@@ -130,7 +134,7 @@ internal sealed partial class FederatedJobGrain
     )
     {
         _privacy.Remove(Job);
-        Tell();
+        NotifyWaiters();
         return Task.CompletedTask;
     }
 
@@ -139,20 +143,23 @@ internal sealed partial class FederatedJobGrain
         CancellationToken cancellationToken
     )
     {
-        if (_state.Current.Spec is { } there)
-            return FederatedSpecs.AreSame(there, spec)
-                ? Snapshot()
+        if (_state.Current.Spec is { } existing)
+            return FederatedSpecs.AreSame(existing, spec)
+                ? CreateSnapshot()
                 : throw new ConflictException(
                     $"Federated job '{Job}' already exists with a different definition. Choose another name, or change the existing job."
                 );
+
         FederatedSpecs.Check(Job, spec, _options);
         if (spec.Privacy is not null)
             spec = await OwnThread.RunAsync(
                 () => FederatedPlanner.FindNoise(spec),
                 cancellationToken
             );
+
         await CheckStartAsync(spec, cancellationToken);
         await HoldDatasetAsync(spec, cancellationToken);
+
         await this.RegisterOrUpdateReminder(
             Reminder,
             ReminderPeriod,
@@ -160,13 +167,14 @@ internal sealed partial class FederatedJobGrain
             cancellationToken
         );
         await CommitAsync(new FederatedJobState { Spec = spec, SubmittedAt = Now });
+
         LogSubmitted(_logger, Job, spec.Model.Start, spec.Strategy.Type);
-        Wake();
-        return Snapshot();
+        ScheduleAdvance();
+        return CreateSnapshot();
     }
 
     public Task<FederatedJobSnapshot?> GetAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(_state.Current.Spec is null ? null : Snapshot());
+        Task.FromResult(_state.Current.Spec is null ? null : CreateSnapshot());
 
     public async Task<FederatedJobSnapshot?> WaitAsync(
         long seen,
@@ -180,10 +188,11 @@ internal sealed partial class FederatedJobGrain
             && !RoundTransitions.IsEnded(state.Phase)
         )
         {
-            // Without a change: as it is, then.
+            // Return the unchanged snapshot when the poll times out.
             if (!await _polls.WaitAsync(_changed.Task, LongPoll.Longest, cancellationToken))
-                return Snapshot();
+                return CreateSnapshot();
         }
+
         return await GetAsync(cancellationToken);
     }
 
@@ -195,15 +204,14 @@ internal sealed partial class FederatedJobGrain
     {
         if (limit is < 1 or > 1_000)
             throw new InvalidInputException($"limit: expected 1 to 1,000, got {limit}.");
+
         var rounds = await _history.ReadAsync(Job, fromRound, limit, cancellationToken);
-        // The newest may still be on its way there.
-        return
-            _state.Current.LastRound is { } last
-            && last.Round >= fromRound
-            && rounds.Count < limit
-            && (rounds.Count == 0 || rounds[^1].Round < last.Round)
-            ? [.. rounds, last]
-            : rounds;
+        // The latest round may not have been written to the history yet.
+        if (_state.Current.LastRound is not { } last || last.Round < fromRound)
+            return rounds;
+
+        var isMissing = rounds.Count == 0 || rounds[^1].Round < last.Round;
+        return isMissing && rounds.Count < limit ? [.. rounds, last] : rounds;
     }
 
     public async Task ReceiveReminder(string reminderName, TickStatus status)
@@ -211,21 +219,23 @@ internal sealed partial class FederatedJobGrain
         var state = _state.Current;
         if (state.Spec is not null && !RoundTransitions.IsEnded(state.Phase))
         {
-            Wake();
+            ScheduleAdvance();
             return;
         }
+
         if (state.Spec is not null)
         {
-            if (Now - state.EndedAt < ForgetAfter)
+            if (Now - state.EndedAt < UpdateRetention)
                 return;
-            await _tidying.ForgetAsync(Job);
+            await _cleanup.ForgetAsync(Job);
         }
+
         if (await this.GetReminder(Reminder) is { } reminder)
             await this.UnregisterReminder(reminder);
     }
 
-    /// <summary>Looks at the state at once, as a call of its own, and every second from then on.</summary>
-    private void Wake()
+    /// <summary>Schedules <see cref="AdvanceAsync"/> to run immediately in its own turn, and then every second.</summary>
+    private void ScheduleAdvance()
     {
         if (_timer is null)
             _timer = this.RegisterGrainTimer(
@@ -236,18 +246,24 @@ internal sealed partial class FederatedJobGrain
             _timer.Change(TimeSpan.Zero, Tick);
     }
 
-    /// <summary>Writes the state, then tells it. In the middle of rounds the catalogue hears of it within a second.</summary>
+    /// <summary>
+    /// Persists the state and notifies waiters. Phase changes reach the catalogue immediately, other changes within a
+    /// second.
+    /// </summary>
     private async Task CommitAsync(FederatedJobState next)
     {
         var state = _state.Current;
-        Check(state, next);
+        CheckTransition(state, next);
         await _state.CommitAsync(next with { Revision = state.Revision + 1 });
+
         _privacy.Show(Job, next);
-        Tell();
+        NotifyWaiters();
+
         if (state.Spec is null || state.Phase != next.Phase)
-            await _catalog.PublishAsync(Row);
+            await _catalog.PublishAsync(BuildCatalogRow);
         else
-            _rowBehind = true;
+            _catalogStale = true;
+
         if (RoundTransitions.IsEnded(next.Phase) && !RoundTransitions.IsEnded(state.Phase))
         {
             FederatedTelemetry.JobsEnded.Add(1, GrainTelemetry.Tag("phase", next.Phase));
@@ -255,7 +271,7 @@ internal sealed partial class FederatedJobGrain
         }
     }
 
-    private void Check(FederatedJobState state, FederatedJobState next)
+    private void CheckTransition(FederatedJobState state, FederatedJobState next)
     {
         if (
             state.Spec is not null
@@ -265,6 +281,7 @@ internal sealed partial class FederatedJobGrain
             throw new InvalidOperationException(
                 $"Federated job '{Job}' cannot transition from {state.Phase} to {next.Phase}."
             );
+
         if (
             state.Round is { } round
             && round.Round == next.Round?.Round
@@ -276,21 +293,19 @@ internal sealed partial class FederatedJobGrain
             );
     }
 
-    private void Tell()
+    private void NotifyWaiters()
     {
         var changed = _changed;
         _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         changed.TrySetResult();
     }
 
-    private FederatedJobSnapshot Snapshot()
+    private FederatedJobSnapshot CreateSnapshot()
     {
         var state = _state.Current;
         var open = IsIn(state, RoundPhase.Open);
-        var accepted =
-            state.Leaves.Count > 0 ? state.Leaves.Sum(leaf => leaf.Updates)
-            : IsIn(state, RoundPhase.Open, RoundPhase.Sealing) ? Accepted
-            : state.LastRound?.Accepted ?? 0;
+        var accepted = CountAccepted(state);
+
         return new FederatedJobSnapshot
         {
             Spec = RoundDecisions.Coming(state),
@@ -306,18 +321,27 @@ internal sealed partial class FederatedJobGrain
             Privacy = state.Privacy,
             Version = state.Version,
             PauseRequested = state.PauseRequested,
-            Error = state.Error ?? _heldUp ?? FindAbsence(state),
+            Error = state.Error ?? _blockedReason ?? DescribeMissingDevices(state),
             SubmittedAt = state.SubmittedAt,
             EndedAt = state.EndedAt,
-            BytesDown = state.BytesDown + (IsBetweenRounds(state) ? 0 : _told.BytesDown),
-            BytesUp = state.BytesUp + (IsBetweenRounds(state) ? 0 : _told.BytesUp),
+            BytesDown = state.BytesDown + (IsBetweenRounds(state) ? 0 : _deviceReports.BytesDown),
+            BytesUp = state.BytesUp + (IsBetweenRounds(state) ? 0 : _deviceReports.BytesUp),
             Steps = IsBetweenRounds(state)
                 ? state.LastRound?.Steps ?? new Dictionary<string, int>()
-                : _told.Steps(_offers.Selected, accepted, state.Leaves),
+                : _deviceReports.Steps(_offers.Selected, accepted, state.Leaves),
         };
     }
 
-    private CatalogChange Row() => FederatedSpecs.Row(Snapshot());
+    private int CountAccepted(FederatedJobState state)
+    {
+        if (state.Leaves.Count > 0)
+            return state.Leaves.Sum(leaf => leaf.Updates);
+        if (IsIn(state, RoundPhase.Open, RoundPhase.Sealing))
+            return Accepted;
+        return state.LastRound?.Accepted ?? 0;
+    }
+
+    private CatalogChange BuildCatalogRow() => FederatedSpecs.Row(CreateSnapshot());
 
     private static bool IsIn(FederatedJobState state, params ReadOnlySpan<RoundPhase> phases) =>
         state is { Phase: FederatedJobPhase.Running, Round: not null }
@@ -333,6 +357,7 @@ internal sealed partial class FederatedJobGrain
                 );
             return;
         }
+
         var start =
             spec.Model.Start
             ?? throw new InvalidInputException(

@@ -6,16 +6,19 @@ using OrleansMl.Services.Federated.Starting;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>What a job's grain keeps; collections are replaced, never changed. Finished rounds but the last are elsewhere, so that it stays small.</summary>
+/// <summary>
+/// The persistent state of a federated job. Collections are immutable. Only the latest finished round is included, to
+/// keep it small.
+/// </summary>
 [GenerateSerializer]
 [Alias("oml.FederatedJobState")]
 internal sealed record FederatedJobState
 {
-    /// <summary>Null only where there is no job.</summary>
+    /// <summary>Null only if the job does not exist.</summary>
     [Id(0)]
     public FederatedSpec? Spec { get; init; }
 
-    /// <summary>Takes the spec's place when the next round opens.</summary>
+    /// <summary>A pending change that replaces the spec when the next round opens.</summary>
     [Id(1)]
     public FederatedSpec? NextSpec { get; init; }
 
@@ -29,18 +32,18 @@ internal sealed record FederatedJobState
     [Id(4)]
     public long Revision { get; init; }
 
-    /// <summary>Null while the job is prepared.</summary>
+    /// <summary>Null until the initial model has been prepared.</summary>
     [Id(5)]
     public PreparedModel? Start { get; init; }
 
-    /// <summary>The newest weights, oldest first; the last are those of the open or the next round.</summary>
+    /// <summary>Recent base weights, oldest first. The last entry belongs to the open or next round.</summary>
     [Id(6)]
     public IReadOnlyList<ArtifactId> Bases { get; init; } = [];
 
     [Id(7)]
     public ArtifactId? ServerState { get; init; }
 
-    /// <summary>Artifacts that the job needs no more, but may still refer to.</summary>
+    /// <summary>Artifacts that the job no longer needs but may still reference.</summary>
     [Id(8)]
     public IReadOnlyList<ArtifactId> Dropped { get; init; } = [];
 
@@ -51,34 +54,37 @@ internal sealed record FederatedJobState
     [Id(10)]
     public RoundPhase RoundPhase { get; init; }
 
-    /// <summary>The label sets that are eligible in it; null: all.</summary>
+    /// <summary>The label sets eligible for the round; null means all.</summary>
     [Id(11)]
     public IReadOnlyList<int>? LabelSets { get; init; }
 
-    /// <summary>Its drawn devices, packed; empty when the first to come are taken.</summary>
+    /// <summary>The round's sampled devices, packed; empty if devices are admitted in arrival order.</summary>
     [Id(12)]
     public ReadOnlyMemory<byte> Members { get; init; }
 
-    /// <summary>Eligible devices when it opened.</summary>
+    /// <summary>The number of eligible devices when the round opened.</summary>
     [Id(13)]
     public long Population { get; init; }
 
-    /// <summary>Who sits out: the cohorts drawn last, or, by arrival, those whose updates counted last; newest first.</summary>
+    /// <summary>
+    /// Devices that sit out, newest round first: recent sampled cohorts or, with selection by arrival, recent
+    /// contributors.
+    /// </summary>
     [Id(14)]
     public IReadOnlyList<ReadOnlyMemory<byte>> Earlier { get; init; } = [];
 
     [Id(15)]
     public DateTimeOffset? SealedAt { get; init; }
 
-    /// <summary>From Combining on: what its leaves took.</summary>
+    /// <summary>The results of the round's leaves, from the Combining phase on.</summary>
     [Id(16)]
     public IReadOnlyList<LeafResult> Leaves { get; init; } = [];
 
-    /// <summary>Registering: what came of it.</summary>
+    /// <summary>The aggregated result, during the Registering phase.</summary>
     [Id(17)]
     public CombinedRound? Result { get; init; }
 
-    /// <summary>Registering: the job ends with this version, and this is why.</summary>
+    /// <summary>During the Registering phase, the reason why the job ends with this version; null if it continues.</summary>
     [Id(18)]
     public string? Last { get; init; }
 
@@ -93,11 +99,11 @@ internal sealed record FederatedJobState
     [Id(21)]
     public int FailedRounds { get; init; }
 
-    /// <summary>No round opens before.</summary>
+    /// <summary>The earliest time at which the next round may open.</summary>
     [Id(22)]
     public DateTimeOffset? OpenAt { get; init; }
 
-    /// <summary>From one opening to the next, smoothed; 0: not known yet.</summary>
+    /// <summary>The smoothed time between round openings; 0 until it is known.</summary>
     [Id(23)]
     public double PeriodSeconds { get; init; }
 
@@ -119,31 +125,31 @@ internal sealed record FederatedJobState
     [Id(29)]
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>Rounds that may succeed before the privacy budget is spent; null without one.</summary>
+    /// <summary>The total number of successful rounds that the privacy budget allows; null without a budget.</summary>
     [Id(30)]
     public int? BudgetRounds { get; init; }
 
-    /// <summary>Leaves of the last round, whose devices are still to be reported.</summary>
+    /// <summary>The number of leaves in the last round, which cleanup fences if that round failed.</summary>
     [Id(31)]
     public int LastLeaves { get; init; }
 
-    /// <summary>What came of the newest round that succeeded: the next ones clip and screen by it.</summary>
+    /// <summary>The result of the latest successful round, used for clipping and screening in later rounds.</summary>
     [Id(32)]
     public CombinedRound? Newest { get; init; }
 
-    /// <summary>It is to be cancelled: written before the first act of it, so that one that was begun is ended.</summary>
+    /// <summary>Persisted before cancellation starts, so that an interrupted cancellation is completed.</summary>
     [Id(33)]
     public bool CancelRequested { get; init; }
 
-    /// <summary>The newest weights became no version.</summary>
+    /// <summary>Whether the latest weights have not been registered as a version.</summary>
     [Id(34)]
     public bool Unversioned { get; init; }
 
-    /// <summary>Bytes that devices got in the rounds that are over.</summary>
+    /// <summary>Bytes that devices downloaded in finished rounds.</summary>
     [Id(35)]
     public long BytesDown { get; init; }
 
-    /// <summary>Bytes that they sent.</summary>
+    /// <summary>Bytes that devices uploaded in finished rounds.</summary>
     [Id(36)]
     public long BytesUp { get; init; }
 }

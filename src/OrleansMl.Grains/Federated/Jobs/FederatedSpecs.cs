@@ -7,18 +7,19 @@ using OrleansMl.Services.Federated;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>What a job's ask must be, what of it may change, and its row of the catalogue.</summary>
+/// <summary>Validates job specs and their changes, and builds a job's catalogue row.</summary>
 internal static class FederatedSpecs
 {
     private const int MaxRowError = 500;
 
-    /// <exception cref="InvalidInputException">Something is wrong; nothing was done.</exception>
+    /// <exception cref="InvalidInputException">The spec is invalid.</exception>
     public static void Check(string job, FederatedSpec spec, FederatedOptions options)
     {
         if (!ResourceName.IsValid(job) || spec.Name != job)
             throw new InvalidInputException(
                 $"Invalid job name '{job}': it must match the name in the definition ('{spec.Name}'), consist of 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-', and begin with a letter or digit."
             );
+
         Require(
             spec.Config.Length <= options.MaxConfigLength,
             $"config: expected at most {options.MaxConfigLength:N0} characters, got {spec.Config.Length:N0}"
@@ -44,52 +45,50 @@ internal static class FederatedSpecs
         }
     }
 
-    /// <summary>Whether two asks are one job's. The text decides: what an alias in it meant may have changed between two tries.</summary>
+    /// <summary>Compares two specs by name and document text, since an alias may resolve differently between two attempts.</summary>
     public static bool AreSame(FederatedSpec one, FederatedSpec other) =>
         one.Name == other.Name && one.Config == other.Config;
 
-    /// <summary>Refuses what can't change while a job goes on.</summary>
-    /// <param name="state">The job.</param>
-    /// <param name="next">What it is to be.</param>
-    /// <exception cref="InvalidInputException">The message names the first that must stay.</exception>
+    /// <summary>Rejects changes to settings that are fixed after submission.</summary>
+    /// <param name="state">The job's state.</param>
+    /// <param name="next">The proposed spec.</param>
+    /// <exception cref="InvalidInputException">A fixed setting was changed; the message names the first one.</exception>
     public static void CheckChange(FederatedJobState state, FederatedSpec next)
     {
         var now = RoundDecisions.Coming(state);
-        Stay("model.start", now.Model.Start, next.Model.Start);
-        Stay("model.config", now.Model.Config, next.Model.Config);
-        Stay("model.register_as", now.Model.RegisterAs, next.Model.RegisterAs);
-        Stay(
+        RequireUnchanged("model.start", now.Model.Start, next.Model.Start);
+        RequireUnchanged("model.config", now.Model.Config, next.Model.Config);
+        RequireUnchanged("model.register_as", now.Model.RegisterAs, next.Model.RegisterAs);
+        RequireUnchanged(
             "model.personal",
             string.Join(", ", now.Model.Personal),
             string.Join(", ", next.Model.Personal)
         );
-        Stay("model.clusters", now.Model.Clusters, next.Model.Clusters);
-        Stay("strategy.type", now.Strategy.Type, next.Strategy.Type);
-        Stay("secure", now.Secure is not null, next.Secure is not null);
-        Stay("privacy.type", now.Privacy?.Type.ToString(), next.Privacy?.Type.ToString());
+        RequireUnchanged("model.clusters", now.Model.Clusters, next.Model.Clusters);
+        RequireUnchanged("strategy.type", now.Strategy.Type, next.Strategy.Type);
+        RequireUnchanged("secure", now.Secure is not null, next.Secure is not null);
+        RequireUnchanged(
+            "privacy.type",
+            now.Privacy?.Type.ToString(),
+            next.Privacy?.Type.ToString()
+        );
         if (next.Privacy is { } privacy)
         {
-            Most("privacy.epsilon", now.Privacy!.Epsilon, privacy.Epsilon);
-            Most("privacy.delta", now.Privacy.Delta, privacy.Delta);
+            RequireNotIncreased("privacy.epsilon", now.Privacy!.Epsilon, privacy.Epsilon);
+            RequireNotIncreased("privacy.delta", now.Privacy.Delta, privacy.Delta);
         }
-        // What combines now was begun without knowing that it would be the last.
-        var least =
-            state.Succeeded
-            + (
-                state
-                    is {
-                        Round: not null,
-                        RoundPhase: RoundPhase.Combining or RoundPhase.Registering
-                    }
-                    ? 2
-                    : 1
-            );
-        if (next.Stop.Rounds < least)
+
+        // A round that is already being aggregated cannot become the last one, so one more must follow.
+        var isAggregating =
+            state is
+            { Round: not null, RoundPhase: RoundPhase.Combining or RoundPhase.Registering };
+        var minRounds = state.Succeeded + (isAggregating ? 2 : 1);
+        if (next.Stop.Rounds < minRounds)
             throw new InvalidInputException(
-                $"federated job '{now.Name}', stop.rounds: expected at least {least} (rounds completed: {state.Succeeded}), got {next.Stop.Rounds}. To end the job now, cancel it."
+                $"federated job '{now.Name}', stop.rounds: expected at least {minRounds} (rounds completed: {state.Succeeded}), got {next.Stop.Rounds}. To end the job now, cancel it."
             );
 
-        void Stay<T>(string key, T was, T wanted)
+        void RequireUnchanged<T>(string key, T was, T wanted)
         {
             if (!Equals(was, wanted))
                 throw new InvalidInputException(
@@ -97,7 +96,7 @@ internal static class FederatedSpecs
                 );
         }
 
-        void Most(string key, double was, double wanted)
+        void RequireNotIncreased(string key, double was, double wanted)
         {
             if (wanted > was)
                 throw new InvalidInputException(
@@ -106,7 +105,7 @@ internal static class FederatedSpecs
         }
     }
 
-    /// <summary>The row of the catalogue.</summary>
+    /// <summary>Builds the job's catalogue row.</summary>
     public static CatalogChange Row(FederatedJobSnapshot job) =>
         CatalogChange.Upsert(
             CatalogPublisher.Row(

@@ -3,19 +3,19 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>Metrics of federated jobs. No tag names a job or a device, but for <see cref="PrivacyGauges"/>.</summary>
+/// <summary>Metrics of federated jobs. No tag identifies a job or device, except in <see cref="PrivacyGauges"/>.</summary>
 internal static class FederatedTelemetry
 {
     private static readonly Meter Meter = new(GrainTelemetry.Name);
 
-    /// <summary>Rounds that are over, by <c>outcome</c>: done or failed.</summary>
+    /// <summary>Finished rounds, by <c>outcome</c>: done or failed.</summary>
     public static Counter<long> Rounds { get; } =
         Meter.CreateCounter<long>(
             "oml.federated.rounds",
             description: "Finished rounds, by outcome"
         );
 
-    /// <summary>Updates that count in rounds that are over.</summary>
+    /// <summary>Updates accepted in finished rounds.</summary>
     public static Counter<long> Updates { get; } =
         Meter.CreateCounter<long>(
             "oml.federated.updates",

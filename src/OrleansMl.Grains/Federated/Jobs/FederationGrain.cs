@@ -5,7 +5,7 @@ using OrleansMl.Services.Federated.Starting;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>The way in for Orleans clients. Keeps nothing.</summary>
+/// <summary>Stateless entry point through which Orleans clients submit federated jobs.</summary>
 [GrainType("federation")]
 [StatelessWorker]
 [Reentrant]

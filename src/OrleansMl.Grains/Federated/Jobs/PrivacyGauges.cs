@@ -7,18 +7,18 @@ using OrleansMl.Services.Operations;
 namespace OrleansMl.Grains.Federated.Jobs;
 
 /// <summary>
-/// What the jobs of this silo that haven't ended have spent of their privacy budgets. The only instruments that name a job: their series end
-/// with it, so there are as many as jobs that run. Thread-safe.
+/// Reports the privacy budget spent by this silo's active jobs. These are the only instruments tagged with a job name;
+/// each series ends with its job, which bounds cardinality. Thread-safe.
 /// </summary>
 internal sealed class PrivacyGauges : IDisposable
 {
     private readonly Lock _gate = new();
 
-    // Read without the lock: a meter that ends waits for whoever reads it.
+    // Read without the lock: disposing a meter waits for its readers, which would deadlock.
     private ImmutableDictionary<string, Budget> _jobs = ImmutableDictionary<string, Budget>.Empty;
     private Meter? _meter;
 
-    /// <summary>Shows a job as it is now; one without a budget, or that has ended, isn't shown.</summary>
+    /// <summary>Updates a job's gauges, or removes them if it has ended or has no budget.</summary>
     public void Show(string job, FederatedJobState state)
     {
         if (
@@ -29,6 +29,7 @@ internal sealed class PrivacyGauges : IDisposable
             Remove(job);
             return;
         }
+
         lock (_gate)
         {
             _jobs = _jobs.SetItem(
@@ -39,7 +40,7 @@ internal sealed class PrivacyGauges : IDisposable
                     privacy.Delta.ToString("R", CultureInfo.InvariantCulture)
                 )
             );
-            _meter ??= Measure();
+            _meter ??= CreateMeter();
         }
     }
 
@@ -50,10 +51,11 @@ internal sealed class PrivacyGauges : IDisposable
         {
             if (!_jobs.ContainsKey(job))
                 return;
+
             _jobs = _jobs.Remove(job);
-            // Exporters repeat the last value of a series that isn't measured any more, for as long as its meter lives.
+            // Recreate the meter, because exporters repeat the last value of a removed series while its meter exists.
             _meter?.Dispose();
-            _meter = _jobs.IsEmpty ? null : Measure();
+            _meter = _jobs.IsEmpty ? null : CreateMeter();
         }
     }
 
@@ -63,7 +65,7 @@ internal sealed class PrivacyGauges : IDisposable
             _meter?.Dispose();
     }
 
-    private Meter Measure()
+    private Meter CreateMeter()
     {
         var meter = new Meter(GrainTelemetry.Name);
         Gauge(

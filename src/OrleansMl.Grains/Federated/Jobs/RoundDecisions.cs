@@ -5,13 +5,13 @@ using OrleansMl.Core.Models;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>What follows from how a round went; pure.</summary>
+/// <summary>Pure functions that derive a job's next state from the outcome of a round.</summary>
 internal static class RoundDecisions
 {
-    // How much the newest period counts in the mean that devices are paced by.
+    // Weight of the latest round in the moving average of round durations that paces devices.
     private const double PeriodWeight = 0.3;
 
-    /// <summary>Whether a version may be due when the combining round succeeds: then its model file is made with it.</summary>
+    /// <summary>Checks whether the current round may produce a model version, in which case its ONNX file must be exported.</summary>
     public static bool MayRegister(FederatedJobState state)
     {
         var spec = Coming(state);
@@ -21,12 +21,18 @@ internal static class RoundDecisions
             || (spec.Stop.When.Count > 0 && IsScored(spec, state.Succeeded + 1));
     }
 
-    /// <summary>Whether the combining round's weights are scored on the central dataset: when it is their turn, and when they may become a version.</summary>
+    /// <summary>
+    /// Checks whether to evaluate the round's weights on the central dataset: on schedule, or when they may become a
+    /// version.
+    /// </summary>
     public static bool MustEvaluate(FederatedJobState state) =>
         Coming(state).Evaluation is { Dataset: not null }
         && (IsScored(Coming(state), state.Succeeded + 1) || MayRegister(state));
 
-    /// <summary>Why the job ends with a round that succeeded; null: it goes on.</summary>
+    /// <summary>
+    /// Returns why the job ends after a successful round (empty if it reached its round count), or null if it
+    /// continues.
+    /// </summary>
     public static string? FindEnd(FederatedJobState state, IReadOnlyList<Evaluation> scores)
     {
         var stop = Coming(state).Stop;
@@ -34,22 +40,23 @@ internal static class RoundDecisions
             foreach (var condition in stop.When)
                 if (
                     PromotionRule.Parse(condition).Evaluate(scores, champion: null) is
-                    { Holds: true } met
+                    { Holds: true } satisfied
                 )
-                    return met.Reason;
-        return state.Succeeded + 1 >= stop.Rounds ? ""
-            : state.Succeeded + 1 >= state.BudgetRounds ? BudgetSpent(state.Spec!)
-            : null;
+                    return satisfied.Reason;
+
+        if (state.Succeeded + 1 >= stop.Rounds)
+            return "";
+        return state.Succeeded + 1 >= state.BudgetRounds ? BudgetSpent(state.Spec!) : null;
     }
 
     /// <summary>
-    /// Whether rounds to which too few devices came lead to the job's end. Definitions of the first release said so by another number than the
-    /// default alone.
+    /// Checks whether rounds with too few devices count towards failing the job. Definitions from the first release
+    /// enable this by setting a non-default number of failed rounds.
     /// </summary>
     public static bool CountsAbsence(StoppingSpec stop) =>
         stop.FailWithoutDevices || stop.FailedRounds != StoppingSpec.DefaultFailedRounds;
 
-    /// <summary>Whether a job that ended has weights that became no version and should.</summary>
+    /// <summary>Checks whether a failed or cancelled job has weights that still need to be registered as a version.</summary>
     public static bool HasWeightsLeft(FederatedJobState state) =>
         state
             is {
@@ -57,18 +64,18 @@ internal static class RoundDecisions
                 Unversioned: true
             };
 
-    /// <summary>Why a job ends whose next round would pass its privacy budget.</summary>
+    /// <summary>Returns the message for a job whose next round would exceed its privacy budget.</summary>
     public static string BudgetSpent(FederatedSpec spec) =>
         $"The privacy budget (epsilon {spec.Privacy!.Epsilon}, delta {spec.Privacy.Delta}) is exhausted: another round would exceed it.";
 
-    /// <summary>Whether a version is due after so many rounds that succeeded, though the job goes on.</summary>
+    /// <summary>Checks whether an intermediate version is due after this number of successful rounds.</summary>
     public static bool IsDue(FederatedSpec spec, int succeeded) =>
         spec.Model.RegisterEvery > 0 && succeeded % spec.Model.RegisterEvery == 0;
 
-    /// <summary>The spec that holds for what comes next.</summary>
+    /// <summary>Returns the spec that applies to the next round, including any pending change.</summary>
     public static FederatedSpec Coming(FederatedJobState state) => state.NextSpec ?? state.Spec!;
 
-    /// <summary>The state after a round that succeeded.</summary>
+    /// <summary>Returns the state after a successful round.</summary>
     public static FederatedJobState Succeed(
         FederatedJobState state,
         RoundRecord record,
@@ -99,10 +106,10 @@ internal static class RoundDecisions
         };
     }
 
-    /// <summary>The state after a round that failed; the weights stay.</summary>
-    /// <param name="state">With the round.</param>
-    /// <param name="record">Of the round.</param>
-    /// <param name="counts">Whether it brings the job nearer to its end.</param>
+    /// <summary>Returns the state after a failed round, with unchanged weights.</summary>
+    /// <param name="state">The state that contains the round.</param>
+    /// <param name="record">The round's record.</param>
+    /// <param name="counts">Whether the failure counts towards the job's limit of failed rounds.</param>
     public static FederatedJobState Fail(
         FederatedJobState state,
         RoundRecord record,
@@ -111,7 +118,7 @@ internal static class RoundDecisions
         End(state, record) with
         {
             FailedRounds = state.FailedRounds + (counts ? 1 : 0),
-            // What was made of it goes, if it came so far.
+            // Drop any artifacts that the round already produced.
             Dropped = state.Result is null
                 ? state.Dropped
                 :
@@ -122,7 +129,7 @@ internal static class RoundDecisions
                 ],
         };
 
-    /// <summary>The artifacts that a round's end made.</summary>
+    /// <summary>Lists the artifacts that a round's aggregation produced.</summary>
     public static IReadOnlyList<ArtifactId> Made(CombinedRound result) =>
         [
             .. ((ArtifactId?[])[result.Base, result.ServerState, result.Onnx, result.Weights])

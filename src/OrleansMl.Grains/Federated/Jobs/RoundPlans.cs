@@ -10,26 +10,26 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>Makes rounds' plans of a job's ask; pure.</summary>
+/// <summary>Pure functions that build round plans from a job's spec.</summary>
 internal static class RoundPlans
 {
     private const int OrderPurpose = 1;
     private const int MaskPurpose = 2;
 
-    /// <summary>A seed that belongs to another one: 0 to 2⁵³ − 1, exact in any language's numbers.</summary>
+    /// <summary>Derives a seed in the range 0 to 2⁵³ − 1, which every client language represents exactly.</summary>
     public static long Seed(long seed, long purpose)
     {
         var first = new SplitMix64((ulong)seed);
         return (long)(new SplitMix64(first.Next() ^ (ulong)purpose).Next() >> 11);
     }
 
-    /// <summary>The plan of a round that opens now.</summary>
-    /// <param name="state">The job with the spec, weights and start that hold for it.</param>
-    /// <param name="round">Its number.</param>
-    /// <param name="seed">Of its cohort.</param>
-    /// <param name="cohort">Who may take part.</param>
-    /// <param name="leaves">Grains that take its updates.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Creates the plan of a round that opens now.</summary>
+    /// <param name="state">The job's state with the round's spec, weights and initial model.</param>
+    /// <param name="round">The round number.</param>
+    /// <param name="seed">The seed of the cohort.</param>
+    /// <param name="cohort">The devices that may take part.</param>
+    /// <param name="leaves">The number of leaf grains that receive updates.</param>
+    /// <param name="now">The current time.</param>
     public static RoundPlan Make(
         FederatedJobState state,
         int round,
@@ -51,7 +51,7 @@ internal static class RoundPlans
             BaseBytes = state.Start!.BaseBytes,
             Layout = state.Start.Layout,
             Leaves = leaves,
-            // Each device that its own chance drew counts: to stop at a number would change the chances.
+            // Poisson sampling must accept every sampled device; a cap would change the sampling probabilities.
             Size =
                 spec.Cohort.Selection is CohortSelection.Poisson
                     ? target
@@ -67,11 +67,11 @@ internal static class RoundPlans
         };
     }
 
-    /// <summary>Devices that may get the task of a round to which the first are taken.</summary>
+    /// <summary>Returns how many devices may receive the task when they are admitted in arrival order.</summary>
     public static int Target(CohortSpec cohort) =>
         (int)Math.Min(int.MaxValue, Math.Ceiling(cohort.Size * cohort.Overprovision));
 
-    /// <summary>The oldest round whose base an update may have.</summary>
+    /// <summary>Returns the oldest round whose base weights an update may use.</summary>
     public static int Oldest(FederatedSpec spec, int round) =>
         spec.Strategy.Type == FedBuff.Type
             ? Math.Max(
@@ -80,7 +80,9 @@ internal static class RoundPlans
             )
             : round;
 
-    /// <summary>Devices that sit the open round out, packed; none where devices were drawn without them.</summary>
+    /// <summary>
+    /// Returns the packed devices that sit out the open round. Empty for a sampled cohort, which already excludes them.
+    /// </summary>
     public static ReadOnlyMemory<byte> Resting(FederatedJobState state) =>
         state.Members.IsEmpty && state.Earlier.Count > 0
             ? DeviceNumbers.Pack([
@@ -91,10 +93,14 @@ internal static class RoundPlans
             ])
             : default;
 
-    private static double ClipNorm(FederatedJobState state) =>
-        state.Spec!.Privacy is not { } privacy ? 0
-        : privacy.Adaptive is not null && state.Newest is { ClipNorm: > 0 } newest ? newest.ClipNorm
-        : privacy.Clip;
+    private static double ClipNorm(FederatedJobState state)
+    {
+        if (state.Spec!.Privacy is not { } privacy)
+            return 0;
+        if (privacy.Adaptive is not null && state.Newest is { ClipNorm: > 0 } newest)
+            return newest.ClipNorm;
+        return privacy.Clip;
+    }
 
     private static DevicePlan Device(FederatedJobState state, int round, long seed)
     {
@@ -102,7 +108,7 @@ internal static class RoundPlans
         var (work, evaluation) = (spec.Work, spec.Evaluation);
         return new DevicePlan
         {
-            // Rate and seeds differ from round to round, so each has a plan of its own.
+            // The learning rate and seeds change every round, so each round has its own plan revision.
             Revision = round,
             Model = state.Start!.Model,
             Work = new DeviceWork
@@ -129,7 +135,7 @@ internal static class RoundPlans
                 : null,
             Secure = spec.Secure,
             Evaluate =
-                // What the strategy weighs updates by.
+                // q-FedAvg weights updates by the devices' evaluation results.
                 spec.Strategy.Type == QFedAvg.Type
                 || (
                     evaluation is { DevicesEvery: > 0 }

@@ -5,7 +5,7 @@ using OrleansMl.Core.Federated.Privacy;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>What a round leaves behind: its record is kept, what only it needed goes. Everything here may be repeated.</summary>
+/// <summary>Stores a finished round's record and deletes the data that only that round needed. All methods are idempotent.</summary>
 internal sealed class RoundTidying(
     IRoundHistory history,
     IUpdateLedger ledger,
@@ -13,38 +13,47 @@ internal sealed class RoundTidying(
     IArtifactReferences references
 )
 {
-    /// <summary>The owner of what a job needs as a whole.</summary>
+    /// <summary>Returns the owner name for artifacts that belong to the whole job.</summary>
     public static string Owner(string job) => $"federated/{job}";
 
-    /// <summary>Tidies up after the state's last round.</summary>
+    /// <summary>Cleans up after the state's last round.</summary>
     public async Task TidyAsync(FederatedJobState state, int keepRounds)
     {
-        var stop = CancellationToken.None;
+        var cancellationToken = CancellationToken.None;
         var job = state.Spec!.Name;
         if (state.Dropped.Count > 0)
-            await references.RemoveAsync(Owner(job), state.Dropped, stop);
+            await references.RemoveAsync(Owner(job), state.Dropped, cancellationToken);
         if (state.LastRound is not { } record)
             return;
-        await history.PutAsync(job, record, stop);
+
+        await history.PutAsync(job, record, cancellationToken);
         if (record.Phase is RoundPhase.Done)
-            await ledger.CountAsync(job, record.Round, DeviceRho(record), stop);
+            await ledger.CountAsync(job, record.Round, DeviceRho(record), cancellationToken);
         else
-            // It may have been given up while it was open: nobody shall be told that an update counts in it.
+            // The round may have been abandoned while open. Fence it, so that no further update is acknowledged.
             for (var leaf = 0; leaf < state.LastLeaves; leaf++)
-                await ledger.FenceAsync(job, record.Round, leaf, stop);
+                await ledger.FenceAsync(job, record.Round, leaf, cancellationToken);
+
         if (state.Spec.Secure is not null)
-            await messages.ForgetAsync(job, record.Round + 1, stop);
-        await references.ReleaseAsync($"{Owner(job)}/{record.Round}", stop);
-        await ledger.ForgetAsync(job, record.Round + 1, contentOnly: true, stop);
+            await messages.ForgetAsync(job, record.Round + 1, cancellationToken);
+        await references.ReleaseAsync($"{Owner(job)}/{record.Round}", cancellationToken);
+        await ledger.ForgetAsync(job, record.Round + 1, contentOnly: true, cancellationToken);
         if (record.Round > keepRounds)
-            await ledger.ForgetAsync(job, record.Round + 1 - keepRounds, contentOnly: false, stop);
+            await ledger.ForgetAsync(
+                job,
+                record.Round + 1 - keepRounds,
+                contentOnly: false,
+                cancellationToken
+            );
     }
 
-    /// <summary>What the round cost each of its devices: by its own noise, as the job's may have changed since.</summary>
+    /// <summary>
+    /// Returns the round's privacy cost per device, from the round's own noise level, since the job's may have changed.
+    /// </summary>
     private static double DeviceRho(RoundRecord record) =>
         record.Result?.Privacy is { Charges: [.., var last] } ? DeviceBudget.Rho(last.Noise) : 0;
 
-    /// <summary>Forgets the updates of a job that ended long enough ago for no device to repeat one.</summary>
+    /// <summary>Deletes the updates of a job that ended so long ago that no device will retry.</summary>
     public Task ForgetAsync(string job) =>
         ledger.ForgetAsync(job, int.MaxValue, contentOnly: false, CancellationToken.None);
 }

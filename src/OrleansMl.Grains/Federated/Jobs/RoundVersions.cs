@@ -8,9 +8,9 @@ namespace OrleansMl.Grains.Federated.Jobs;
 /// <summary>Registers a round's weights as a version of the job's model, or of each of its models.</summary>
 internal static class RoundVersions
 {
-    /// <summary>Registers the result that is in the state. The model's grain knows the command, so that a repeat makes no second version.</summary>
-    /// <exception cref="InvalidInputException">The model's grain refused it for good.</exception>
-    /// <exception cref="ConflictException">The name is a pipeline's.</exception>
+    /// <summary>Registers the round result in the state. The command ID makes retries idempotent.</summary>
+    /// <exception cref="InvalidInputException">The model's grain permanently rejected the version.</exception>
+    /// <exception cref="ConflictException">The name belongs to a pipeline.</exception>
     public static async Task<IReadOnlyList<ModelVersionId>> RegisterAsync(
         IGrainFactory grains,
         FederatedJobState state,
@@ -25,7 +25,9 @@ internal static class RoundVersions
             ?? throw new InvalidInputException(
                 $"The job's initial model version {start} no longer exists."
             );
-        // A round that failed may have registered one of its models before another was refused.
+
+        // The final weights need their own command ID: a failed round may have registered one model before another was
+        // rejected.
         var command =
             $"{RoundTidying.Owner(spec.Name)}/{state.Round!.Round}{(state.EndedAt is null ? "" : "/last")}";
         IReadOnlyList<ClusterModel> models =
@@ -40,6 +42,7 @@ internal static class RoundVersions
                         Evaluations = result.Evaluations,
                     },
                 ];
+
         var versions = new List<ModelVersionId>();
         foreach (var (name, model) in ClusterNames.Of(spec.Model).Zip(models))
             versions.Add((await RegisterAsync(name, model)).Id);
@@ -55,7 +58,8 @@ internal static class RoundVersions
                         Onnx = model.Onnx!.Value,
                         Weights = model.Weights,
                         Signature = parent.Signature,
-                        // The network and what it takes and gives are the start's: later jobs and runs look them up here.
+                        // Copy the architecture and data description from the initial version, because later jobs and
+                        // runs read them here.
                         Lineage = new ModelLineage
                         {
                             Parent = start,

@@ -10,15 +10,15 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Grains.Federated.Leaves;
 
-/// <summary>Secure aggregation: the leaf leads its devices through the steps, and learns nothing but the sum of their updates.</summary>
+/// <summary>Runs the steps of secure aggregation, in which the leaf learns only the sum of its devices' updates.</summary>
 internal sealed partial class RoundLeafGrain
 {
     private static readonly TimeSpan StepPeriod = TimeSpan.FromSeconds(1);
 
     private SecureLeaf? _steps;
     private IGrainTimer? _stepTimer;
-    private int _toldUpdates;
-    private int _toldSteps;
+    private int _reportedUpdates;
+    private int _reportedSteps;
 
     public async Task<UpdateAnswer> StepAsync(
         int step,
@@ -28,8 +28,9 @@ internal sealed partial class RoundLeafGrain
     )
     {
         if (await forms.FindAsync(_job, _round, cancellationToken) is not { } form)
-            return Over();
-        var answer = Over();
+            return RoundClosedResponse();
+
+        var answer = RoundClosedResponse();
         await WriteAsync(async () =>
             answer = await Steps(form)
                 .TakeAsync((SecureStep)step, device, message, cancellationToken)
@@ -44,7 +45,8 @@ internal sealed partial class RoundLeafGrain
     )
     {
         if (await forms.FindAsync(_job, _round, cancellationToken) is not { } form)
-            throw new ConflictException(Over().Error!);
+            throw new ConflictException(RoundClosedResponse().Error!);
+
         try
         {
             return await Steps(form).AnswerAsync((SecureStep)step, device, cancellationToken);
@@ -64,6 +66,7 @@ internal sealed partial class RoundLeafGrain
     {
         if (await forms.FindAsync(_job, _round, CancellationToken.None) is not { } form)
             return;
+
         var steps = Steps(form);
         await steps.AdvanceAsync();
         if (steps.Over.IsCompleted)
@@ -74,6 +77,7 @@ internal sealed partial class RoundLeafGrain
     {
         if (_steps is not null)
             return _steps;
+
         _steps = new SecureLeaf(
             form,
             _leaf,
@@ -87,45 +91,52 @@ internal sealed partial class RoundLeafGrain
             time,
             logger
         );
+
         _stepTimer = this.RegisterGrainTimer(
-            WatchStepsAsync,
+            AdvanceStepsAsync,
             new GrainTimerCreationOptions(StepPeriod, StepPeriod)
             {
                 Interleave = true,
                 KeepAlive = true,
             }
         );
-        _ = TellOverAsync(_steps);
-        // What ended its step may have come to an activation that died with the news.
+
+        _ = ReportCompletionAsync(_steps);
+        // The message that completed the current step may have reached an activation that failed before advancing.
         _ = _steps.AdvanceAsync();
         return _steps;
     }
 
-    /// <summary>Ends steps whose time is over, and tells the job how many updates came.</summary>
-    private async Task WatchStepsAsync(CancellationToken cancellationToken)
+    /// <summary>Ends timed-out steps and reports progress to the job.</summary>
+    private async Task AdvanceStepsAsync(CancellationToken cancellationToken)
     {
         await _steps!.AdvanceAsync();
-        if (_steps.Updates > _toldUpdates)
+        if (_steps.Updates > _reportedUpdates)
         {
-            _toldUpdates = _steps.Updates;
-            await Job.CountAsync(_round, _leaf, _toldUpdates);
+            _reportedUpdates = _steps.Updates;
+            await Job.CountAsync(_round, _leaf, _reportedUpdates);
         }
+
         var devices = _steps.Devices;
-        if (devices.Values.Sum() > _toldSteps)
+        if (devices.Values.Sum() > _reportedSteps)
         {
-            _toldSteps = devices.Values.Sum();
+            _reportedSteps = devices.Values.Sum();
             await Job.CountDevicesAsync(
                 _round,
                 ToldDevices.Leaf(_leaf),
                 new DeviceCounts { Steps = devices }
             );
         }
+
         if (_steps.Over.IsCompleted)
             _stepTimer?.Dispose();
     }
 
-    /// <summary>At once; should it be lost, the job asks by <see cref="ContinueAsync"/>.</summary>
-    private async Task TellOverAsync(SecureLeaf steps)
+    /// <summary>
+    /// Notifies the job as soon as all steps are complete. If the call is lost, the job polls with
+    /// <see cref="ContinueAsync"/>.
+    /// </summary>
+    private async Task ReportCompletionAsync(SecureLeaf steps)
     {
         await steps.Over;
         await Job.ThroughAsync(_round, _leaf);
@@ -138,10 +149,11 @@ internal sealed partial class RoundLeafGrain
     )
     {
         var steps = Steps(form);
-        UpdateAnswer? refusal = null;
-        await WriteAsync(async () => refusal = await steps.JudgeUpdateAsync(update.Device));
-        if (refusal is not null)
-            return refusal;
+        UpdateAnswer? rejection = null;
+        await WriteAsync(async () => rejection = await steps.JudgeUpdateAsync(update.Device));
+        if (rejection is not null)
+            return rejection;
+
         var answer = await WriteAsync(
             update,
             form.Plan.Durability is UpdateDurability.Each,
@@ -149,15 +161,16 @@ internal sealed partial class RoundLeafGrain
         );
         if (answer is LedgerAnswer.Added or LedgerAnswer.Repeated)
             await steps.NoteUpdateAsync(update.Device);
-        return Answer(update, answer);
+        return ToResponse(update, answer);
     }
 
-    /// <summary>The group's sum without its masks, or nothing but the reason why it stays masked.</summary>
+    /// <summary>Returns the unmasked sum, or a failed result that explains why it could not be unmasked.</summary>
     private async Task<LeafResult> UnmaskAsync(RoundForm form)
     {
         var (plan, failure) = await Steps(form).UnmaskAsync();
         if (plan is null)
             return Failed(failure!);
+
         var sum = await MaskedSum.OfAsync(
             form,
             ledger.ReadAsync(_job, _round, _leaf, withData: true, CancellationToken.None),
@@ -165,9 +178,11 @@ internal sealed partial class RoundLeafGrain
             threads
         );
         await sum.UnmaskAsync(plan);
+
         var updates = plan.Survivors.Count;
-        if (FindFault(form, updates, sum.Weight) is { } fault)
+        if (ValidateSum(form, updates, sum.Weight) is { } fault)
             return Failed(fault);
+
         return new LeafResult
         {
             Leaf = _leaf,
@@ -178,20 +193,21 @@ internal sealed partial class RoundLeafGrain
         };
     }
 
-    /// <summary>What shows that a sum isn't that of honest updates; null: nothing does.</summary>
-    private static string? FindFault(RoundForm form, int updates, long weight)
+    /// <summary>Describes why the sum cannot consist of valid updates, or returns null if it is plausible.</summary>
+    private static string? ValidateSum(RoundForm form, int updates, long weight)
     {
         var plan = form.Plan.Plan;
-        var most = SharedNoise.MaxWeight(plan);
+        var maxWeight = SharedNoise.MaxWeight(plan);
         var quantizer = RingQuantizer.Of(plan.Secure!);
         var noise =
             SharedNoise.Levels(plan.Privacy, quantizer, MaskedSum.ElementsOf(form) - 1)
             * Math.Sqrt(updates);
-        return quantizer.LargestWeight(updates, noise) < most
-                ? $"{updates} updates were received, more than a ring of {quantizer.RingBits} bits can hold. Use a smaller cohort, or set secure.ring_bits: 64."
-            : weight < updates || weight > updates * most
-                ? $"the weights of {updates} updates add up to {weight}, expected {updates} to {updates * most}: a device sent a masked update that does not follow the plan."
-            : null;
+
+        if (quantizer.LargestWeight(updates, noise) < maxWeight)
+            return $"{updates} updates were received, more than a ring of {quantizer.RingBits} bits can hold. Use a smaller cohort, or set secure.ring_bits: 64.";
+        if (weight < updates || weight > updates * maxWeight)
+            return $"the weights of {updates} updates add up to {weight}, expected {updates} to {updates * maxWeight}: a device sent a masked update that does not follow the plan.";
+        return null;
     }
 
     private LeafResult Failed(string failure) =>
@@ -203,7 +219,7 @@ internal sealed partial class RoundLeafGrain
             Steps = _steps?.Devices ?? new Dictionary<string, int>(),
         };
 
-    private UpdateAnswer Over() =>
+    private UpdateAnswer RoundClosedResponse() =>
         UpdateCheck.Refuse(UpdateRefusals.RoundClosed, $"Round {_round} of '{_job}' has ended.");
 
     [LoggerMessage(

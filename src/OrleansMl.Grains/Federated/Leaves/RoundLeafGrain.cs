@@ -13,11 +13,11 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Leaves;
 
-/// <summary>
-/// Takes a part of a round's updates. It has no state of its own: what counts stands in the ledger, and the sum in memory is made
-/// of it again when a silo died. Two activations at once do no harm either: both write into the ledger, which counts each update
-/// once, and whichever seals compares its sum's updates with the ledger's.
-/// </summary>
+/// <summary>Receives and sums one partition of a round's updates.</summary>
+/// <remarks>
+/// The ledger is the source of truth; the in-memory sum is rebuilt from it after a silo failure. Duplicate activations
+/// are safe: the ledger counts each update once, and the activation that seals checks its sum against the ledger.
+/// </remarks>
 [GrainType("round-leaf")]
 internal sealed partial class RoundLeafGrain(
     IUpdateLedger ledger,
@@ -34,10 +34,10 @@ internal sealed partial class RoundLeafGrain(
 {
     private static readonly TimeSpan CountPeriod = TimeSpan.FromMilliseconds(100);
 
-    // A job that died with its silo has nobody else who calls it, but for its reminder once a minute.
+    // Repeated reports reactivate a job whose silo failed, sooner than its one-minute reminder would.
     private static readonly TimeSpan RepeatPeriod = TimeSpan.FromSeconds(3);
 
-    /// <summary>With <see cref="UpdateDurability.Memory"/>: what is written when the leaf is sealed.</summary>
+    /// <summary>Updates held until the leaf is sealed, with <see cref="UpdateDurability.Memory"/>.</summary>
     private readonly Dictionary<(int BaseRound, long Device), UpdateEntry> _unwritten = [];
     private string _job = "";
     private int _round;
@@ -73,26 +73,29 @@ internal sealed partial class RoundLeafGrain(
     )
     {
         var form = await forms.FindAsync(_job, _round, cancellationToken);
-        // A round that is over still knows whom it answered before; nothing new may come in by the question.
+
+        // Fence a closed round first: retries are still acknowledged, new updates are rejected.
         if (form is null)
             await WriteAsync(() => ledger.FenceAsync(_job, _round, _leaf, cancellationToken));
         if (form?.Plan.Plan.Secure is not null)
             return await AcceptMaskedAsync(form, update, cancellationToken);
+
         var answer =
             form?.Plan.Durability is UpdateDurability.Memory
-                ? Remember(update)
+                ? BufferInMemory(update)
                 : await WriteAsync(
                     update,
                     form?.Plan.Durability is UpdateDurability.Each,
                     cancellationToken
                 );
+
         // A leaf that is being sealed reads the ledger itself.
         if (form is not null && !_closing)
-            Fold(form, update, answer);
-        return Answer(update, answer);
+            AddToSum(form, update, answer);
+        return ToResponse(update, answer);
     }
 
-    private UpdateAnswer Answer(UpdateEntry update, LedgerAnswer answer) =>
+    private UpdateAnswer ToResponse(UpdateEntry update, LedgerAnswer answer) =>
         answer switch
         {
             LedgerAnswer.Added or LedgerAnswer.Repeated => new UpdateAnswer
@@ -115,17 +118,18 @@ internal sealed partial class RoundLeafGrain(
     public Task SealAsync(CancellationToken cancellationToken)
     {
         if (_sealing.IsCompleted)
-            _sealing = SealAndTellAsync();
+            _sealing = SealAndReportAsync();
         return Task.CompletedTask;
     }
 
     private IFederatedRounds Job => GrainFactory.GetGrain<IFederatedRounds>(_job);
 
-    /// <summary>The leaf's sum, begun with what an earlier activation took.</summary>
-    private UpdateTally Tally(RoundForm form)
+    /// <summary>Returns the leaf's running sum. On first use, starts adding the updates that earlier activations accepted.</summary>
+    private UpdateTally GetOrCreateTally(RoundForm form)
     {
         if (_tally is not null)
             return _tally;
+
         _tally = new UpdateTally(form, _leaf, ledger, files, threads, logger);
         _ = CatchUpAsync(form);
         return _tally;
@@ -133,27 +137,27 @@ internal sealed partial class RoundLeafGrain(
 
     private async Task CatchUpAsync(RoundForm form)
     {
-        var tally = Tally(form);
+        var tally = GetOrCreateTally(form);
         var known = tally.Count;
         await tally.CatchUpAsync();
         if (tally.Count > known)
-            Tell(form, tally.Count);
+            ReportCount(form, tally.Count);
     }
 
-    private void Fold(RoundForm form, UpdateEntry update, LedgerAnswer answer)
+    private void AddToSum(RoundForm form, UpdateEntry update, LedgerAnswer answer)
     {
-        var tally = Tally(form);
+        var tally = GetOrCreateTally(form);
         if (answer is LedgerAnswer.Added)
         {
             tally.Add(update);
-            Tell(form, tally.Count);
+            ReportCount(form, tally.Count);
         }
         else if (answer is LedgerAnswer.Repeated && !tally.Has(update))
-            // Written by an activation that died, or by a call whose answer was lost.
+            // The update was written by a failed activation, or by a call whose response was lost.
             _ = CatchUpAsync(form);
     }
 
-    private LedgerAnswer Remember(UpdateEntry update)
+    private LedgerAnswer BufferInMemory(UpdateEntry update)
     {
         if (_unwritten.TryGetValue((update.BaseRound, update.Device), out var first))
             return first.Content == update.Content
@@ -161,6 +165,7 @@ internal sealed partial class RoundLeafGrain(
                 : LedgerAnswer.OtherContent;
         if (_closing)
             return LedgerAnswer.Closed;
+
         _unwritten.Add((update.BaseRound, update.Device), update);
         return LedgerAnswer.Added;
     }
@@ -178,13 +183,13 @@ internal sealed partial class RoundLeafGrain(
         return answer;
     }
 
-    /// <summary>Waits for the database no longer than a device does.</summary>
+    /// <summary>Runs a database write with a timeout, so that the leaf waits no longer than the device does.</summary>
     private async Task WriteAsync(Func<Task> write)
     {
-        var patience = options.Value.CommitPatience;
+        var timeout = options.Value.CommitPatience;
         try
         {
-            await write().WaitAsync(patience, time);
+            await write().WaitAsync(timeout, time);
         }
         catch (Exception error)
             when (error
@@ -203,8 +208,11 @@ internal sealed partial class RoundLeafGrain(
         }
     }
 
-    /// <summary>Tells the job how many there are: at once when this leaf has its share of the round, else ten times a second; and again while the round is open.</summary>
-    private void Tell(RoundForm form, int count)
+    /// <summary>
+    /// Reports the update count to the job: immediately once this leaf has reached its target, otherwise at most ten
+    /// times a second. The report is repeated while the round is open.
+    /// </summary>
+    private void ReportCount(RoundForm form, int count)
     {
         _repeatTimer ??= this.RegisterGrainTimer(
             () =>
@@ -212,19 +220,20 @@ internal sealed partial class RoundLeafGrain(
                 if (_closing || time.GetUtcNow() > form.Plan.Deadline)
                     _repeatTimer?.Dispose();
                 else
-                    TellNow();
+                    ReportCountNow();
                 return Task.CompletedTask;
             },
             new GrainTimerCreationOptions(RepeatPeriod, RepeatPeriod) { Interleave = true }
         );
-        var share = (form.Plan.Size + form.Plan.Leaves - 1) / form.Plan.Leaves;
-        if (count >= share || time.GetElapsedTime(_countedAt) >= CountPeriod)
-            TellNow();
+
+        var leafTarget = (form.Plan.Size + form.Plan.Leaves - 1) / form.Plan.Leaves;
+        if (count >= leafTarget || time.GetElapsedTime(_countedAt) >= CountPeriod)
+            ReportCountNow();
         else
             _countTimer ??= this.RegisterGrainTimer(
                 () =>
                 {
-                    TellNow();
+                    ReportCountNow();
                     return Task.CompletedTask;
                 },
                 new GrainTimerCreationOptions(CountPeriod, Timeout.InfiniteTimeSpan)
@@ -234,7 +243,7 @@ internal sealed partial class RoundLeafGrain(
             );
     }
 
-    private void TellNow()
+    private void ReportCountNow()
     {
         _countTimer?.Dispose();
         _countTimer = null;
@@ -242,7 +251,7 @@ internal sealed partial class RoundLeafGrain(
         _ = Job.CountAsync(_round, _leaf, _tally?.Count ?? 0);
     }
 
-    private async Task SealAndTellAsync()
+    private async Task SealAndReportAsync()
     {
         try
         {
@@ -252,7 +261,7 @@ internal sealed partial class RoundLeafGrain(
         }
         catch (Exception error)
         {
-            // The job asks again.
+            // The job retries the seal request.
             LogSealFailed(logger, error, _job, _round, _leaf);
             await Job.HeldUpAsync(_round, error.Message);
         }
@@ -263,21 +272,24 @@ internal sealed partial class RoundLeafGrain(
             leaf.Leaf == _leaf
         );
 
-    /// <summary>Fences the leaf and makes its result; null when the round is over.</summary>
+    /// <summary>Fences the leaf and computes its result. Returns null if the round has already ended.</summary>
     private async Task<LeafResult?> CloseAsync()
     {
         if (await forms.FindAsync(_job, _round, CancellationToken.None) is not { } form)
             return null;
+
         _closing = true;
-        // Together, so that they share transactions.
+        // Write concurrently, so that the updates are batched into shared transactions.
         await Task.WhenAll(
             _unwritten.Values.Select(update =>
                 ledger.AddAsync(update, alone: false, CancellationToken.None)
             )
         );
         await ledger.FenceAsync(_job, _round, _leaf, CancellationToken.None);
+
         var result = form.Plan.Plan.Secure is null ? await SumAsync(form) : await UnmaskAsync(form);
         await ledger.SealAsync(_job, _round, result, CancellationToken.None);
+
         _tally?.Dispose();
         _tally = null;
         return result;
@@ -296,28 +308,31 @@ internal sealed partial class RoundLeafGrain(
             )
         )
             rows.Add(row);
+
+        ArtifactId? sumId = null;
+        if (rows.Count > 0 && !form.OneByOne)
+        {
+            var sum = await GetOrCreateTally(form).SumAsync(rows, CancellationToken.None);
+            sumId = await StoreAsync(form, sum.WriteAsync);
+        }
+
         return new LeafResult
         {
             Leaf = _leaf,
             Updates = rows.Count,
-            Sum =
-                rows.Count == 0 || form.OneByOne
-                    ? null
-                    : await StoreAsync(
-                        form,
-                        (await Tally(form).SumAsync(rows, CancellationToken.None)).WriteAsync
-                    ),
+            Sum = sumId,
             Scalars = LeafFacts.Sum(rows, form.Brief.Spec.Work.MaxExamples, form.Plan.ClipNorm),
         };
     }
 
-    /// <summary>Puts a sum into the store.</summary>
+    /// <summary>Stores a sum as an artifact that the round references.</summary>
     private async Task<ArtifactId> StoreAsync(RoundForm form, Func<Stream, Task> write)
     {
         await using var stream = RoundFiles.Spool(
             form.Strategy.Sums * form.Layout.Elements * sizeof(long)
         );
         await write(stream);
+
         var stored = await files.PutAsync(stream, CancellationToken.None);
         await references.AddAsync(
             RoundFiles.Owner(_job, _round),

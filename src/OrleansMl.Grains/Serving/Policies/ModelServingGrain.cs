@@ -14,7 +14,7 @@ using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Grains.Serving.Policies;
 
-/// <summary>A model's serving policy, whole, with its revision.</summary>
+/// <summary>Stores a model's serving policy and its revision.</summary>
 [GrainType("model-serving")]
 internal sealed partial class ModelServingGrain(
     [PersistentState("model-serving", GrainStorageNames.Default)]
@@ -25,7 +25,7 @@ internal sealed partial class ModelServingGrain(
     ILogger<ModelServingGrain> logger
 ) : Grain, IModelServingGrain
 {
-    // A caller repeats a command soon or never.
+    // Retries arrive soon after the original command, so a short history is enough.
     private const int RecentCommands = 16;
     private readonly DurableState<ModelServingState> _state = new(state, context, logger);
 
@@ -40,75 +40,86 @@ internal sealed partial class ModelServingGrain(
     )
     {
         CommandIds.Check(change.CommandId);
-        var now = _state.Current;
-        foreach (var command in now.Commands)
+
+        var current = _state.Current;
+        foreach (var command in current.Commands)
         {
             if (command.CommandId == change.CommandId)
                 return command.Answer;
         }
+
         var problems = ServingPolicyChecks.Problems(change.Policy);
         if (problems.Count > 0)
             throw new InvalidInputException(string.Join(' ', problems));
+
         var model =
             await GrainFactory.GetGrain<IModelGrain>(Model).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Model '{Model}' was not found.");
-        now = _state.Current;
-        // An unchanged section stays allowed when its versions' aliases have moved on.
-        var unfit = IsUnchanged(now.Policy.Traffic, change.Policy.Traffic)
+
+        current = _state.Current;
+        // An unchanged section remains valid even if the aliases that it names have moved.
+        var trafficProblems = IsUnchanged(current.Policy.Traffic, change.Policy.Traffic)
             ? []
             : TrafficPolicyChecks.Problems(change.Policy.Traffic, model).ToList();
-        if (unfit.Count > 0)
-            throw new InvalidInputException(string.Join(' ', unfit));
+        if (trafficProblems.Count > 0)
+            throw new InvalidInputException(string.Join(' ', trafficProblems));
         if (
             model.IsPipeline
             && change.Policy.Cache is { } cache
-            && !IsUnchanged(now.Policy.Cache, cache)
+            && !IsUnchanged(current.Policy.Cache, cache)
         )
             throw new InvalidInputException(
                 $"cache: not supported for pipeline '{Model}', because its predictions change with the models of its steps. Enable caching on those models; the pipeline uses their caches."
             );
-        await RequireSameInputsAsync(model, now.Policy, change.Policy, cancellationToken);
-        await RequireSequencesAsync(model, now.Policy, change.Policy, cancellationToken);
-        now = _state.Current;
-        if (change.Expected is { } expected && expected != now.Revision)
+
+        await RequireSameInputsAsync(model, current.Policy, change.Policy, cancellationToken);
+        await RequireSequencesAsync(model, current.Policy, change.Policy, cancellationToken);
+
+        current = _state.Current;
+        if (change.Expected is { } expected && expected != current.Revision)
             throw new ConflictException(
-                $"The serving policy of model '{Model}' has revision {now.Revision}, expected {expected}. Reload the policy and reapply your change."
+                $"The serving policy of model '{Model}' has revision {current.Revision}, expected {expected}. Reload the policy and reapply your change."
             );
-        var next = now with
+
+        var next = current with
         {
-            Revision = now.Revision + 1,
+            Revision = current.Revision + 1,
             Policy = change.Policy,
             ChangedAt = time.GetUtcNow(),
             ChangedBy = ChangeNotes.CallerOr(change.By),
         };
-        var answer = Snapshot(next);
+        var snapshot = Snapshot(next);
         await _state.CommitAsync(
             next with
             {
                 Commands =
                 [
-                    .. now.Commands.Skip(Math.Max(0, now.Commands.Count - RecentCommands + 1)),
-                    new ServingCommand { CommandId = change.CommandId, Answer = answer },
+                    .. current.Commands.Skip(
+                        Math.Max(0, current.Commands.Count - RecentCommands + 1)
+                    ),
+                    new ServingCommand { CommandId = change.CommandId, Answer = snapshot },
                 ],
             }
         );
-        ChangeNotes.Add(ServingPolicyChanges.Describe(now.Revision, now.Policy, answer));
-        LogChanged(Model, answer.Revision, next.ChangedBy);
+
+        ChangeNotes.Add(ServingPolicyChanges.Describe(current.Revision, current.Policy, snapshot));
+        LogChanged(Model, snapshot.Revision, next.ChangedBy);
         await push.SendAsync(Model);
-        return answer;
+        return snapshot;
     }
 
-    // Who is sent to a version that takes other inputs is refused as if he had made the mistake, and that counts against no version: a
-    // canary would go on for ever. A shadow may take others: no caller sees what it refuses, and it is counted.
+    // Requests routed to a version with different inputs are rejected as caller errors, which count against no
+    // version, so a canary would never end. Shadows may differ: their rejections are counted and invisible to callers.
     private async Task RequireSameInputsAsync(
         ModelSnapshot model,
-        ServingPolicy now,
+        ServingPolicy current,
         ServingPolicy next,
         CancellationToken cancellationToken
     )
     {
-        if (next.Traffic is not { } traffic || IsUnchanged(now.Traffic, traffic))
+        if (next.Traffic is not { } traffic || IsUnchanged(current.Traffic, traffic))
             return;
+
         List<ModelVersionSnapshot> versions = [];
         foreach (var number in TrafficPolicyChecks.Sharing(traffic, model))
         {
@@ -118,15 +129,17 @@ internal sealed partial class ModelServingGrain(
             if (version is not null)
                 versions.Add(version);
         }
+
         var problems = TrafficPolicyChecks.Problems(versions).ToList();
         if (problems.Count > 0)
             throw new InvalidInputException(string.Join(' ', problems));
     }
 
-    // A new section must fit the version that is served now; others are held against it when a sequence begins on them.
+    // A changed section must match the currently served version. Other versions are checked when a sequence starts on
+    // them.
     private async Task RequireSequencesAsync(
         ModelSnapshot model,
-        ServingPolicy now,
+        ServingPolicy current,
         ServingPolicy next,
         CancellationToken cancellationToken
     )
@@ -134,36 +147,39 @@ internal sealed partial class ModelServingGrain(
         if (
             next.Sequences is not { } sequences
             || model.LatestVersion == 0
-            || IsUnchanged(now.Sequences, sequences)
+            || IsUnchanged(current.Sequences, sequences)
         )
             return;
+
         var served = ModelRoutes.Resolve(model, "");
         var version = await GrainFactory
             .GetGrain<IModelGrain>(Model)
             .GetVersionAsync(served.Version, cancellationToken);
         if (version is null)
             return;
+
         var problems = SequencePolicyChecks.Problems(sequences, version.Signature).ToList();
         if (problems.Count > 0)
             throw new InvalidInputException(
                 $"Model version {served} is incompatible with the sequences section: {string.Join(' ', problems)}"
             );
-        // The values are tried, too.
+
+        // Building the initial state validates its values.
         _ = InitialState.Of(sequences, version.Signature);
     }
 
-    private static bool IsUnchanged<T>(T now, T next) =>
-        JsonSerializer.Serialize(now, ContractsJson.Options)
+    private static bool IsUnchanged<T>(T current, T next) =>
+        JsonSerializer.Serialize(current, ContractsJson.Options)
         == JsonSerializer.Serialize(next, ContractsJson.Options);
 
-    private ServingPolicySnapshot Snapshot(ModelServingState of) =>
+    private ServingPolicySnapshot Snapshot(ModelServingState source) =>
         new()
         {
             Model = Model,
-            Revision = of.Revision,
-            Policy = of.Policy,
-            ChangedAt = of.ChangedAt,
-            ChangedBy = of.ChangedBy,
+            Revision = source.Revision,
+            Policy = source.Policy,
+            ChangedAt = source.ChangedAt,
+            ChangedBy = source.ChangedBy,
         };
 
     [LoggerMessage(

@@ -3,7 +3,7 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Serving.Policies;
 
-/// <summary>What a model's serving grain keeps.</summary>
+/// <summary>The persistent state of a model's serving policy.</summary>
 [GenerateSerializer]
 [Alias("oml.ModelServingState")]
 internal sealed record ModelServingState
@@ -20,7 +20,7 @@ internal sealed record ModelServingState
     [Id(3)]
     public string ChangedBy { get; init; } = "";
 
-    /// <summary>The answers to the last commands, oldest first.</summary>
+    /// <summary>The most recent commands with their responses, oldest first.</summary>
     [Id(4)]
     public IReadOnlyList<ServingCommand> Commands { get; init; } = [];
 }

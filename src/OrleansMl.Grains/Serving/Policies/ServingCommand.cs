@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Grains.Serving.Policies;
 
-/// <summary>A change that was carried out, with its answer.</summary>
+/// <summary>An applied policy change with its response, kept for retries.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ServingCommand")]
 internal sealed record ServingCommand

@@ -5,7 +5,7 @@ using OrleansMl.Services.Serving.Residency;
 
 namespace OrleansMl.Grains.Serving.Residency;
 
-/// <summary>The operator's word on a model's versions. Setting what is set already changes nothing, so that it may be repeated.</summary>
+/// <summary>Records which versions of a model an operator has unloaded. Changes are idempotent.</summary>
 [GrainType("model-residency")]
 internal sealed class ModelResidencyGrain(
     [PersistentState("model-residency", GrainStorageNames.Default)]

@@ -1,6 +1,6 @@
 namespace OrleansMl.Grains.Serving.Residency;
 
-/// <summary>What a model's residency grain keeps.</summary>
+/// <summary>The persistent state of a model's residency grain.</summary>
 [GenerateSerializer]
 [Alias("oml.ModelResidencyState")]
 internal sealed record ModelResidencyState

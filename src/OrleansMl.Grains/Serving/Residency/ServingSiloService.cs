@@ -8,7 +8,10 @@ using OrleansMl.Services.Serving.Residency;
 
 namespace OrleansMl.Grains.Serving.Residency;
 
-/// <summary>Answers other silos' calls on this one. The work goes to the pool at once: the service's own scheduler is one thread at a time.</summary>
+/// <summary>
+/// Handles serving calls from other silos. Work is moved to the thread pool, because a grain service's scheduler is
+/// single-threaded.
+/// </summary>
 internal sealed class ServingSiloService(
     GrainId id,
     Silo silo,
@@ -43,7 +46,7 @@ internal sealed class ServingSiloService(
 
     public Task<ServingReport> ReportAsync(long known, CancellationToken cancellationToken)
     {
-        // Read first: what changes meanwhile is told with the next revision.
+        // Read the revision first, so that a concurrent change is included in the next report.
         var revision = sessions.Revision;
         return Task.FromResult(
             new ServingReport
@@ -63,7 +66,7 @@ internal sealed class ServingSiloService(
     {
         var memory = sessions
             .Index()
-            .ToDictionary(there => there.Version, there => there.MemoryBytes);
+            .ToDictionary(resident => resident.Version, resident => resident.MemoryBytes);
         return Task.FromResult<IReadOnlyList<VersionStatistics>>([
             .. counters
                 .All.Where(counted =>
@@ -86,7 +89,7 @@ internal sealed class ServingSiloService(
     {
         if (await pipelines.GetAsync(version, cancellationToken) is null)
             return await sessions.LoadAsync(version, cancellationToken);
-        // A pipeline has no memory of its own: its models have.
+        // A pipeline uses no memory itself; only its models do.
         await predictor.LoadAsync(version, cancellationToken);
         return new ModelResidence
         {

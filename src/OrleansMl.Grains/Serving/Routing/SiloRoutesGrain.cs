@@ -6,7 +6,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Grains.Serving.Routing;
 
-/// <summary>A silo's address for changed routes.</summary>
+/// <summary>Receives route changes and cache invalidations for one silo.</summary>
 [GrainType("silo-routes")]
 [Immovable]
 [OnNamedSilo]

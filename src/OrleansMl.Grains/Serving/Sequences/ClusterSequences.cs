@@ -7,7 +7,9 @@ using OrleansMl.Services.Serving.Sequences;
 
 namespace OrleansMl.Grains.Serving.Sequences;
 
-/// <summary>Brings a call to its sequence's grain. A call that can be told from others is made once more when the grain's silo went down with it.</summary>
+/// <summary>
+/// Forwards a request to its sequence's grain. A request with an ID or step is retried once if that grain's silo fails.
+/// </summary>
 internal sealed class ClusterSequences(IGrainFactory grains) : ISequenceRunner
 {
     public async ValueTask<InferenceResponse> StepAsync(
@@ -21,6 +23,7 @@ internal sealed class ClusterSequences(IGrainFactory grains) : ISequenceRunner
             throw new InvalidInputException(
                 "explain: not supported for requests in a sequence. Omit sequence_id and send the state as inputs."
             );
+
         var grain = grains.GetGrain<IModelSequenceGrain>(SequenceKey.Of(route.Call, sequence));
         var call = new SequenceCall
         {
@@ -28,6 +31,7 @@ internal sealed class ClusterSequences(IGrainFactory grains) : ISequenceRunner
             Policy = route.Snapshot.Serving.Policy.Sequences!,
             Request = request,
         };
+
         try
         {
             return await grain.StepAsync(call, cancellationToken);

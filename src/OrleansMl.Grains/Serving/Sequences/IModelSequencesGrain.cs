@@ -2,12 +2,12 @@ using Orleans.Concurrency;
 
 namespace OrleansMl.Grains.Serving.Sequences;
 
-/// <summary>How many sequences of a model run, by the model's name. In memory: it is told again by the sequences that go on.</summary>
+/// <summary>Counts a model's active sequences, keyed by model name. The count is in memory and is rebuilt from renewals.</summary>
 [Alias("oml.IModelSequencesGrain")]
 internal interface IModelSequencesGrain : IGrainWithStringKey
 {
-    /// <summary>Lets a sequence begin; one that is known already is counted once.</summary>
-    /// <exception cref="Contracts.OverloadedException">As many run as may.</exception>
+    /// <summary>Admits a sequence. A known sequence is counted once.</summary>
+    /// <exception cref="Contracts.OverloadedException">The maximum number of sequences is already active.</exception>
     [Alias("Enter")]
     Task EnterAsync(
         string sequence,
@@ -16,12 +16,12 @@ internal interface IModelSequencesGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>A sequence goes on.</summary>
+    /// <summary>Reports that a sequence is still active.</summary>
     [Alias("Renew")]
     [OneWay]
     Task RenewAsync(string sequence, int idleSeconds, CancellationToken cancellationToken);
 
-    /// <summary>A sequence is over.</summary>
+    /// <summary>Reports that a sequence has ended.</summary>
     [Alias("Leave")]
     [OneWay]
     Task LeaveAsync(string sequence, CancellationToken cancellationToken);

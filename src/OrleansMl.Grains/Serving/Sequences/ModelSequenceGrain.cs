@@ -13,8 +13,9 @@ using OrleansMl.Services.Serving.Sequences;
 namespace OrleansMl.Grains.Serving.Sequences;
 
 /// <summary>
-/// One sequence: its calls one after the other, in the order in which they came. A call is run on the sequence's version with the state,
-/// then the state that it left is written, then it is answered. What fails before the write changes nothing.
+/// Runs the requests of one sequence in arrival order. Each request is evaluated with the current state on the
+/// sequence's model version, and the new state is persisted before the response is returned. A failure before the write
+/// changes nothing.
 /// </summary>
 [GrainType("model-sequence")]
 [Reentrant]
@@ -45,7 +46,7 @@ internal sealed partial class ModelSequenceGrain(
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         if (_state.Current.Version is not null)
-            Await(_state.Current);
+            ScheduleExpiry(_state.Current);
         return Task.CompletedTask;
     }
 
@@ -55,18 +56,22 @@ internal sealed partial class ModelSequenceGrain(
             throw new OverloadedException(
                 $"Sequence '{call.Request.Parameters.SequenceId}' of model '{call.Version.Name}' already has {call.Policy.MaxWaiting} queued requests (sequences.maxWaiting); try again later."
             );
+
         var arrived = time.GetTimestamp();
         return InTurnAsync(() => StepInTurnAsync(call, arrived, cancellationToken));
     }
 
     public Task ReceiveReminder(string reminderName, TickStatus status) => ExpireAsync();
 
-    // The grain interleaves, so that calls that wait can be counted and refused; this keeps their order.
+    // The grain is reentrant so that queued requests can be counted and rejected. Chaining their tasks preserves their
+    // order.
     private async Task<T> InTurnAsync<T>(Func<Task<T>> work)
     {
         var before = _turn;
-        var mine = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _turn = mine.Task;
+        var completion = new TaskCompletionSource(
+            TaskCreationOptions.RunContinuationsAsynchronously
+        );
+        _turn = completion.Task;
         _calls++;
         try
         {
@@ -76,7 +81,7 @@ internal sealed partial class ModelSequenceGrain(
         finally
         {
             _calls--;
-            mine.SetResult();
+            completion.SetResult();
         }
     }
 
@@ -87,6 +92,7 @@ internal sealed partial class ModelSequenceGrain(
     )
     {
         cancellationToken.ThrowIfCancellationRequested();
+
         var state = _state.Current;
         var now = time.GetUtcNow();
         var decision = SequenceRules.Decide(state, call.Policy, call.Request, now);
@@ -121,6 +127,7 @@ internal sealed partial class ModelSequenceGrain(
             throw new ConflictException(
                 $"Model version {call.Version} is incompatible with the model's serving policy: {string.Join(' ', problems)}"
             );
+
         var run = new ModelSequenceState
         {
             Version = call.Version,
@@ -135,18 +142,19 @@ internal sealed partial class ModelSequenceGrain(
                     }),
             ],
         };
+
         await Seats.EnterAsync(Key, policy.MaxSequences, policy.IdleSeconds, cancellationToken);
         _renewedAt = time.GetUtcNow();
         try
         {
-            // Before the state, so that none is kept for ever.
-            await RemindAsync(TimeSpan.FromSeconds(policy.IdleSeconds));
+            // Register the reminder before writing state, so that stored state always expires.
+            await RegisterExpiryReminderAsync(TimeSpan.FromSeconds(policy.IdleSeconds));
             return await ApplyAsync(run, call, arrived, cancellationToken);
         }
         catch
         {
             if (!_state.Current.Runs(time.GetUtcNow()))
-                Leave();
+                ReleaseSeat();
             throw;
         }
     }
@@ -161,62 +169,67 @@ internal sealed partial class ModelSequenceGrain(
         var request = call.Request;
         var version = run.Version!.Value;
         var signature = await signatures.GetAsync(version, cancellationToken);
-        var answer = await predictor.PredictAsync(
+        var response = await predictor.PredictAsync(
             version,
-            SequenceRules.Inner(run, call.Policy, request, Left(call, arrived)),
+            SequenceRules.Inner(run, call.Policy, request, RemainingTimeout(call, arrived)),
             cancellationToken
         );
-        var shown = answer with
+        var visibleResponse = response with
         {
             Id = request.Id,
-            Outputs = SequenceRules.Shown(run, call.Policy, request, answer),
+            Outputs = SequenceRules.Shown(run, call.Policy, request, response),
         };
-        // From here on the call is applied or fails; its caller's patience does not count any more.
+
+        // From here on the request is either applied or fails, regardless of cancellation.
         var next = SequenceRules.Next(
             run,
             call.Policy,
             signature,
             request,
-            answer,
-            shown,
+            response,
+            visibleResponse,
             time.GetUtcNow()
         );
+
         if (next is { HasEnded: true, Answers: [] })
             await EndAsync("ended");
         else
-            await KeepAsync(next);
+            await SaveAsync(next);
         GrainTelemetry.SequenceCalls.Add(1, GrainTelemetry.Tag("result", "applied"));
-        return shown;
+        return visibleResponse;
     }
 
-    private async Task KeepAsync(ModelSequenceState next)
+    private async Task SaveAsync(ModelSequenceState next)
     {
         await _state.CommitAsync(next);
-        Await(next);
+        ScheduleExpiry(next);
+
         if (next.HasEnded)
         {
             GrainTelemetry.SequencesEnded.Add(1, GrainTelemetry.Tag("reason", "ended"));
-            Leave();
+            ReleaseSeat();
         }
         else if (next.UsedAt - _renewedAt > TimeSpan.FromSeconds(next.IdleSeconds / 4.0))
         {
             _renewedAt = next.UsedAt;
-            Tell(seats => seats.RenewAsync(Key, next.IdleSeconds, CancellationToken.None));
+            NotifySeats(seats => seats.RenewAsync(Key, next.IdleSeconds, CancellationToken.None));
         }
     }
 
     private async Task EndAsync(string reason)
     {
-        var ran = !_state.Current.HasEnded;
-        // A sequence of one call was never written.
+        var wasRunning = !_state.Current.HasEnded;
+        // A sequence that ended with its first request has no stored state.
         if (_state.Exists)
             await _state.ClearAsync();
-        if (ran)
+
+        if (wasRunning)
         {
             GrainTelemetry.SequencesEnded.Add(1, GrainTelemetry.Tag("reason", reason));
-            Leave();
+            ReleaseSeat();
         }
-        await ForgetReminderAsync();
+
+        await RemoveReminderAsync();
         DeactivateOnIdle();
     }
 
@@ -226,12 +239,12 @@ internal sealed partial class ModelSequenceGrain(
             var state = _state.Current;
             if (state.Version is null)
             {
-                await ForgetReminderAsync();
+                await RemoveReminderAsync();
                 DeactivateOnIdle();
             }
             else if (time.GetUtcNow() < state.ExpiresAt())
             {
-                Await(state);
+                ScheduleExpiry(state);
             }
             else
             {
@@ -240,12 +253,13 @@ internal sealed partial class ModelSequenceGrain(
             return true;
         });
 
-    // What is left of the call's time after its wait for the calls before it.
-    private long Left(SequenceCall call, long arrived)
+    // Returns the request's timeout in microseconds, minus the time that it spent queued.
+    private long RemainingTimeout(SequenceCall call, long arrived)
     {
         var timeout = call.Request.Parameters.TimeoutMicroseconds;
         if (timeout <= 0)
             return timeout;
+
         var left = timeout - (long)time.GetElapsedTime(arrived).TotalMicroseconds;
         return left > 0
             ? left
@@ -254,11 +268,12 @@ internal sealed partial class ModelSequenceGrain(
             );
     }
 
-    private void Await(ModelSequenceState state)
+    private void ScheduleExpiry(ModelSequenceState state)
     {
         var due = state.ExpiresAt() - time.GetUtcNow();
         if (due < TimeSpan.Zero)
             due = TimeSpan.Zero;
+
         if (_expiry is null)
             _expiry = this.RegisterGrainTimer(
                 _ => ExpireAsync(),
@@ -268,16 +283,17 @@ internal sealed partial class ModelSequenceGrain(
             _expiry.Change(due, Timeout.InfiniteTimeSpan);
     }
 
-    private async Task RemindAsync(TimeSpan idle)
+    private async Task RegisterExpiryReminderAsync(TimeSpan idle)
     {
-        // One that began before with as long a life has its reminder.
+        // A restarted sequence with the same idle timeout already has its reminder.
         if (_state.Current.Version is not null && _state.Current.IdleSeconds == idle.TotalSeconds)
             return;
+
         var period = idle < ShortestReminder ? ShortestReminder : idle;
         await this.RegisterOrUpdateReminder(Expiry, period, period);
     }
 
-    private async Task ForgetReminderAsync()
+    private async Task RemoveReminderAsync()
     {
         try
         {
@@ -286,15 +302,17 @@ internal sealed partial class ModelSequenceGrain(
         }
         catch (Exception error)
         {
-            // It comes once more, finds nothing, and is forgotten then.
+            // The reminder fires again, finds no state, and is removed then.
             LogReminderStays(error, Key);
         }
     }
 
-    private void Leave() => Tell(seats => seats.LeaveAsync(Key, CancellationToken.None));
+    private void ReleaseSeat() =>
+        NotifySeats(seats => seats.LeaveAsync(Key, CancellationToken.None));
 
-    // One way: a seat that is not given back is free when its time is over.
-    private void Tell(Func<IModelSequencesGrain, Task> what) => _ = what(Seats);
+    // One-way call: if it is lost, the seat expires on its own.
+    private void NotifySeats(Func<IModelSequencesGrain, Task> notification) =>
+        _ = notification(Seats);
 
     [LoggerMessage(
         LogLevel.Information,

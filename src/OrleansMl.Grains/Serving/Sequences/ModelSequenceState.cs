@@ -3,27 +3,27 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Serving.Sequences;
 
-/// <summary>What a sequence's grain keeps.</summary>
+/// <summary>The persistent state of a sequence.</summary>
 [GenerateSerializer]
 [Alias("oml.ModelSequenceState")]
 internal sealed record ModelSequenceState
 {
-    /// <summary>The version that answers, from the first call to the last; null: there is no sequence.</summary>
+    /// <summary>The model version that serves the whole sequence; null if there is no sequence.</summary>
     [Id(0)]
     public ModelVersionId? Version { get; init; }
 
-    /// <summary>Calls applied.</summary>
+    /// <summary>The number of requests applied.</summary>
     [Id(1)]
     public long Steps { get; init; }
 
-    /// <summary>Whether the last call was the end: what is kept answers repeats.</summary>
+    /// <summary>Whether the last request ended the sequence. The state then only serves retries.</summary>
     [Id(2)]
     public bool HasEnded { get; init; }
 
     [Id(3)]
     public IReadOnlyList<SequenceTensor> Tensors { get; init; } = [];
 
-    /// <summary>The last calls that can be repeated, oldest first.</summary>
+    /// <summary>The most recent requests that can be retried, oldest first.</summary>
     [Id(4)]
     public IReadOnlyList<AppliedStep> Answers { get; init; } = [];
 
@@ -31,13 +31,13 @@ internal sealed record ModelSequenceState
     [Id(5)]
     public DateTimeOffset UsedAt { get; init; }
 
-    /// <summary>How long it lives without a call.</summary>
+    /// <summary>The idle timeout.</summary>
     [Id(6)]
     public int IdleSeconds { get; init; }
 
-    /// <summary>When it is over, unless another call comes.</summary>
+    /// <summary>Returns when the sequence expires unless another request arrives.</summary>
     public DateTimeOffset ExpiresAt() => UsedAt.AddSeconds(IdleSeconds);
 
-    /// <summary>Whether a call may go on with it.</summary>
+    /// <summary>Checks whether the sequence can accept another request.</summary>
     public bool Runs(DateTimeOffset now) => Version is not null && !HasEnded && now < ExpiresAt();
 }

@@ -2,11 +2,11 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Grains.Serving.Sequences;
 
-/// <summary>Counts a model's sequences.</summary>
+/// <summary>Counts a model's active sequences and enforces their limit.</summary>
 [GrainType("model-sequences")]
 internal sealed class ModelSequencesGrain(TimeProvider time) : Grain, IModelSequencesGrain
 {
-    // A sequence is told of at its calls, and not at each.
+    // Sequences renew their seats only on some requests, so seats must outlast the idle timeout.
     private const double Grace = 1.5;
     private readonly SequenceSeats _seats = new();
 
@@ -17,8 +17,8 @@ internal sealed class ModelSequencesGrain(TimeProvider time) : Grain, IModelSequ
         CancellationToken cancellationToken
     )
     {
-        Stay(idleSeconds);
-        return _seats.TryEnter(sequence, most, Idle(idleSeconds), time.GetUtcNow())
+        KeepActive(idleSeconds);
+        return _seats.TryEnter(sequence, most, SeatTimeout(idleSeconds), time.GetUtcNow())
             ? Task.CompletedTask
             : throw new OverloadedException(
                 $"Model '{this.GetPrimaryKeyString()}' has {_seats.Count} active sequences, and the limit is {most} (sequences.maxSequences). End a sequence, or try again later."
@@ -27,8 +27,8 @@ internal sealed class ModelSequencesGrain(TimeProvider time) : Grain, IModelSequ
 
     public Task RenewAsync(string sequence, int idleSeconds, CancellationToken cancellationToken)
     {
-        Stay(idleSeconds);
-        _seats.Renew(sequence, Idle(idleSeconds), time.GetUtcNow());
+        KeepActive(idleSeconds);
+        _seats.Renew(sequence, SeatTimeout(idleSeconds), time.GetUtcNow());
         return Task.CompletedTask;
     }
 
@@ -38,8 +38,8 @@ internal sealed class ModelSequencesGrain(TimeProvider time) : Grain, IModelSequ
         return Task.CompletedTask;
     }
 
-    // As long as what it counts, though nobody asks for it.
-    private void Stay(int idleSeconds) => DelayDeactivation(Idle(idleSeconds));
+    // The count is in memory, so stay active for as long as the counted sequences may live.
+    private void KeepActive(int idleSeconds) => DelayDeactivation(SeatTimeout(idleSeconds));
 
-    private static TimeSpan Idle(int seconds) => TimeSpan.FromSeconds(seconds * Grace);
+    private static TimeSpan SeatTimeout(int seconds) => TimeSpan.FromSeconds(seconds * Grace);
 }

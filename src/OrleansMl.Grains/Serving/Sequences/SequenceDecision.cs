@@ -2,7 +2,7 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Serving.Sequences;
 
-/// <summary>What is to be done with a call.</summary>
-/// <param name="Move">What it does to the sequence.</param>
-/// <param name="Applied">Of a repeat: the call that was applied.</param>
+/// <summary>How to handle a request of a sequence.</summary>
+/// <param name="Move">The effect on the sequence.</param>
+/// <param name="Applied">For a retry, the request that was already applied.</param>
 internal readonly record struct SequenceDecision(SequenceMove Move, AppliedStep? Applied = null);

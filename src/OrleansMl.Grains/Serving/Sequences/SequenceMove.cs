@@ -2,15 +2,15 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Serving.Sequences;
 
-/// <summary>What a call does to its sequence.</summary>
+/// <summary>The effect of a request on its sequence.</summary>
 internal enum SequenceMove
 {
-    /// <summary>It begins anew.</summary>
+    /// <summary>Starts or restarts the sequence.</summary>
     Begin,
 
-    /// <summary>It goes on.</summary>
+    /// <summary>Continues the sequence.</summary>
     Continue,
 
-    /// <summary>Nothing: the call was applied before.</summary>
+    /// <summary>Changes nothing, because the request was already applied.</summary>
     Repeat,
 }

@@ -7,12 +7,12 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Serving.Sequences;
 
-/// <summary>The rules of sequences: which call begins, goes on, is a repeat or is refused, and what it leaves.</summary>
+/// <summary>Decides whether a request starts, continues or retries a sequence, and computes the resulting state.</summary>
 internal static class SequenceRules
 {
-    /// <summary>Decides on a call.</summary>
+    /// <summary>Classifies a request, or rejects it.</summary>
     /// <exception cref="InvalidInputException">The sequence isn't running.</exception>
-    /// <exception cref="ConflictException">Another call has its id or step.</exception>
+    /// <exception cref="ConflictException">The ID or step conflicts with another request.</exception>
     public static SequenceDecision Decide(
         ModelSequenceState state,
         SequencePolicy policy,
@@ -20,39 +20,49 @@ internal static class SequenceRules
         DateTimeOffset now
     )
     {
-        var asked = request.Parameters;
-        var isKept = state.Version is not null && now < state.ExpiresAt();
-        var applied = isKept ? Find(state, request) : null;
+        var parameters = request.Parameters;
+        var isRetained = state.Version is not null && now < state.ExpiresAt();
+        var applied = isRetained ? Find(state, request) : null;
         var isRepeat = applied is not null && IsSame(applied, request);
-        if (asked.SequenceStart)
-            return asked.SequenceStep > 1
-                ? throw new InvalidInputException(
-                    $"{Name(state, request)}: expected sequence_step 1 with sequence_start, got {asked.SequenceStep}."
-                )
-                : OfStart(state, request, isRepeat ? applied : null, now);
+
+        if (parameters.SequenceStart)
+        {
+            if (parameters.SequenceStep > 1)
+                throw new InvalidInputException(
+                    $"{Name(state, request)}: expected sequence_step 1 with sequence_start, got {parameters.SequenceStep}."
+                );
+            return DecideStart(state, request, isRepeat ? applied : null, now);
+        }
+
         if (isRepeat)
             return new(SequenceMove.Repeat, applied);
         if (applied is not null)
             throw new ConflictException(
                 $"{Name(state, request)}: step {applied.Step} already used this id or sequence_step with different content. Each request needs a unique id, and a retry must have identical content."
             );
+
         if (state.Runs(now))
-            return asked.SequenceStep == 0 || asked.SequenceStep == state.Steps + 1
-                ? new(SequenceMove.Continue)
-                : throw new ConflictException(
-                    asked.SequenceStep <= state.Steps
-                        ? $"{Name(state, request)}: step {asked.SequenceStep} was already applied, and its response is no longer stored. The next step is {state.Steps + 1}."
-                        : $"{Name(state, request)}: expected sequence_step {state.Steps + 1}, got {asked.SequenceStep}."
+        {
+            if (parameters.SequenceStep == 0 || parameters.SequenceStep == state.Steps + 1)
+                return new(SequenceMove.Continue);
+            if (parameters.SequenceStep <= state.Steps)
+                throw new ConflictException(
+                    $"{Name(state, request)}: step {parameters.SequenceStep} was already applied, and its response is no longer stored. The next step is {state.Steps + 1}."
                 );
-        if (policy.ImplicitStart && asked.SequenceStep <= 1)
+            throw new ConflictException(
+                $"{Name(state, request)}: expected sequence_step {state.Steps + 1}, got {parameters.SequenceStep}."
+            );
+        }
+
+        if (policy.ImplicitStart && parameters.SequenceStep <= 1)
             return new(SequenceMove.Begin);
         throw new InvalidInputException(
-            $"{Name(state, request)} is not running: {Why(state, policy, isKept)} Start it with sequence_start."
+            $"{Name(state, request)} is not running: {DescribeInactive(state, policy, isRetained)} Start it with sequence_start."
         );
     }
 
-    /// <summary>What the model is asked: the caller's inputs and the state, the caller's outputs and the state's.</summary>
-    /// <exception cref="InvalidInputException">The caller sent the state himself, or asked for it where it isn't shown.</exception>
+    /// <summary>Builds the request to the model by adding the state's inputs and outputs to the caller's.</summary>
+    /// <exception cref="InvalidInputException">The caller sent a state input, or requested a state output that the policy hides.</exception>
     public static InferenceRequest Inner(
         ModelSequenceState run,
         SequencePolicy policy,
@@ -71,6 +81,7 @@ internal static class SequenceRules
                     $"output '{state.Output}' is sequence state, which is not returned. Remove it from the request, or set sequences.returnState."
                 );
         }
+
         return request with
         {
             Inputs = [.. request.Inputs, .. run.Tensors.Select(state => state.Tensor)],
@@ -86,7 +97,7 @@ internal static class SequenceRules
         };
     }
 
-    /// <summary>The outputs that the caller gets.</summary>
+    /// <summary>Selects the outputs that are returned to the caller.</summary>
     public static IReadOnlyList<InferenceTensor> Shown(
         ModelSequenceState run,
         SequencePolicy policy,
@@ -103,8 +114,8 @@ internal static class SequenceRules
             ),
         ];
 
-    /// <summary>What an answered call leaves.</summary>
-    /// <exception cref="InvalidInputException">The state or the answer is larger than may be kept, or the state can't be the next call's input.</exception>
+    /// <summary>Computes the state after a successful request.</summary>
+    /// <exception cref="InvalidInputException">The state or response exceeds its size limit, or the state is not a valid input.</exception>
     public static ModelSequenceState Next(
         ModelSequenceState run,
         SequencePolicy policy,
@@ -127,13 +138,13 @@ internal static class SequenceRules
         };
     }
 
-    /// <summary>Whether a call can be told from others, so that its repeat is one.</summary>
+    /// <summary>Checks whether a request has an ID or step by which a retry can be recognized.</summary>
     public static bool IsRepeatable(InferenceRequest request) =>
         !string.IsNullOrEmpty(request.Id) || request.Parameters.SequenceStep > 0;
 
-    // A late repeat of the first call must not begin the sequence anew; a caller that counts his ids from 1 for each sequence, who
-    // ended the one before, must.
-    private static SequenceDecision OfStart(
+    // A late retry of the first request must not restart the sequence. But a caller that ended the previous sequence
+    // and reuses its request IDs must get a new one.
+    private static SequenceDecision DecideStart(
         ModelSequenceState state,
         InferenceRequest request,
         AppliedStep? repeated,
@@ -189,16 +200,17 @@ internal static class SequenceRules
                 Tensor = output with
                 {
                     Name = state.Tensor.Name,
-                    // The answer's memory goes back to its pool.
+                    // Copy the data, because the response's buffer returns to its pool.
                     Data = output.Data.ToArray(),
                 },
             };
         }
+
         RequireInputs(run, signature, next);
         return next;
     }
 
-    // What the next call could not take would end the sequence there, with an error about an input that its caller did not send.
+    // Reject an invalid state now. Otherwise the next request would fail on an input that its caller did not send.
     private static void RequireInputs(
         ModelSequenceState run,
         ModelSignature signature,
@@ -264,6 +276,7 @@ internal static class SequenceRules
                 }
             );
         }
+
         while (
             answers.Count > policy.KeptAnswers
             || answers.Sum(answer => Bytes(answer.Outputs)) > policy.MaxAnswerBytes
@@ -280,9 +293,16 @@ internal static class SequenceRules
             ? $"Sequence '{request.Parameters.SequenceId}' of model '{version.Name}'"
             : $"Sequence '{request.Parameters.SequenceId}'";
 
-    private static string Why(ModelSequenceState state, SequencePolicy policy, bool isKept) =>
-        state.Version is null
-            ? $"it was never started, has ended, or received no request for {policy.IdleSeconds} s (sequences.idleSeconds)."
-        : isKept ? "it has ended."
-        : $"it expired after {state.IdleSeconds} s without a request.";
+    private static string DescribeInactive(
+        ModelSequenceState state,
+        SequencePolicy policy,
+        bool isRetained
+    )
+    {
+        if (state.Version is null)
+            return $"it was never started, has ended, or received no request for {policy.IdleSeconds} s (sequences.idleSeconds).";
+        return isRetained
+            ? "it has ended."
+            : $"it expired after {state.IdleSeconds} s without a request.";
+    }
 }

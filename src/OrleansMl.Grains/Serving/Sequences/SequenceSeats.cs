@@ -1,39 +1,39 @@
 namespace OrleansMl.Grains.Serving.Sequences;
 
-/// <summary>The sequences of a model that run, each until it leaves or was not heard of for its time. Not thread-safe.</summary>
+/// <summary>Tracks a model's active sequences until they end or time out. Not thread-safe.</summary>
 internal sealed class SequenceSeats
 {
-    // A flood of refused calls must not look through all seats each time.
+    // Throttle pruning, so that a flood of rejected requests does not scan all seats each time.
     private static readonly TimeSpan PrunePeriod = TimeSpan.FromSeconds(1);
-    private readonly Dictionary<string, DateTimeOffset> _until = [];
+    private readonly Dictionary<string, DateTimeOffset> _expiresAt = [];
     private DateTimeOffset _prunedAt;
 
-    public int Count => _until.Count;
+    public int Count => _expiresAt.Count;
 
-    /// <summary>Takes a seat, or keeps it; false when there is none.</summary>
+    /// <summary>Acquires or renews a seat. Returns false if the limit is reached.</summary>
     public bool TryEnter(string sequence, int most, TimeSpan idle, DateTimeOffset now)
     {
-        if (_until.Count >= most && now - _prunedAt >= PrunePeriod)
+        if (_expiresAt.Count >= most && now - _prunedAt >= PrunePeriod)
             Prune(now);
-        if (_until.Count >= most && !_until.ContainsKey(sequence))
+        if (_expiresAt.Count >= most && !_expiresAt.ContainsKey(sequence))
             return false;
-        _until[sequence] = now + idle;
+        _expiresAt[sequence] = now + idle;
         return true;
     }
 
-    /// <summary>Keeps a seat, also one that was forgotten.</summary>
+    /// <summary>Renews a seat, restoring it if it was lost.</summary>
     public void Renew(string sequence, TimeSpan idle, DateTimeOffset now) =>
-        _until[sequence] = now + idle;
+        _expiresAt[sequence] = now + idle;
 
-    public void Leave(string sequence) => _until.Remove(sequence);
+    public void Leave(string sequence) => _expiresAt.Remove(sequence);
 
     private void Prune(DateTimeOffset now)
     {
         _prunedAt = now;
-        foreach (var (sequence, until) in _until)
+        foreach (var (sequence, until) in _expiresAt)
         {
             if (until <= now)
-                _until.Remove(sequence);
+                _expiresAt.Remove(sequence);
         }
     }
 }

@@ -2,16 +2,16 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Grains.Serving.Sequences;
 
-/// <summary>A piece of a sequence's state.</summary>
+/// <summary>One tensor of a sequence's state.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SequenceTensor")]
 internal sealed record SequenceTensor
 {
-    /// <summary>The output that gives it.</summary>
+    /// <summary>The model output that produces the tensor.</summary>
     [Id(0)]
     public required string Output { get; init; }
 
-    /// <summary>Its value, by the name of the input that takes it.</summary>
+    /// <summary>The value, named after the model input that receives it.</summary>
     [Id(1)]
     public required InferenceTensor Tensor { get; init; }
 }

@@ -11,12 +11,12 @@ using OrleansMl.Services.Serving.Routing;
 namespace OrleansMl.Grains.Serving.Traffic;
 
 /// <summary>
-/// The canary. A move of the alias is written down before it is made, and made with a command id of the experiment, so that whatever dies in
-/// between, the next activation makes it once.
+/// Runs the canary rollout. An alias move is persisted before it is made and uses a command ID derived from the
+/// experiment, so it takes effect exactly once despite failures.
 /// </summary>
 internal sealed partial class ModelTrafficGrain
 {
-    private const string ByRules = "canary";
+    private const string CanaryActor = "canary";
 
     public async Task<TrafficSnapshot> CommandAsync(
         CanaryCommand command,
@@ -24,11 +24,12 @@ internal sealed partial class ModelTrafficGrain
     )
     {
         CommandIds.Check(command.CommandId);
-        await SyncAsync(cancellationToken);
+        await SyncPolicyAsync(cancellationToken);
         var state = _state.Current;
         if (state.Commands.Contains(command.CommandId))
             return Snapshot();
-        if (state is not { Policy.Canary: { } policy, Canary: { } status } || !IsUnderWay(status))
+
+        if (state is not { Policy.Canary: { } policy, Canary: { } status } || !IsActive(status))
             throw new ConflictException(
                 state.Canary is { } ended
                     ? $"The canary of model '{Model}' is {ended.Phase}: {ended.Reason}."
@@ -38,6 +39,7 @@ internal sealed partial class ModelTrafficGrain
             throw new ConflictException(
                 $"The canary of model '{Model}' is {status.Phase}: it can only be rolled back."
             );
+
         var move = command.Action switch
         {
             CanaryAction.Advance => status.Step + 1 < policy.Steps.Count
@@ -49,6 +51,7 @@ internal sealed partial class ModelTrafficGrain
                 $"action: expected advance, promote or rollBack, got {command.Action}."
             ),
         };
+
         await ApplyAsync(
             move,
             command.Reason.Length == 0 ? "requested manually" : command.Reason,
@@ -56,11 +59,11 @@ internal sealed partial class ModelTrafficGrain
             command.CommandId,
             cancellationToken
         );
-        await FinishAsync(cancellationToken);
+        await CompleteAliasMoveAsync(cancellationToken);
         return Snapshot();
     }
 
-    private static bool IsUnderWay(CanaryStatus? canary) =>
+    private static bool IsActive(CanaryStatus? canary) =>
         canary is { Phase: not (CanaryPhase.Promoted or CanaryPhase.RolledBack) };
 
     private static (ModelTrafficState State, string How) BeginCanary(
@@ -79,11 +82,13 @@ internal sealed partial class ModelTrafficGrain
         {
             return (state, $"no canary was started: {error.Message}");
         }
+
         if (!model.Aliases.TryGetValue(policy.Alias, out var stable) || stable == candidate)
             return (
                 state,
                 $"no canary was started: alias '{policy.Alias}' {(stable == 0 ? "points to no version" : $"already points to version {stable}")}"
             );
+
         return (
             state with
             {
@@ -102,17 +107,18 @@ internal sealed partial class ModelTrafficGrain
         );
     }
 
-    /// <summary>Judges until there is nothing to do.</summary>
-    private async Task JudgeAsync(CancellationToken cancellationToken)
+    /// <summary>Applies the canary rules until they require no further action.</summary>
+    private async Task EvaluateCanaryAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
-            await FinishAsync(cancellationToken);
+            await CompleteAliasMoveAsync(cancellationToken);
             if (
                 _state.Current is not { Policy.Canary: { } policy, Canary: { } status } state
-                || !IsUnderWay(status)
+                || !IsActive(status)
             )
                 return;
+
             var model = await FindModelAsync(cancellationToken);
             var stable = Arm(state.StepArms, status.Stable);
             var verdict = CanaryRules.Judge(
@@ -129,7 +135,7 @@ internal sealed partial class ModelTrafficGrain
             );
             if (verdict.Move == CanaryMove.Hold)
                 return;
-            await ApplyAsync(verdict.Move, verdict.Reason, ByRules, null, cancellationToken);
+            await ApplyAsync(verdict.Move, verdict.Reason, CanaryActor, null, cancellationToken);
         }
     }
 
@@ -145,6 +151,7 @@ internal sealed partial class ModelTrafficGrain
         var (policy, status) = (state.Policy!.Canary!, state.Canary!);
         var now = time.GetUtcNow();
         var stable = Arm(state.StepArms, status.Stable);
+
         var next = status with { Since = now, Reason = reason };
         (next, var kind) = move switch
         {
@@ -166,11 +173,13 @@ internal sealed partial class ModelTrafficGrain
                 "promoting"
             ),
             CanaryMove.Settle => (next with { Phase = CanaryPhase.Promoted }, "settled"),
-            CanaryMove.GiveWay => Over(next),
-            // Before its promotion no alias moved, so that nothing is to be moved back.
-            CanaryMove.RollBack when status.Phase == CanaryPhase.Running => Over(next),
+            CanaryMove.GiveWay => RolledBackWithoutAliasMove(next),
+            // The alias has not moved before promotion, so there is nothing to restore.
+            CanaryMove.RollBack when status.Phase == CanaryPhase.Running =>
+                RolledBackWithoutAliasMove(next),
             _ => (next with { Phase = CanaryPhase.RollingBack, Share = 0 }, "rolling-back"),
         };
+
         var changed = state with
         {
             Canary = next,
@@ -180,15 +189,17 @@ internal sealed partial class ModelTrafficGrain
                 ? state.Commands
                 : [.. state.Commands.TakeLast(MaxCommands - 1), commandId],
         };
+
         var text =
             move == CanaryMove.Advance
                 ? $"version {status.Candidate} receives {next.Share:P1} of requests: {reason}"
                 : $"version {status.Candidate}: {reason}";
         var detail = $"{Describe(status)} -> {Describe(next)}: {reason}";
         ChangeNotes.Add(detail);
-        var asked = commandId is null
+
+        var auditEntry = commandId is null
             ? await audit.AskAsync(
-                ByRules,
+                CanaryActor,
                 "model.canary",
                 $"model/{Model}",
                 detail,
@@ -196,15 +207,19 @@ internal sealed partial class ModelTrafficGrain
                 cancellationToken
             )
             : null;
-        await _state.CommitAsync(Decided(changed, kind, text, by));
+
+        await _state.CommitAsync(WithDecision(changed, kind, text, by));
         LogDecided(Model, kind, text);
-        if (asked is not null)
-            await RecordAsync(audit.DoneAsync(asked, CancellationToken.None), asked);
+        if (auditEntry is not null)
+            await TryRecordAuditAsync(
+                audit.DoneAsync(auditEntry, CancellationToken.None),
+                auditEntry
+            );
         await push.SendAsync(Model);
     }
 
-    /// <summary>Makes the move of the alias that was written down.</summary>
-    private async Task FinishAsync(CancellationToken cancellationToken)
+    /// <summary>Performs the alias move that the state records as pending, if any.</summary>
+    private async Task CompleteAliasMoveAsync(CancellationToken cancellationToken)
     {
         var state = _state.Current;
         if (
@@ -215,19 +230,21 @@ internal sealed partial class ModelTrafficGrain
             }
         )
             return;
+
         var promotes = status.Phase == CanaryPhase.Promoting;
         var (from, to) = promotes
             ? (status.Stable, status.Candidate)
             : (status.Candidate, status.Stable);
         var command = $"traffic/{state.Experiment}/{(promotes ? "promote" : "roll-back")}";
-        var asked = await audit.AskAsync(
-            ByRules,
+        var auditEntry = await audit.AskAsync(
+            CanaryActor,
             "model.alias.move",
             $"model/{Model}",
             $"{policy.Alias}: version {from} -> version {to}: {status.Reason}",
             $"model/{Model}/{command}",
             cancellationToken
         );
+
         CanaryPhase phase;
         var reason = status.Reason;
         try
@@ -242,26 +259,34 @@ internal sealed partial class ModelTrafficGrain
                         Version = to,
                         Expected = from,
                         Reason = $"canary {(promotes ? "promoted" : "rolled back")}: {reason}",
-                        By = ByRules,
+                        By = CanaryActor,
                     },
                     cancellationToken
                 );
-            phase =
-                !promotes ? CanaryPhase.RolledBack
-                : policy.WatchSeconds > 0 ? CanaryPhase.Watching
-                : CanaryPhase.Promoted;
-            await RecordAsync(audit.DoneAsync(asked, CancellationToken.None), asked);
+
+            if (promotes)
+                phase = policy.WatchSeconds > 0 ? CanaryPhase.Watching : CanaryPhase.Promoted;
+            else
+                phase = CanaryPhase.RolledBack;
+            await TryRecordAuditAsync(
+                audit.DoneAsync(auditEntry, CancellationToken.None),
+                auditEntry
+            );
         }
         catch (ConflictException error)
         {
-            // Somebody moved the alias meanwhile: theirs is the last word, and the canary is over.
+            // A concurrent alias move takes precedence and ends the canary.
             phase = CanaryPhase.RolledBack;
             reason = $"alias '{policy.Alias}' was moved by someone else: {error.Message}";
-            await RecordAsync(audit.RefusedAsync(asked, reason, CancellationToken.None), asked);
+            await TryRecordAuditAsync(
+                audit.RefusedAsync(auditEntry, reason, CancellationToken.None),
+                auditEntry
+            );
         }
+
         var kind = phase == CanaryPhase.RolledBack ? "rolled-back" : "promoted";
         await _state.CommitAsync(
-            Decided(
+            WithDecision(
                 state with
                 {
                     Canary = status with
@@ -275,15 +300,15 @@ internal sealed partial class ModelTrafficGrain
                 phase == CanaryPhase.RolledBack && promotes
                     ? reason
                     : $"alias '{policy.Alias}' moved from version {from} to {to}: {reason}",
-                ByRules
+                CanaryActor
             )
         );
         LogDecided(Model, kind, reason);
         await push.SendAsync(Model);
     }
 
-    // The change is made, whatever the log can take: it keeps "asked".
-    private async Task RecordAsync(Task recording, AuditEntry asked)
+    // An unavailable audit log must not fail a change that was already made; the entry for its request remains.
+    private async Task TryRecordAuditAsync(Task recording, AuditEntry auditEntry)
     {
         try
         {
@@ -291,12 +316,13 @@ internal sealed partial class ModelTrafficGrain
         }
         catch (UnavailableException error)
         {
-            LogUnrecorded(asked.Request, error);
+            LogUnrecorded(auditEntry.Request, error);
         }
     }
 
-    private static (CanaryStatus Status, string Kind) Over(CanaryStatus status) =>
-        (status with { Phase = CanaryPhase.RolledBack, Share = 0 }, "rolled-back");
+    private static (CanaryStatus Status, string Kind) RolledBackWithoutAliasMove(
+        CanaryStatus status
+    ) => (status with { Phase = CanaryPhase.RolledBack, Share = 0 }, "rolled-back");
 
     private static string Describe(CanaryStatus status) =>
         $"{status.Phase} with {status.Share:P1} on version {status.Candidate}";

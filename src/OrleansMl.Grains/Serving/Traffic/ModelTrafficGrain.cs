@@ -16,8 +16,8 @@ using OrleansMl.Services.Watching;
 namespace OrleansMl.Grains.Serving.Traffic;
 
 /// <summary>
-/// A model's traffic. It follows the serving policy by itself: before anything else it looks whether the traffic section is still the one
-/// that its experiment is about, and begins a new experiment when it is not. What it answers is durable.
+/// Tracks a model's traffic experiment. Each call first checks the serving policy, and starts a new experiment if its
+/// traffic section has changed. State is persisted before it is returned.
 /// </summary>
 [GrainType("model-traffic")]
 internal sealed partial class ModelTrafficGrain(
@@ -36,13 +36,13 @@ internal sealed partial class ModelTrafficGrain(
     private const int MaxSources = 256;
     private const int MaxCommands = 64;
 
-    // How late a step ends when no report comes to end it.
-    private static readonly TimeSpan JudgePeriod = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan ForgetPeriod = TimeSpan.FromHours(1);
+    // Bounds how late a canary step ends when no traffic report arrives.
+    private static readonly TimeSpan EvaluationPeriod = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FeedbackCleanupPeriod = TimeSpan.FromHours(1);
 
     private readonly DurableState<ModelTrafficState> _state = new(storage, context, logger);
     private IReadOnlyList<OutcomeTally> _outcomes = [];
-    private DateTimeOffset _forgotAt;
+    private DateTimeOffset _feedbackCleanedAt;
 
     private string Model => this.GetPrimaryKeyString();
 
@@ -52,54 +52,56 @@ internal sealed partial class ModelTrafficGrain(
         this.RegisterGrainTimer(
             async token =>
             {
-                if (IsUnderWay(_state.Current.Canary))
+                if (IsActive(_state.Current.Canary))
                 {
                     // Without requests nothing else keeps this grain active, and the step's deadline would pass unnoticed.
-                    DelayDeactivation(2 * JudgePeriod);
-                    await SyncAsync(token);
-                    await JudgeAsync(token);
+                    DelayDeactivation(2 * EvaluationPeriod);
+                    await SyncPolicyAsync(token);
+                    await EvaluateCanaryAsync(token);
                 }
             },
-            new GrainTimerCreationOptions(JudgePeriod, JudgePeriod)
+            new GrainTimerCreationOptions(EvaluationPeriod, EvaluationPeriod)
         );
     }
 
     public async Task<TrafficRouting?> GetRoutingAsync(CancellationToken cancellationToken)
     {
-        await SyncAsync(cancellationToken);
+        await SyncPolicyAsync(cancellationToken);
         var state = _state.Current;
-        return state.Policy is not { } policy
-            ? null
-            : new TrafficRouting
-            {
-                Experiment = state.Experiment,
-                Policy = policy,
-                Canary = state.Canary,
-                Outcomes = policy.Bandit is null ? [] : _outcomes,
-            };
+        if (state.Policy is not { } policy)
+            return null;
+
+        return new TrafficRouting
+        {
+            Experiment = state.Experiment,
+            Policy = policy,
+            Canary = state.Canary,
+            Outcomes = policy.Bandit is null ? [] : _outcomes,
+        };
     }
 
     public async Task<TrafficSnapshot> GetAsync(CancellationToken cancellationToken)
     {
-        await SyncAsync(cancellationToken);
+        await SyncPolicyAsync(cancellationToken);
         return Snapshot();
     }
 
     public async Task ReportAsync(TrafficReport report, CancellationToken cancellationToken)
     {
-        await SyncAsync(cancellationToken);
+        await SyncPolicyAsync(cancellationToken);
         var state = _state.Current;
         if (
             report.Experiment != state.Experiment
             || state.Sources.Any(s => s.Source == report.Source && s.Sequence >= report.Sequence)
         )
             return;
-        var isOfStep = report.Step == (state.Canary?.Step ?? 0);
+
+        var isCurrentStep = report.Step == (state.Canary?.Step ?? 0);
         await _state.CommitAsync(
             state with
             {
                 Arms = ArmTallies.Merge(state.Arms, report.Arms),
-                StepArms = isOfStep
+                StepArms = isCurrentStep
                     ? ArmTallies.Merge(state.StepArms, report.Arms)
                     : state.StepArms,
                 Shadows = ArmTallies.Merge(state.Shadows, report.Shadows),
@@ -112,7 +114,7 @@ internal sealed partial class ModelTrafficGrain(
                 ],
             }
         );
-        await JudgeAsync(cancellationToken);
+        await EvaluateCanaryAsync(cancellationToken);
     }
 
     public async Task<FeedbackResult> FeedbackAsync(
@@ -120,15 +122,16 @@ internal sealed partial class ModelTrafficGrain(
         CancellationToken cancellationToken
     )
     {
-        var watch = (await SyncAsync(cancellationToken)).Policy.Watch;
+        var watch = (await SyncPolicyAsync(cancellationToken)).Policy.Watch;
         var state = _state.Current;
         if (state.Policy is not { } policy)
             throw new ConflictException(
                 $"Cannot record outcomes: the serving policy of model '{Model}' has no traffic section. Add one first; it may be empty."
             );
+
         var model = await FindModelAsync(cancellationToken);
         var now = time.GetUtcNow();
-        var (entries, truths, late) = FeedbackRules.Check(
+        var (entries, groundTruth, late) = FeedbackRules.Check(
             outcomes,
             policy,
             state.Experiment,
@@ -139,23 +142,26 @@ internal sealed partial class ModelTrafficGrain(
             throw new ConflictException(
                 $"Cannot record ground-truth labels or numbers: the serving policy of model '{Model}' has no watch.quality section. Add one first, or send a value with each outcome."
             );
-        var quality = await join.JoinAsync(Model, watch, truths, cancellationToken);
+
+        var quality = await join.JoinAsync(Model, watch, groundTruth, cancellationToken);
         var counted =
             entries.Count == 0 ? 0 : await feedback.RecordAsync(Model, entries, cancellationToken);
         if (counted > 0)
         {
             await ReadOutcomesAsync(cancellationToken);
-            await JudgeAsync(cancellationToken);
+            await EvaluateCanaryAsync(cancellationToken);
         }
-        if (now - _forgotAt > ForgetPeriod)
+
+        if (now - _feedbackCleanedAt > FeedbackCleanupPeriod)
         {
-            _forgotAt = now;
+            _feedbackCleanedAt = now;
             await feedback.ForgetAsync(
                 Model,
                 now - TimeSpan.FromSeconds(policy.FeedbackWindowSeconds),
                 cancellationToken
             );
         }
+
         return new FeedbackResult
         {
             Counted = counted,
@@ -176,7 +182,8 @@ internal sealed partial class ModelTrafficGrain(
             throw new InvalidInputException(
                 $"confidence: expected 0.5 to 0.9999, got {confidence}."
             );
-        await SyncAsync(cancellationToken);
+
+        await SyncPolicyAsync(cancellationToken);
         var state = _state.Current;
         var known = state
             .Arms.Select(arm => arm.Version)
@@ -188,6 +195,7 @@ internal sealed partial class ModelTrafficGrain(
             throw new NotFoundException(
                 $"Experiment {state.Experiment} of model '{Model}' has no requests or outcomes for any version yet."
             );
+
         var first = baseline ?? state.Canary?.Stable ?? known[0];
         var second = candidate ?? state.Canary?.Candidate ?? known[^1];
         foreach (var version in new[] { first, second })
@@ -201,6 +209,7 @@ internal sealed partial class ModelTrafficGrain(
             throw new InvalidInputException(
                 $"baseline and candidate: expected two different versions, got {first} twice."
             );
+
         return new VersionComparison
         {
             Model = Model,
@@ -219,8 +228,8 @@ internal sealed partial class ModelTrafficGrain(
         };
     }
 
-    /// <summary>Follows the serving policy: another traffic section than the one known begins an experiment.</summary>
-    private async Task<ServingPolicySnapshot> SyncAsync(CancellationToken cancellationToken)
+    /// <summary>Reads the serving policy and starts a new experiment if its traffic section has changed.</summary>
+    private async Task<ServingPolicySnapshot> SyncPolicyAsync(CancellationToken cancellationToken)
     {
         var serving = await GrainFactory
             .GetGrain<IModelServingGrain>(Model)
@@ -228,14 +237,16 @@ internal sealed partial class ModelTrafficGrain(
         var state = _state.Current;
         if (serving.Revision == state.Revision)
             return serving;
+
         var policy = serving.Policy.Traffic;
-        if (Same(policy, state.Policy))
+        if (AreEqual(policy, state.Policy))
         {
             await _state.CommitAsync(state with { Revision = serving.Revision });
             return serving;
         }
+
         var now = time.GetUtcNow();
-        var begun = new ModelTrafficState
+        var experimentState = new ModelTrafficState
         {
             Revision = serving.Revision,
             Experiment = serving.Revision,
@@ -245,16 +256,20 @@ internal sealed partial class ModelTrafficGrain(
             Sources = state.Sources,
             Commands = state.Commands,
         };
+
         var reason = policy is null
             ? "the traffic section was removed"
             : "the traffic section was changed";
         if (policy?.Canary is { } canary)
         {
             var model = await FindModelAsync(cancellationToken);
-            (begun, var how) = BeginCanary(begun, canary, model, now);
-            reason = $"{reason}; {how}";
+            (experimentState, var canaryNote) = BeginCanary(experimentState, canary, model, now);
+            reason = $"{reason}; {canaryNote}";
         }
-        await _state.CommitAsync(Decided(begun, "experiment-began", reason, serving.ChangedBy));
+
+        await _state.CommitAsync(
+            WithDecision(experimentState, "experiment-began", reason, serving.ChangedBy)
+        );
         await ReadOutcomesAsync(cancellationToken);
         return serving;
     }
@@ -266,7 +281,7 @@ internal sealed partial class ModelTrafficGrain(
         await GrainFactory.GetGrain<IModelGrain>(Model).GetAsync(cancellationToken)
         ?? throw new NotFoundException($"Model '{Model}' was not found.");
 
-    private ModelTrafficState Decided(
+    private ModelTrafficState WithDecision(
         ModelTrafficState state,
         string kind,
         string reason,
@@ -322,13 +337,13 @@ internal sealed partial class ModelTrafficGrain(
     {
         var arm = Arm(state.Arms, version);
         var outcome = Outcome(version);
-        var answered = arm.Requests - arm.Errors;
+        var succeeded = arm.Requests - arm.Errors;
         return new ArmStatistics
         {
             Version = version,
             Requests = arm.Requests,
             Errors = arm.Errors,
-            MeanSeconds = answered == 0 ? null : arm.Seconds / answered,
+            MeanSeconds = succeeded == 0 ? null : arm.Seconds / succeeded,
             P50Seconds = LatencyHistogram.Percentile(arm.Latencies, 0.5),
             P95Seconds = LatencyHistogram.Percentile(arm.Latencies, 0.95),
             P99Seconds = LatencyHistogram.Percentile(arm.Latencies, 0.99),
@@ -338,12 +353,13 @@ internal sealed partial class ModelTrafficGrain(
         };
     }
 
-    // Looked up as the silos do: arms that are aliases mean what they mean now.
+    // Estimates each version's probability of being the best, with the posteriors that silos use for routing.
     private IReadOnlyDictionary<int, double> BestProbabilities(ModelTrafficState state)
     {
         const int Draws = 10_000;
         if (state.Policy?.Bandit is not { } bandit)
             return new Dictionary<int, double>();
+
         var arms = _outcomes
             .Select(outcome => outcome.Version)
             .Concat(state.Arms.Select(arm => arm.Version))
@@ -353,13 +369,14 @@ internal sealed partial class ModelTrafficGrain(
                 (version, ArmPosterior.Of(bandit, state.Policy.Outcome, Outcome(version)))
             )
             .ToList();
-        return arms.Count == 0
-            ? new Dictionary<int, double>()
-            // The same figures give the same answer.
-            : new ThompsonSampling(arms, 0).BestProbabilities(
-                new TrafficRandom((ulong)state.Experiment),
-                Draws
-            );
+        if (arms.Count == 0)
+            return new Dictionary<int, double>();
+
+        // A fixed seed makes the estimate reproducible for the same statistics.
+        return new ThompsonSampling(arms, 0).BestProbabilities(
+            new TrafficRandom((ulong)state.Experiment),
+            Draws
+        );
     }
 
     private OutcomeTally Outcome(int version) =>
@@ -369,7 +386,7 @@ internal sealed partial class ModelTrafficGrain(
     private static ArmTally Arm(IReadOnlyList<ArmTally> arms, int version) =>
         arms.FirstOrDefault(arm => arm.Version == version) ?? new ArmTally { Version = version };
 
-    private static bool Same(TrafficPolicy? a, TrafficPolicy? b) =>
+    private static bool AreEqual(TrafficPolicy? a, TrafficPolicy? b) =>
         JsonSerializer.Serialize(a, ContractsJson.Options)
         == JsonSerializer.Serialize(b, ContractsJson.Options);
 }

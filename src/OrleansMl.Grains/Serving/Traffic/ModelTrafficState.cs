@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Grains.Serving.Traffic;
 
-/// <summary>What a model's traffic grain keeps; collections are replaced, never changed.</summary>
+/// <summary>The persistent state of a model's traffic grain. Collections are immutable.</summary>
 [GenerateSerializer]
 [Alias("oml.ModelTrafficState")]
 internal sealed record ModelTrafficState
@@ -11,7 +11,7 @@ internal sealed record ModelTrafficState
     [Id(0)]
     public long Revision { get; init; }
 
-    /// <summary>The revision that began the experiment; 0: there never was one.</summary>
+    /// <summary>The policy revision that started the experiment; 0 if there never was one.</summary>
     [Id(1)]
     public long Experiment { get; init; }
 
@@ -21,15 +21,15 @@ internal sealed record ModelTrafficState
     [Id(3)]
     public TrafficPolicy? Policy { get; init; }
 
-    /// <summary>Calls of the whole experiment.</summary>
+    /// <summary>Request statistics of the whole experiment.</summary>
     [Id(4)]
     public IReadOnlyList<ArmTally> Arms { get; init; } = [];
 
-    /// <summary>Calls of the canary's step.</summary>
+    /// <summary>Request statistics of the current canary step.</summary>
     [Id(5)]
     public IReadOnlyList<ArmTally> StepArms { get; init; } = [];
 
-    /// <summary>The old version's calls in the last step in which it had enough.</summary>
+    /// <summary>The stable version's statistics from the last step in which it had enough requests.</summary>
     [Id(6)]
     public ArmTally? Baseline { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Grains.Serving.Traffic;
 
-/// <summary>How far a silo's reports were taken.</summary>
+/// <summary>The sequence number of the last report applied from a silo.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficSource")]
 internal sealed record TrafficSource
