@@ -61,17 +61,21 @@ namespace OrleansMl.Grains;
 public static class GrainsSiloBuilderExtensions
 {
     /// <summary>
-    /// Adds the grains' options (bound to their sections of the configuration and checked at start), placement, call
-    /// filter and <see cref="ILocalPredictor"/>. The silo also needs: grain storage named
-    /// <see cref="Core.Operations.GrainStorageNames.Default"/>, silo metadata (<see cref="Core.Operations.SiloMetadataKeys"/>),
-    /// a <see cref="TimeProvider"/>, <see cref="Core.Operations.IClusterUpgrade"/>, the catalogue, artifact references and metrics store; with the role serve, local
-    /// artifacts, the artifact store and an inference engine; with the role train, a worker supervisor.
+    /// Adds the grains' options (bound to configuration and validated at startup), placement filters, call filter and
+    /// <see cref="ILocalPredictor"/>.
     /// </summary>
+    /// <remarks>
+    /// The silo must also provide grain storage named <see cref="Core.Operations.GrainStorageNames.Default"/>, silo metadata
+    /// (<see cref="Core.Operations.SiloMetadataKeys"/>), a <see cref="TimeProvider"/>, <see cref="Core.Operations.IClusterUpgrade"/>,
+    /// the catalogue, artifact references and the metrics store. The serve role also requires local artifacts, the artifact store and
+    /// an inference engine; the train role requires a worker supervisor.
+    /// </remarks>
     public static ISiloBuilder AddOrleansMlGrains(this ISiloBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
         var services = builder.Services;
         services.AddSingleton<LongPoll>();
+
         services.AddCheckedOptions<DatasetOptions>(DatasetOptions.Section);
         services.AddCheckedOptions<ModelOptions>(ModelOptions.Section);
         services.AddCheckedOptions<TrainingRunOptions>(TrainingRunOptions.Section);
@@ -86,16 +90,19 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<DataValidation>();
         services.TryAddSingleton<DatasetRevisions>();
         services.TryAddSingleton<VersionBlocking>();
+
         services.AddSingleton<ModelComparer>();
         services.AddSingleton<ComparedVersions>();
         services.AddSingleton<CanaryRollout>();
         services.AddSingleton<ServedCalls>();
+
         services.AddSingleton<WorkRunner>();
         services.AddSingleton<IWorkSlots>(provider => provider.GetRequiredService<WorkRunner>());
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider =>
             provider.GetRequiredService<WorkRunner>()
         );
         services.AddSingleton<WorkItemServices>();
+
         services.AddCheckedOptions<PredictorOptions>(PredictorOptions.Section);
         services.AddCheckedOptions<WatchOptions>(WatchOptions.Section);
         services.AddPlacementFilter<OnSlotSiloFilterStrategy, OnSlotSiloFilterDirector>(
@@ -108,11 +115,13 @@ public static class GrainsSiloBuilderExtensions
         services.AddPlacementFilter<OnNamedSiloFilterStrategy, OnNamedSiloFilterDirector>(
             ServiceLifetime.Transient
         );
+
         services.AddCheckedOptions<KeyRingOptions>(KeyRingOptions.Section);
         services.TryAddSingleton<KeyRing>();
         services.AddSingleton<KeyRingPush>();
         services.AddCheckedOptions<LimitOptions>(LimitOptions.Section);
         services.AddSingleton<RuleAudit>();
+
         builder.AddModelResidency();
         services.AddSingleton<ClusterPredictor>();
         services.AddSingleton(provider => new PipelinePredictor(
@@ -131,6 +140,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<ISequenceRunner, ClusterSequences>();
         services.AddModelTraffic();
         services.AddModelWatching();
+
         services.AddCheckedOptions<ScoringOptions>(ScoringOptions.Section);
         services.AddSingleton<ScoringCalls>();
         services.AddSingleton<DatasetScoring>();
@@ -143,6 +153,7 @@ public static class GrainsSiloBuilderExtensions
                         ? provider.GetRequiredService<IOptions<ScoringOptions>>().Value.Slots
                         : 0
         );
+
         services.AddCheckedOptions<ScheduleOptions>(ScheduleOptions.Section);
         services.AddSingleton<FiringServices>();
         services.AddSingleton<INotices, NoticeBoards>();
@@ -150,6 +161,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddCheckedOptions<FlowOptions>(FlowOptions.Section);
         services.AddFlowSteps();
         services.AddSingleton<ScheduledBatches>();
+
         builder.AddFederatedJobs();
         builder.AddOutgoingGrainCallFilter<MessageSizeFilter>();
         return builder;
@@ -206,8 +218,8 @@ public static class GrainsSiloBuilderExtensions
     }
 
     /// <summary>
-    /// Adds the consumption of events by this silo, with <see cref="EventConsumerOptions"/>. Call it after the silo was added, so that
-    /// consuming begins when the silo is up and ends before it leaves. It needs Core's topics, consumer groups, signals and JSON forms.
+    /// Adds this silo's event consumers, configured by <see cref="EventConsumerOptions"/>. Call it after adding the silo, so that
+    /// consumers start after the silo and stop before it. Requires Core's topics, consumer groups, signals and JSON formats.
     /// </summary>
     public static IServiceCollection AddOrleansMlEvents(this IServiceCollection services)
     {
@@ -218,7 +230,7 @@ public static class GrainsSiloBuilderExtensions
         return services;
     }
 
-    /// <summary>Adds options that are bound to their section and checked at start.</summary>
+    /// <summary>Adds options that are bound to a configuration section and validated at startup.</summary>
     internal static void AddCheckedOptions<T>(this IServiceCollection services, string section)
         where T : class
     {

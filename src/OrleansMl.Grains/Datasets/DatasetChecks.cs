@@ -6,12 +6,12 @@ using OrleansMl.Grains.Operations;
 
 namespace OrleansMl.Grains.Datasets;
 
-/// <summary>What a commit must be.</summary>
+/// <summary>Validates dataset commits and manifests.</summary>
 internal static class DatasetChecks
 {
     private static readonly string[] Splits = ["train", "validation", "test"];
 
-    /// <exception cref="InvalidInputException">Something is wrong; nothing was done.</exception>
+    /// <exception cref="InvalidInputException">The name or the commit is invalid.</exception>
     public static void Check(string name, DatasetCommit commit)
     {
         if (!ResourceName.IsValid(name))
@@ -19,6 +19,7 @@ internal static class DatasetChecks
                 $"'{name}' is not a dataset name: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
         CommandIds.Check(commit.CommandId);
+
         if (commit.Schema.Count == 0)
             throw new InvalidInputException($"dataset '{name}': its schema has no columns.");
         HashSet<string> names = [];
@@ -39,6 +40,7 @@ internal static class DatasetChecks
                     $"dataset '{name}', column '{column.Name}': expected a shape with {rank} positive dimensions for type {column.Kind}, got [{string.Join(", ", column.Shape)}]."
                 );
         }
+
         if (commit is { ParentShards: not null, AppendTo: null })
             throw new InvalidInputException(
                 $"dataset '{name}': only an append can replace the shards of the parent version."
@@ -52,6 +54,7 @@ internal static class DatasetChecks
                     $"dataset '{name}', shard {shard.Artifact}: a shard must not be empty, got {shard.Rows} rows in {shard.Bytes} bytes."
                 );
         }
+
         foreach (var split in commit.Statistics)
         {
             if (!Splits.Contains(split.Split))
@@ -61,7 +64,7 @@ internal static class DatasetChecks
         }
     }
 
-    /// <exception cref="InvalidInputException">The rows of the splits are not those of the shards.</exception>
+    /// <exception cref="InvalidInputException">The row counts of the splits and the shards differ.</exception>
     public static void CheckRows(DatasetManifest manifest)
     {
         var split = manifest.Statistics.Sum(statistics => statistics.Rows);
@@ -81,19 +84,27 @@ internal static class DatasetChecks
             throw new InvalidInputException(
                 $"dataset {parent.Id}: expected one replacement with the same number of rows for each of its {parent.Shards.Count} shards."
             );
+
         if (parent.Schema.Count != commit.Schema.Count)
             throw new InvalidInputException(
                 $"dataset {parent.Id} has {parent.Schema.Count} columns, but the rows to append have {commit.Schema.Count}."
             );
         for (var i = 0; i < parent.Schema.Count; i++)
         {
-            var (was, now) = (parent.Schema[i], commit.Schema[i]);
+            var (stored, appended) = (parent.Schema[i], commit.Schema[i]);
             // No stored file has the old type once the commit replaces them all.
             var replacesAll = commit.Rewrites == parent.Shards.Count;
-            var fits = was.Kind == now.Kind || DatasetSchemas.Widens(was, now) || replacesAll;
-            if (was.Name != now.Name || !fits || !was.Shape.SequenceEqual(now.Shape))
+            var fits =
+                stored.Kind == appended.Kind
+                || DatasetSchemas.Widens(stored, appended)
+                || replacesAll;
+            if (
+                stored.Name != appended.Name
+                || !fits
+                || !stored.Shape.SequenceEqual(appended.Shape)
+            )
                 throw new InvalidInputException(
-                    $"dataset {parent.Id}, column {i + 1}: expected {Write(was)}, but the rows to append have {Write(now)}."
+                    $"dataset {parent.Id}, column {i + 1}: expected {DescribeColumn(stored)}, but the rows to append have {DescribeColumn(appended)}."
                 );
         }
     }
@@ -108,6 +119,6 @@ internal static class DatasetChecks
             );
     }
 
-    private static string Write(DatasetColumn column) =>
+    private static string DescribeColumn(DatasetColumn column) =>
         $"'{column.Name}' ({column.Kind}{(column.Shape.Count == 0 ? "" : $" [{string.Join(", ", column.Shape)}]")})";
 }

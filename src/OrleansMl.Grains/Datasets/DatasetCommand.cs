@@ -1,6 +1,6 @@
 namespace OrleansMl.Grains.Datasets;
 
-/// <summary>A commit that was carried out, with its answer.</summary>
+/// <summary>A completed commit and the version that it created, kept to deduplicate retries.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetCommand")]
 internal sealed record DatasetCommand

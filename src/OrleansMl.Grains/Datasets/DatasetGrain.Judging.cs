@@ -16,34 +16,10 @@ internal sealed partial class DatasetGrain
     {
         var state = _state.Current;
         if (state.LastVersion == 0)
-            throw NoDataset();
+            throw DatasetNotFound();
+
         if (document is not null)
-        {
-            if (!DataExpectations.TryParse(document, out var expected, out var errors))
-                throw DocumentError.Refuse("expectations", errors);
-            if (await GetVersionAsync(null, cancellationToken) is { } latest)
-            {
-                RowCheck.RequireApplicable(expected, latest.Schema);
-                ConditionCheck.Require(expected, latest.Schema, sql);
-            }
-            // A silo that cannot read the document would import without validating.
-            if (
-                expected.Block.Count > 0
-                || document.Contains("min_rows", StringComparison.Ordinal)
-                || document.Contains("ignore_drift", StringComparison.Ordinal)
-            )
-                await upgrade.RequireAsync(
-                    IClusterUpgrade.Since020,
-                    "The keys block, min_rows and ignore_drift",
-                    cancellationToken
-                );
-            // Silos of the last release would forget them, and what is blocked.
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since010,
-                "Dataset expectations",
-                cancellationToken
-            );
-        }
+            await ValidateExpectationsAsync(document, cancellationToken);
         if (document != state.Expectations)
             await _state.CommitAsync(state with { Expectations = document });
         return (await GetAsync(cancellationToken))!;
@@ -56,17 +32,51 @@ internal sealed partial class DatasetGrain
     {
         await CompletePendingAsync(cancellationToken);
         var state = _state.Current;
-        if (!Has(verdict.Version))
-            throw NoVersion(verdict.Version);
+        if (!HasVersion(verdict.Version))
+            throw VersionNotFound(verdict.Version);
         await upgrade.RequireAsync(
             IClusterUpgrade.Since010,
             "Blocked dataset versions",
             cancellationToken
         );
+
         await _state.CommitAsync(state with { Versions = WithVerdicts(state.Versions, [verdict]) });
         await notices.TellAsync(Notices.Data(Name), cancellationToken);
-        await _catalog.PublishAsync(Row);
+        await _catalog.PublishAsync(BuildCatalogChange);
         return (await GetAsync(cancellationToken))!;
+    }
+
+    private async Task ValidateExpectationsAsync(
+        string document,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!DataExpectations.TryParse(document, out var expected, out var errors))
+            throw DocumentError.Refuse("expectations", errors);
+        if (await GetVersionAsync(null, cancellationToken) is { } latest)
+        {
+            RowCheck.RequireApplicable(expected, latest.Schema);
+            ConditionCheck.Require(expected, latest.Schema, sql);
+        }
+
+        // An older silo that cannot parse the document would import without validating.
+        if (
+            expected.Block.Count > 0
+            || document.Contains("min_rows", StringComparison.Ordinal)
+            || document.Contains("ignore_drift", StringComparison.Ordinal)
+        )
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "The keys block, min_rows and ignore_drift",
+                cancellationToken
+            );
+
+        // Silos of release 0.1.0 would drop expectations and blocked flags from the state.
+        await upgrade.RequireAsync(
+            IClusterUpgrade.Since010,
+            "Dataset expectations",
+            cancellationToken
+        );
     }
 
     private IReadOnlyList<DatasetVersionEntry> WithVerdicts(
@@ -85,11 +95,11 @@ internal sealed partial class DatasetGrain
         ];
 
     // A manual verdict keeps the anomalies that validation found.
-    private DatasetVerdict Stamp(DatasetVerdict verdict, DatasetVerdict? before) =>
+    private DatasetVerdict Stamp(DatasetVerdict verdict, DatasetVerdict? previous) =>
         verdict with
         {
             At = time.GetUtcNow(),
-            Anomalies = verdict.By.Length > 0 ? before?.Anomalies ?? [] : verdict.Anomalies,
+            Anomalies = verdict.By.Length > 0 ? previous?.Anomalies ?? [] : verdict.Anomalies,
         };
 
     /// <summary>Rejects a revision that was planned on a version that is no longer the newest.</summary>

@@ -9,11 +9,11 @@ using OrleansMl.Grains.Operations;
 
 namespace OrleansMl.Grains.Datasets;
 
-/// <summary>
-/// A dataset's versions and who needs them. Like a model's registration, a commit is written as pending before its
-/// traces are made and as done after, and a deletion is written before its traces are removed; the next call completes
-/// what a dead silo left.
-/// </summary>
+/// <summary>Manages a dataset's versions and the holds that protect them from deletion.</summary>
+/// <remarks>
+/// Like a model registration, a commit is persisted as pending before its side effects run, and as done afterwards. A deletion is
+/// also persisted before anything is removed. If a silo fails midway, the next call completes the operation.
+/// </remarks>
 [GrainType("dataset")]
 internal sealed partial class DatasetGrain(
     [PersistentState("dataset", GrainStorageNames.Default)] IPersistentState<DatasetState> storage,
@@ -28,15 +28,15 @@ internal sealed partial class DatasetGrain(
     ILogger<DatasetGrain> logger
 ) : Grain, IDatasetGrain
 {
-    private const int HoldersNamed = 10;
-    private const int SourceLength = 500;
+    private const int MaxHoldersListed = 10;
+    private const int MaxSourceLength = 500;
     private readonly DurableState<DatasetState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
     private readonly DatasetOptions _options = options.Value;
 
     private string Name => this.GetPrimaryKeyString();
 
-    /// <summary>The newest that is not blocked.</summary>
+    /// <summary>The newest version that is not blocked.</summary>
     private DatasetVersionEntry? Newest =>
         _state.Current.Versions.LastOrDefault(entry => entry.Verdict is not { IsBlocked: true });
 
@@ -45,7 +45,7 @@ internal sealed partial class DatasetGrain(
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         if (_state.Current.LastVersion > 0)
-            await _catalog.PublishAsync(Row);
+            await _catalog.PublishAsync(BuildCatalogChange);
     }
 
     public async Task<DatasetManifest> CommitAsync(
@@ -56,41 +56,39 @@ internal sealed partial class DatasetGrain(
         DatasetChecks.Check(Name, commit);
         await CompletePendingAsync(cancellationToken);
         if (
-            _state.Current.Commands.FirstOrDefault(c => c.CommandId == commit.CommandId) is { } done
+            _state.Current.Commands.FirstOrDefault(c => c.CommandId == commit.CommandId) is
+            { } previous
         )
-            return await AnswerAgainAsync(done, commit, cancellationToken);
+            return await ReplayCommitAsync(previous, commit, cancellationToken);
 
         var state = _state.Current;
         if (state.Versions.Count >= _options.VersionLimit)
             throw new ConflictException(
                 $"Dataset '{Name}' has {state.Versions.Count} versions, the maximum allowed; delete one first."
             );
-        var manifest = await DraftAsync(commit, cancellationToken);
+
+        var manifest = await BuildManifestAsync(commit, cancellationToken);
         DatasetChecks.CheckRows(manifest);
         DatasetChecks.CheckSize(manifest, _options.MaxManifestBytes);
+
         await references.AddAsync(
             $"dataset/{manifest.Id}",
             [.. manifest.Shards.Select(shard => shard.Artifact).Distinct()],
             cancellationToken
         );
-        await _state.CommitAsync(
-            state with
+
+        var pending = new PendingCommit
+        {
+            CommandId = commit.CommandId,
+            Manifest = manifest,
+            Revision = commit.Revision,
+        };
+        if (commit.Verdict is { } verdict)
+            pending = pending with
             {
-                Pending = new PendingCommit
-                {
-                    CommandId = commit.CommandId,
-                    Manifest = manifest,
-                    Revision = commit.Revision,
-                    Verdict = commit.Verdict is null
-                        ? null
-                        : commit.Verdict with
-                        {
-                            Version = manifest.Id.Version,
-                            At = manifest.CreatedAt,
-                        },
-                },
-            }
-        );
+                Verdict = verdict with { Version = manifest.Id.Version, At = manifest.CreatedAt },
+            };
+        await _state.CommitAsync(state with { Pending = pending });
         await CompletePendingAsync(cancellationToken);
         return manifest;
     }
@@ -100,6 +98,7 @@ internal sealed partial class DatasetGrain(
         var state = _state.Current;
         if (state.LastVersion == 0)
             return null;
+
         return new DatasetSnapshot
         {
             Name = Name,
@@ -115,7 +114,7 @@ internal sealed partial class DatasetGrain(
     public Task<DatasetManifest?> GetVersionAsync(int? version, CancellationToken cancellationToken)
     {
         var number = version ?? LatestVersion;
-        return Has(number)
+        return HasVersion(number)
             ? VersionGrain(number).GetAsync(cancellationToken)
             : Task.FromResult<DatasetManifest?>(null);
     }
@@ -129,15 +128,17 @@ internal sealed partial class DatasetGrain(
             throw new InvalidInputException(
                 $"hold on dataset '{Name}': expected a holder name, got '{hold.Holder}'."
             );
+
         var state = _state.Current;
-        if (!Has(hold.Version))
-            throw NoVersion(hold.Version);
+        if (!HasVersion(hold.Version))
+            throw VersionNotFound(hold.Version);
         if (state.Holds.Contains(hold))
             return;
         if (state.Holds.Count >= _options.HoldLimit)
             throw new ConflictException(
                 $"Dataset '{Name}' is referenced by {state.Holds.Count} runs and model versions, the maximum allowed."
             );
+
         await _state.CommitAsync(state with { Holds = [.. state.Holds, hold] });
     }
 
@@ -157,34 +158,40 @@ internal sealed partial class DatasetGrain(
     {
         await CompletePendingAsync(cancellationToken);
         var state = _state.Current;
-        // A version that was deleted before is gone, as asked: a repeated command gets the first answer.
+        // Deleting an already deleted version succeeds, so that retries are idempotent.
         if (state.LastVersion == 0 || version < 1 || version > state.LastVersion)
-            throw version is { } number ? NoVersion(number) : NoDataset();
-        var gone = state
+            throw version is { } number ? VersionNotFound(number) : DatasetNotFound();
+
+        var toDelete = state
             .Versions.Where(entry => version is null || entry.Version == version)
             .Select(entry => entry.Version)
             .ToList();
         var holders = state
-            .Holds.Where(hold => gone.Contains(hold.Version))
+            .Holds.Where(hold => toDelete.Contains(hold.Version))
             .Select(hold => $"{hold.Holder} (version {hold.Version})")
             .ToList();
         if (holders.Count > 0)
             throw new ConflictException(
-                $"Dataset '{Name}'{(version is null ? "" : $" version {version}")} is needed by {string.Join(", ", holders.Take(HoldersNamed))}{(holders.Count > HoldersNamed ? $" and {holders.Count - HoldersNamed} more" : "")}; nothing was deleted."
+                $"Dataset '{Name}'{(version is null ? "" : $" version {version}")} is needed by {string.Join(", ", holders.Take(MaxHoldersListed))}{(holders.Count > MaxHoldersListed ? $" and {holders.Count - MaxHoldersListed} more" : "")}; nothing was deleted."
             );
-        if (gone.Count > 0)
+
+        if (toDelete.Count > 0)
             await _state.CommitAsync(
                 state with
                 {
-                    Versions = [.. state.Versions.Where(entry => !gone.Contains(entry.Version))],
-                    Deleting = [.. state.Deleting, .. gone],
+                    Versions =
+                    [
+                        .. state.Versions.Where(entry => !toDelete.Contains(entry.Version)),
+                    ],
+                    Deleting = [.. state.Deleting, .. toDelete],
                 }
             );
+
         await CompleteDeletionsAsync(cancellationToken);
-        await _catalog.PublishAsync(Row);
+        await _catalog.PublishAsync(BuildCatalogChange);
     }
 
-    private async Task<DatasetManifest> DraftAsync(
+    private async Task<DatasetManifest> BuildManifestAsync(
         DatasetCommit commit,
         CancellationToken cancellationToken
     )
@@ -194,19 +201,10 @@ internal sealed partial class DatasetGrain(
             await CheckRevisionAsync(commit, cancellationToken);
         else if (commit.AppendTo is { } appendTo)
         {
-            if (!Has(appendTo))
-                throw NoVersion(appendTo);
-            if (appendTo != LatestVersion)
-                throw new ConflictException(
-                    $"Rows can only be appended to the newest version of dataset '{Name}', which is {LatestVersion}, not {appendTo}; import again."
-                );
-            parent =
-                await VersionGrain(appendTo).GetAsync(cancellationToken)
-                ?? throw new UnavailableException(
-                    $"The manifest of dataset {Name}@{appendTo} can't be read; try again."
-                );
+            parent = await GetAppendParentAsync(appendTo, cancellationToken);
             DatasetChecks.CheckAppend(parent, commit);
         }
+
         var id = new DatasetVersionId(Name, _state.Current.LastVersion + 1);
         DatasetShard[] shards =
         [
@@ -220,6 +218,7 @@ internal sealed partial class DatasetGrain(
                     }
             ),
         ];
+
         return new DatasetManifest
         {
             Id = id,
@@ -241,15 +240,37 @@ internal sealed partial class DatasetGrain(
         };
     }
 
+    private async Task<DatasetManifest> GetAppendParentAsync(
+        int appendTo,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!HasVersion(appendTo))
+            throw VersionNotFound(appendTo);
+        if (appendTo != LatestVersion)
+            throw new ConflictException(
+                $"Rows can only be appended to the newest version of dataset '{Name}', which is {LatestVersion}, not {appendTo}; import again."
+            );
+
+        return await VersionGrain(appendTo).GetAsync(cancellationToken)
+            ?? throw new UnavailableException(
+                $"The manifest of dataset {Name}@{appendTo} can't be read; try again."
+            );
+    }
+
+    /// <summary>Finishes pending deletions and the pending commit, if any. Every step is idempotent.</summary>
     private async Task CompletePendingAsync(CancellationToken cancellationToken)
     {
         await CompleteDeletionsAsync(cancellationToken);
         if (_state.Current.Pending is not { } pending)
             return;
+
         var manifest = pending.Manifest;
         await VersionGrain(manifest.Id.Version).CreateAsync(manifest, cancellationToken);
-        // Before the commit is done: whatever dies then, the next call tells again. Who is told looks when this call is over.
+        // Notify before marking the commit as done, so that the next call notifies again after a failure.
+        // Subscribers read the dataset only after this call has returned.
         await notices.TellAsync(Notices.Data(Name), cancellationToken);
+
         var state = _state.Current;
         var entry = new DatasetVersionEntry
         {
@@ -259,12 +280,13 @@ internal sealed partial class DatasetGrain(
             Columns = manifest.Schema.Count,
             Splits = manifest.Statistics.ToDictionary(split => split.Split, split => split.Rows),
             Source =
-                manifest.Source.Length > SourceLength
-                    ? manifest.Source[..SourceLength]
+                manifest.Source.Length > MaxSourceLength
+                    ? manifest.Source[..MaxSourceLength]
                     : manifest.Source,
             CreatedAt = manifest.CreatedAt,
             Verdict = pending.Verdict,
         };
+
         await _state.CommitAsync(
             state with
             {
@@ -289,8 +311,9 @@ internal sealed partial class DatasetGrain(
                 ],
             }
         );
+
         LogCommitted(manifest.Id, manifest.Rows, manifest.Bytes);
-        await _catalog.PublishAsync(Row);
+        await _catalog.PublishAsync(BuildCatalogChange);
     }
 
     private async Task CompleteDeletionsAsync(CancellationToken cancellationToken)
@@ -298,6 +321,7 @@ internal sealed partial class DatasetGrain(
         var deleting = _state.Current.Deleting;
         if (deleting.Count == 0)
             return;
+
         foreach (var version in deleting)
         {
             await VersionGrain(version).DeleteAsync(cancellationToken);
@@ -307,33 +331,36 @@ internal sealed partial class DatasetGrain(
         await _state.CommitAsync(_state.Current with { Deleting = [] });
     }
 
-    private async Task<DatasetManifest> AnswerAgainAsync(
-        DatasetCommand done,
+    /// <summary>Returns the original response to a retried commit.</summary>
+    private async Task<DatasetManifest> ReplayCommitAsync(
+        DatasetCommand previous,
         DatasetCommit commit,
         CancellationToken cancellationToken
     )
     {
-        var manifest = await GetVersionAsync(done.Version, cancellationToken);
+        var manifest = await GetVersionAsync(previous.Version, cancellationToken);
         if (manifest is null)
             throw new ConflictException(
-                $"Command '{done.CommandId}' created {Name}@{done.Version}, which has since been deleted; choose a new id to import again."
+                $"Command '{previous.CommandId}' created {Name}@{previous.Version}, which has since been deleted; choose a new id to import again."
             );
-        var same = manifest
-            .Shards.Where(shard => shard.SinceVersion == done.Version)
+
+        var hasSameShards = manifest
+            .Shards.Where(shard => shard.SinceVersion == previous.Version)
             .Select(shard => shard.Artifact)
             .SequenceEqual(commit.NewShards.Select(shard => shard.Artifact));
-        return same
+        return hasSameShards
             ? manifest
             : throw new ConflictException(
-                $"Command id '{done.CommandId}' was already used for a different command on dataset '{Name}'; choose a new id for a new command."
+                $"Command id '{previous.CommandId}' was already used for a different command on dataset '{Name}'; choose a new id for a new command."
             );
     }
 
-    private CatalogChange Row()
+    private CatalogChange BuildCatalogChange()
     {
         var state = _state.Current;
         if (state.Versions is not [.., var last])
             return new CatalogChange(CatalogKinds.Dataset, Name, null);
+
         var newest = Newest ?? last;
         return CatalogChange.Upsert(
             CatalogPublisher.Row(
@@ -358,16 +385,17 @@ internal sealed partial class DatasetGrain(
         );
     }
 
-    private bool Has(int version) => _state.Current.Versions.Any(entry => entry.Version == version);
+    private bool HasVersion(int version) =>
+        _state.Current.Versions.Any(entry => entry.Version == version);
 
-    private NotFoundException NoDataset() => new($"Dataset '{Name}' was not found.");
+    private NotFoundException DatasetNotFound() => new($"Dataset '{Name}' was not found.");
 
-    private NotFoundException NoVersion(int version) =>
+    private NotFoundException VersionNotFound(int version) =>
         _state.Current.Versions is [.., var newest]
             ? new(
                 $"Dataset '{Name}' has no version {version}; its newest version is {newest.Version}."
             )
-            : NoDataset();
+            : DatasetNotFound();
 
     private IDatasetVersionGrain VersionGrain(int version) =>
         GrainFactory.GetGrain<IDatasetVersionGrain>(new DatasetVersionId(Name, version).ToString());

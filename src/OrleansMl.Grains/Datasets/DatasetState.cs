@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Grains.Datasets;
 
-/// <summary>What a dataset's grain keeps; collections are replaced, never changed.</summary>
+/// <summary>Persistent state of a dataset. Collections are replaced, never mutated.</summary>
 [GenerateSerializer]
 [Alias("oml.DatasetState")]
 internal sealed record DatasetState
 {
-    /// <summary>The newest number ever given; none is given twice.</summary>
+    /// <summary>The highest version number ever assigned. Numbers are never reused.</summary>
     [Id(0)]
     public int LastVersion { get; init; }
 
@@ -21,7 +21,7 @@ internal sealed record DatasetState
     [Id(3)]
     public IReadOnlyList<DatasetHold> Holds { get; init; } = [];
 
-    /// <summary>A commit that has its number but not all its traces yet; it is completed before anything else is done.</summary>
+    /// <summary>A commit that has a version number but is not complete. It is completed before the next commit or deletion.</summary>
     [Id(4)]
     public PendingCommit? Pending { get; init; }
 
@@ -29,11 +29,11 @@ internal sealed record DatasetState
     [Id(5)]
     public IReadOnlyList<DatasetCommand> Commands { get; init; } = [];
 
-    /// <summary>Versions that are gone for readers, but of which records and references have still to go.</summary>
+    /// <summary>Deleted versions whose manifests and artifact references have yet to be removed.</summary>
     [Id(6)]
     public IReadOnlyList<int> Deleting { get; init; } = [];
 
-    /// <summary>What new rows are expected to be, YAML; null: they are not checked.</summary>
+    /// <summary>The YAML expectations for new rows; null if rows are not validated.</summary>
     [Id(7)]
     public string? Expectations { get; init; }
 }

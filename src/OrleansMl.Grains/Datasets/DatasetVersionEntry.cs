@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Grains.Datasets;
 
-/// <summary>A version in its dataset's state; the manifest has a grain of its own.</summary>
+/// <summary>The summary of a version in its dataset's state. The full manifest is stored in a separate grain.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetVersionEntry")]
 internal sealed record DatasetVersionEntry
@@ -28,7 +28,7 @@ internal sealed record DatasetVersionEntry
     [Id(6)]
     public required DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>Null: it was never checked.</summary>
+    /// <summary>Null if the version was never validated.</summary>
     [Id(7)]
     public DatasetVerdict? Verdict { get; init; }
 }

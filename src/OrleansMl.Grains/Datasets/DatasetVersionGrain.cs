@@ -7,7 +7,7 @@ using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Grains.Datasets;
 
-/// <summary>Keeps one version's manifest.</summary>
+/// <summary>Stores the manifest of one dataset version.</summary>
 [GrainType("dataset-version")]
 internal sealed class DatasetVersionGrain(
     [PersistentState("dataset-version", GrainStorageNames.Default)]
@@ -21,11 +21,11 @@ internal sealed class DatasetVersionGrain(
 
     public async Task CreateAsync(DatasetManifest manifest, CancellationToken cancellationToken)
     {
-        if (_state.Current.Manifest is { } there)
+        if (_state.Current.Manifest is { } existing)
         {
             if (
-                there.CreatedAt != manifest.CreatedAt
-                || !there
+                existing.CreatedAt != manifest.CreatedAt
+                || !existing
                     .Shards.Select(shard => shard.Artifact)
                     .SequenceEqual(manifest.Shards.Select(shard => shard.Artifact))
             )
@@ -34,7 +34,8 @@ internal sealed class DatasetVersionGrain(
                 );
             return;
         }
-        // First: whoever asks for the version to be made repeats it until the record is there.
+
+        // Record lineage first: the caller retries until the manifest is stored, so lineage is never missed.
         await derivations.RecordAsync(Things.Describe(manifest), cancellationToken);
         await _state.CommitAsync(new DatasetVersionState { Manifest = manifest });
     }

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Grains.Datasets;
 
-/// <summary>What a dataset version's grain keeps.</summary>
+/// <summary>Persistent state of a dataset version.</summary>
 [GenerateSerializer]
 [Alias("oml.DatasetVersionState")]
 internal sealed record DatasetVersionState

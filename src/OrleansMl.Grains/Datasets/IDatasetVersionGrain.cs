@@ -2,15 +2,18 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Grains.Datasets;
 
-/// <summary>A dataset version's manifest, by its id (<c>fashion@1</c>), so that the dataset's own state stays small. Only its dataset's grain calls it.</summary>
+/// <summary>
+/// Stores a version's manifest separately, so that the dataset's state stays small. Keyed by version id, such as <c>fashion@1</c>,
+/// and called only by the dataset grain.
+/// </summary>
 [Alias("oml.IDatasetVersionGrain")]
 internal interface IDatasetVersionGrain : IGrainWithStringKey
 {
-    /// <summary>Writes the manifest; the same again does nothing.</summary>
+    /// <summary>Stores the manifest. Idempotent.</summary>
     [Alias("Create")]
     Task CreateAsync(DatasetManifest manifest, CancellationToken cancellationToken);
 
-    /// <summary>The manifest, or null.</summary>
+    /// <summary>Returns the manifest, or null if there is none.</summary>
     [Alias("Get")]
     Task<DatasetManifest?> GetAsync(CancellationToken cancellationToken);
 

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Grains.Datasets;
 
-/// <summary>A commit under way.</summary>
+/// <summary>A commit that is persisted but not yet complete.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PendingCommit")]
 internal sealed record PendingCommit

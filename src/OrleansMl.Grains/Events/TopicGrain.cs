@@ -5,7 +5,7 @@ using OrleansMl.Services.Flows;
 
 namespace OrleansMl.Grains.Events;
 
-/// <summary>Publishes for clients of the cluster, wherever they are connected.</summary>
+/// <summary>Stateless entry point that publishes events for Orleans clients and subscribes flows to a topic.</summary>
 [GrainType("topic")]
 [StatelessWorker]
 internal sealed class TopicGrain(IEventPublisher publisher, IConsumerGroups groups)

@@ -8,26 +8,26 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Grains.Flows;
 
-/// <summary>What flows run for beside the clock: asks each thing what is new, and has the flow told when there may be something.</summary>
+/// <summary>Handles a flow's triggers other than its schedule: subscribes to their sources and checks them for changes.</summary>
 internal sealed class FlowCauses(IGrainFactory grains)
 {
-    /// <summary>What is there now, of things that the flow hasn't seen before: no cause.</summary>
+    /// <summary>Records the current value of each newly added trigger, so that existing data does not start a run.</summary>
     public async Task<IReadOnlyDictionary<string, string>> SeeAsync(
         FlowPlan plan,
         IReadOnlyDictionary<string, string> seen,
         CancellationToken cancellationToken
     )
     {
-        var now = new Dictionary<string, string>();
+        var values = new Dictionary<string, string>();
         foreach (var trigger in plan.Document.Triggers)
-            now[trigger.Subject] =
+            values[trigger.Subject] =
                 seen.GetValueOrDefault(trigger.Subject)
                 ?? (await FindAsync(trigger, "", cancellationToken))?.Seen
                 ?? "";
-        return now;
+        return values;
     }
 
-    /// <summary>Something new, by its name, with what is seen then; null: nothing.</summary>
+    /// <summary>Returns the first trigger that has fired, with the updated last-seen values; null if none has.</summary>
     public async Task<(string Cause, IReadOnlyDictionary<string, string> Seen)?> FindAsync(
         FlowPlan plan,
         IReadOnlyDictionary<string, string> seen,
@@ -36,14 +36,17 @@ internal sealed class FlowCauses(IGrainFactory grains)
     {
         foreach (var trigger in plan.Document.Triggers)
         {
-            var before = seen.GetValueOrDefault(trigger.Subject, "");
-            if (await FindAsync(trigger, before, cancellationToken) is var (cause, now))
-                return (cause, new Dictionary<string, string>(seen) { [trigger.Subject] = now });
+            var lastSeen = seen.GetValueOrDefault(trigger.Subject, "");
+            if (await FindAsync(trigger, lastSeen, cancellationToken) is var (cause, current))
+                return (
+                    cause,
+                    new Dictionary<string, string>(seen) { [trigger.Subject] = current }
+                );
         }
         return null;
     }
 
-    /// <summary>The versions of a dataset that a flow is to run for after the fact.</summary>
+    /// <summary>Lists the unblocked dataset versions that a backfill covers.</summary>
     public async Task<List<(string Cause, DateTimeOffset Due)>> ListAsync(
         string dataset,
         FlowBackfill backfill,
@@ -51,16 +54,16 @@ internal sealed class FlowCauses(IGrainFactory grains)
         CancellationToken cancellationToken
     )
     {
-        var there =
+        var snapshot =
             await grains.GetGrain<IDatasetGrain>(dataset).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Dataset '{dataset}' was not found.");
-        var blocked = there
+        var blocked = snapshot
             .Verdicts.Where(verdict => verdict.IsBlocked)
             .Select(verdict => verdict.Version)
             .ToHashSet();
         return
         [
-            .. there
+            .. snapshot
                 .Versions.Where(version =>
                     version >= backfill.FirstVersion
                     && version <= (backfill.LastVersion ?? int.MaxValue)
@@ -70,40 +73,44 @@ internal sealed class FlowCauses(IGrainFactory grains)
         ];
     }
 
-    /// <summary>Refuses a flow that its own end would begin again, for ever.</summary>
-    /// <exception cref="InvalidInputException">It waits for itself, or for a flow that waits for it.</exception>
+    /// <summary>Rejects a flow whose completion would trigger itself in an endless cycle.</summary>
+    /// <exception cref="InvalidInputException">The flow triggers itself, directly or through other flows.</exception>
     public async Task RequireNoCircleAsync(
         string flow,
         FlowPlan plan,
         CancellationToken cancellationToken
     )
     {
-        HashSet<string> seen = [];
-        Queue<(string Way, FlowPlan Plan)> next = new([(flow, plan)]);
-        while (next.TryDequeue(out var one))
+        HashSet<string> visited = [];
+        Queue<(string Path, FlowPlan Plan)> pending = new([(flow, plan)]);
+        while (pending.TryDequeue(out var current))
         {
-            foreach (
-                var before in one
-                    .Plan.Document.Triggers.Select(trigger => trigger.Flow)
-                    .OfType<string>()
-            )
+            var upstreamFlows = current
+                .Plan.Document.Triggers.Select(trigger => trigger.Flow)
+                .OfType<string>();
+            foreach (var upstream in upstreamFlows)
             {
-                if (before == flow)
+                var path = $"{upstream} → {current.Path}";
+                if (upstream == flow)
                     throw new InvalidInputException(
-                        $"triggers: these flows would trigger each other in an endless cycle: {before} → {one.Way}. Give the first flow a schedule instead."
+                        $"triggers: these flows would trigger each other in an endless cycle: {path}. Give the first flow a schedule instead."
                     );
+                if (!visited.Add(upstream))
+                    continue;
+
+                var snapshot = await grains
+                    .GetGrain<IFlowGrain>(upstream)
+                    .GetAsync(cancellationToken);
                 if (
-                    seen.Add(before)
-                    && await grains.GetGrain<IFlowGrain>(before).GetAsync(cancellationToken)
-                        is { } other
-                    && FlowDocument.TryParse(other.Document, out var read, out _)
+                    snapshot is not null
+                    && FlowDocument.TryParse(snapshot.Document, out var upstreamPlan, out _)
                 )
-                    next.Enqueue(($"{before} → {one.Way}", read));
+                    pending.Enqueue((path, upstreamPlan));
             }
         }
     }
 
-    /// <summary>Has the flow told of what triggers name.</summary>
+    /// <summary>Subscribes the flow to the sources of the given triggers.</summary>
     public Task WatchAsync(
         string flow,
         IEnumerable<FlowTrigger> triggers,
@@ -117,7 +124,7 @@ internal sealed class FlowCauses(IGrainFactory grains)
             )
         );
 
-    /// <summary>No longer.</summary>
+    /// <summary>Unsubscribes the flow from the sources of the given triggers.</summary>
     public Task ForgetAsync(
         string flow,
         IEnumerable<FlowTrigger> triggers,
@@ -131,20 +138,26 @@ internal sealed class FlowCauses(IGrainFactory grains)
             )
         );
 
-    /// <summary>What a flow waits for, in words.</summary>
+    /// <summary>Describes each of a flow's triggers for display.</summary>
     public static IReadOnlyList<string> Describe(
         FlowPlan plan,
         IReadOnlyDictionary<string, string> seen
+    ) => [.. plan.Document.Triggers.Select(trigger => DescribeTrigger(trigger, seen))];
+
+    private static string DescribeTrigger(
+        FlowTrigger trigger,
+        IReadOnlyDictionary<string, string> seen
     ) =>
-        [
-            .. plan.Document.Triggers.Select(trigger =>
-                trigger.Dataset is { } dataset
-                    ? $"a new version of dataset {dataset}{(seen.GetValueOrDefault(trigger.Subject) is { Length: > 0 } version ? $" after version {version}" : "")}"
-                : trigger.Topic is { } topic ? $"an event on topic {topic}"
-                : trigger.Flow is { } flow ? $"a successful run of flow {flow}"
-                : $"an alert on model {trigger.Alert}"
-            ),
-        ];
+        trigger switch
+        {
+            { Dataset: { } dataset }
+                when seen.GetValueOrDefault(trigger.Subject) is { Length: > 0 } version =>
+                $"a new version of dataset {dataset} after version {version}",
+            { Dataset: { } dataset } => $"a new version of dataset {dataset}",
+            { Topic: { } topic } => $"an event on topic {topic}",
+            { Flow: { } flow } => $"a successful run of flow {flow}",
+            _ => $"an alert on model {trigger.Alert}",
+        };
 
     private INoticeBoardGrain Board(FlowTrigger trigger) =>
         grains.GetGrain<INoticeBoardGrain>(trigger.Subject);
@@ -157,14 +170,17 @@ internal sealed class FlowCauses(IGrainFactory grains)
     {
         if (trigger.Dataset is { } dataset)
         {
-            var there = await grains.GetGrain<IDatasetGrain>(dataset).GetAsync(cancellationToken);
-            // The newest alone: it has the rows of those that were appended before it.
-            return
-                there is { LatestVersion: > 0 and var latest }
-                && latest > (int.TryParse(seen, out var last) ? last : 0)
-                ? ($"{trigger.Subject}@{latest}", $"{latest}")
-                : null;
+            var snapshot = await grains
+                .GetGrain<IDatasetGrain>(dataset)
+                .GetAsync(cancellationToken);
+            // Only the latest version triggers a run: it contains the rows of all earlier appends.
+            var latest = snapshot?.LatestVersion ?? 0;
+            var lastSeen = int.TryParse(seen, out var number) ? number : 0;
+            if (latest <= 0 || latest <= lastSeen)
+                return null;
+            return ($"{trigger.Subject}@{latest}", $"{latest}");
         }
+
         if (trigger.Flow is { } flow)
         {
             var other = await grains.GetGrain<IFlowGrain>(flow).GetAsync(cancellationToken);
@@ -172,9 +188,11 @@ internal sealed class FlowCauses(IGrainFactory grains)
                 ? ($"{trigger.Subject}/{run}", run)
                 : null;
         }
-        // Its events come by themselves.
+
+        // Topic events are pushed to the flow, not polled.
         if (trigger.Topic is not null)
             return null;
+
         var alerts = await grains
             .GetGrain<IModelWatchGrain>(trigger.Alert!)
             .GetAlertsAsync(cancellationToken);

@@ -15,7 +15,10 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Flows;
 
-/// <summary>A flow. A run's id is a hash of its cause, so that doubled reminders, two silos and repeated calls meet in one run.</summary>
+/// <summary>
+/// Manages a flow's definition and starts its runs. A run's id is a hash of its trigger, so duplicate reminders, duplicate
+/// activations and retried calls all resolve to the same run.
+/// </summary>
 [GrainType("flow")]
 internal sealed class FlowGrain(
     [PersistentState("flow", GrainStorageNames.Default)] IPersistentState<FlowState> storage,
@@ -26,11 +29,11 @@ internal sealed class FlowGrain(
     FiringServices services
 ) : FiringGrain<FlowState>(storage, services), IFlowGrain
 {
-    // Its runs' and their steps' ids have more behind it.
-    private const int MaxName = 40;
-    private const int MaxBy = 200;
+    // Leaves room for the suffixes of run and step ids.
+    private const int MaxNameLength = 40;
+    private const int MaxAuthorLength = 200;
     private const int MaxParallel = 100;
-    private const int Previewed = 10;
+    private const int PreviewCount = 10;
     private (string Document, FlowPlan Plan)? _plan;
 
     protected override string What => "flow";
@@ -49,8 +52,8 @@ internal sealed class FlowGrain(
     {
         get
         {
-            if (_plan is not { } known || known.Document != State.Document)
-                _plan = (State.Document!, Read(State.Document!));
+            if (_plan is not { } cached || cached.Document != State.Document)
+                _plan = (State.Document!, ParsePlan(State.Document!));
             return _plan.Value.Plan;
         }
     }
@@ -63,9 +66,9 @@ internal sealed class FlowGrain(
     )
     {
         var state = State;
-        if (!ResourceName.IsValid(Name) || Name.Length > MaxName)
+        if (!ResourceName.IsValid(Name) || Name.Length > MaxNameLength)
             throw new InvalidInputException(
-                $"'{Name}' is not a valid flow name: expected at most {MaxName} lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{Name}' is not a valid flow name: expected at most {MaxNameLength} lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
         if (state.Document == document)
             return Snapshot();
@@ -73,7 +76,8 @@ internal sealed class FlowGrain(
             throw new ConflictException(
                 $"Flow '{Name}' has revision {state.Revision}, not {revision}: reload it and try again."
             );
-        var plan = Read(document);
+
+        var plan = ParsePlan(document);
         steps.Require(plan);
         if (plan.Document.Schedule is { } timetable)
         {
@@ -87,25 +91,29 @@ internal sealed class FlowGrain(
         await upgrade.RequireAsync(IClusterUpgrade.Since010, "Flows", cancellationToken);
         if (state.Document is null)
             await RequireRoomAsync(CatalogKinds.Flow, cancellationToken);
-        // Notices come from now on; what is there already is no cause.
+
+        // Subscribe before recording the triggers' current values, so that only later changes start a run.
         await causes.WatchAsync(Name, plan.Document.Triggers, cancellationToken);
-        var before = state.Document is null ? null : Plan;
-        var old = before?.Document.Schedule;
+        var previousPlan = state.Document is null ? null : Plan;
+        var previousSchedule = previousPlan?.Document.Schedule;
+        var keepsSchedule =
+            previousSchedule is not null && previousSchedule == plan.Document.Schedule;
         await CommitRulesAsync(
             state with
             {
                 Document = document,
                 Revision = state.Revision + 1,
-                SetBy = by.Length > MaxBy ? by[..MaxBy] : by,
+                SetBy = by.Length > MaxAuthorLength ? by[..MaxAuthorLength] : by,
                 CreatedAt = state.Document is null ? Now : state.CreatedAt,
-                Cursor = old == plan.Document.Schedule && old is not null ? state.Cursor : Now,
+                Cursor = keepsSchedule ? state.Cursor : Now,
                 Seen = await causes.SeeAsync(plan, state.Seen, cancellationToken),
             }
         );
-        if (before is not null)
+
+        if (previousPlan is not null)
             await causes.ForgetAsync(
                 Name,
-                before.Document.Triggers.Except(plan.Document.Triggers),
+                previousPlan.Document.Triggers.Except(plan.Document.Triggers),
                 cancellationToken
             );
         return Snapshot();
@@ -116,9 +124,10 @@ internal sealed class FlowGrain(
 
     public async Task<FlowSnapshot> PauseAsync(bool paused, CancellationToken cancellationToken)
     {
-        RequireThere();
+        RequireExisting();
         if (State.IsPaused == paused)
             return Snapshot();
+
         await CommitRulesAsync(
             State with
             {
@@ -137,9 +146,10 @@ internal sealed class FlowGrain(
         CancellationToken cancellationToken
     )
     {
-        RequireThere();
+        RequireExisting();
         if (ask is null)
             return FireAsync(commandId, cancellationToken);
+
         var request = JsonSerializer.Deserialize<FlowRunRequest>(ask, ContractsJson.Options)!;
         if (request.Values is not null)
             steps.Require(Plan, request.Values);
@@ -156,6 +166,7 @@ internal sealed class FlowGrain(
                     ),
             };
         }
+
         return FireAsync(
             commandId,
             cancellationToken,
@@ -168,31 +179,39 @@ internal sealed class FlowGrain(
         CancellationToken cancellationToken
     )
     {
-        RequireThere();
+        RequireExisting();
         if (backfill.Parallel is < 1 or > MaxParallel)
             throw new InvalidInputException(
                 $"parallel: expected 1 to {MaxParallel} concurrent runs, got {backfill.Parallel}."
             );
+
         var found = backfill.Dataset is { } dataset
             ? await causes.ListAsync(dataset, backfill, Now, cancellationToken)
-            : TimesOf(backfill);
+            : GetBackfillTimes(backfill);
         if (found.Count is 0 or > BackfillDocument.MostRuns)
             throw new InvalidInputException(
                 $"backfill: expected 1 to {BackfillDocument.MostRuns} dataset versions or schedule times, got {(found.Count == 0 ? "none" : "more")}."
             );
+
         List<BackfillCause> runs =
         [
-            .. found.Select(cause => new BackfillCause(RunOf(cause.Cause), cause.Cause, cause.Due)),
+            .. found.Select(cause => new BackfillCause(
+                GetRunId(cause.Cause),
+                cause.Cause,
+                cause.Due
+            )),
         ];
         var id =
             $"{Name}.fill-{Derivations.HashOf([$"{backfill.Parallel}", .. runs.Select(cause => cause.Run)])[..12]}";
+
         var work = GrainFactory.GetGrain<IWorkGrain>(id);
-        if (await work.GetAsync(cancellationToken) is { } asked)
+        if (await work.GetAsync(cancellationToken) is { } existing)
         {
-            if (asked.Phase is WorkPhase.Failed or WorkPhase.Cancelled)
+            if (existing.Phase is WorkPhase.Failed or WorkPhase.Cancelled)
                 await work.ResumeAsync(cancellationToken);
             return id;
         }
+
         await work.SubmitAsync(
             new WorkSpec
             {
@@ -200,7 +219,7 @@ internal sealed class FlowGrain(
                 Document = JsonSerializer.Serialize(
                     new BackfillDocument
                     {
-                        Run = Document("", default),
+                        Run = CreateRunDocument("", default),
                         Causes = runs,
                         Parallel = backfill.Parallel,
                     },
@@ -217,12 +236,13 @@ internal sealed class FlowGrain(
     {
         if (!IsThere)
             return;
+
         await causes.ForgetAsync(Name, Plan.Document.Triggers, cancellationToken);
         await RemoveAsync(CatalogKinds.Flow, cancellationToken);
     }
 
     public Task NoticeAsync(CancellationToken cancellationToken) =>
-        // One that is just being set looks when it is there.
+        // This call can interleave with the first SetAsync, so a flow that does not exist yet also schedules a check.
         IsThere && IsPaused
             ? Task.CompletedTask
             : AdvanceSoonAsync();
@@ -241,7 +261,7 @@ internal sealed class FlowGrain(
                     Due = Now,
                     Outcome = FiringOutcome.Starting,
                     Cause = cause,
-                    Job = RunOf(cause),
+                    Job = GetRunId(cause),
                     Ask = ask,
                 },
                 cancellationToken
@@ -252,29 +272,22 @@ internal sealed class FlowGrain(
     {
         if (!IsThere)
             return;
+
+        ScheduleFiring WithResult(ScheduleFiring firing) =>
+            firing.Job == run ? firing with { Succeeded = error is null, Error = error } : firing;
+
         await CommitAsync(
             State with
             {
                 Succeeded = error is null ? run : State.Succeeded,
-                Firings =
-                [
-                    .. State.Firings.Select(firing =>
-                        firing.Job == run
-                            ? firing with
-                            {
-                                Succeeded = error is null,
-                                Error = error,
-                            }
-                            : firing
-                    ),
-                ],
+                Firings = [.. State.Firings.Select(WithResult)],
             }
         );
         if (error is null)
             await notices.TellAsync(Notices.Flow(Name), cancellationToken);
     }
 
-    protected override string JobOf(DateTimeOffset due) => RunOf($"{due:O}");
+    protected override string JobOf(DateTimeOffset due) => GetRunId($"{due:O}");
 
     protected override async Task<(ScheduleFiring Firing, FlowState State)?> FindCauseAsync(
         CancellationToken cancellationToken
@@ -282,13 +295,14 @@ internal sealed class FlowGrain(
     {
         if (await causes.FindAsync(Plan, State.Seen, cancellationToken) is not var (cause, seen))
             return null;
+
         return (
             new ScheduleFiring
             {
                 Due = Now,
                 Outcome = FiringOutcome.Starting,
                 Cause = cause,
-                Job = RunOf(cause),
+                Job = GetRunId(cause),
             },
             State with
             {
@@ -303,22 +317,22 @@ internal sealed class FlowGrain(
     )
     {
         var run = GrainFactory.GetGrain<IWorkGrain>(firing.Job!);
-        // What was submitted before stands, even if the flow says something else since.
+        // Keep a run that was already submitted, even if the flow's definition has changed since.
         if (await run.GetAsync(cancellationToken) is not null)
             return;
+
+        var cause = firing.Cause ?? (firing.ByHand ? "by hand" : $"{firing.Due:O}");
+        var request = firing.Ask is { } json
+            ? JsonSerializer.Deserialize<FlowRunRequest>(json, ContractsJson.Options)
+            : null;
         await run.SubmitAsync(
             new WorkSpec
             {
                 Kind = FlowRunDocument.Kind,
                 Document = JsonSerializer.Serialize(
-                    Document(
-                        firing.Cause ?? (firing.ByHand ? "by hand" : $"{firing.Due:O}"),
-                        firing.Due
-                    ) with
+                    CreateRunDocument(cause, firing.Due) with
                     {
-                        Ask = firing.Ask is { } ask
-                            ? JsonSerializer.Deserialize<FlowRunRequest>(ask, ContractsJson.Options)
-                            : null,
+                        Ask = request,
                     },
                     ContractsJson.Options
                 ),
@@ -344,6 +358,7 @@ internal sealed class FlowGrain(
     {
         if (!IsThere)
             return new CatalogChange(CatalogKinds.Flow, Name, null);
+
         var flow = Snapshot();
         return CatalogChange.Upsert(
             CatalogPublisher.Row(
@@ -364,8 +379,8 @@ internal sealed class FlowGrain(
         );
     }
 
-    // A flow that was deleted and set anew counts its revisions from 1 again, and its old runs are still there.
-    private string RunOf(string cause) =>
+    // The hash includes the document: a deleted and recreated flow restarts at revision 1 while its old runs still exist.
+    private string GetRunId(string cause) =>
         $"{Name}.{Derivations.HashOf(Name, $"{State.Revision}", State.Document!, cause)[..12]}";
 
     private FlowSnapshot Snapshot() =>
@@ -377,7 +392,7 @@ internal sealed class FlowGrain(
             IsPaused = State.IsPaused,
             SetBy = State.SetBy,
             CreatedAt = State.CreatedAt,
-            Next = NextTimes(Previewed),
+            Next = NextTimes(PreviewCount),
             Awaited = FlowCauses.Describe(Plan, State.Seen),
             Run = State.Job,
             Pending = State.Starting ?? State.Waiting,
@@ -385,18 +400,18 @@ internal sealed class FlowGrain(
             Succeeded = State.Succeeded,
         };
 
-    private void RequireThere()
+    private void RequireExisting()
     {
         if (!IsThere)
             throw new NotFoundException($"Flow '{Name}' was not found.");
     }
 
-    private static FlowPlan Read(string document) =>
+    private static FlowPlan ParsePlan(string document) =>
         FlowDocument.TryParse(document, out var plan, out var errors)
             ? plan
             : throw DocumentError.Refuse("flow", errors);
 
-    private FlowRunDocument Document(string cause, DateTimeOffset due) =>
+    private FlowRunDocument CreateRunDocument(string cause, DateTimeOffset due) =>
         new()
         {
             Flow = Name,
@@ -406,7 +421,7 @@ internal sealed class FlowGrain(
             Due = due,
         };
 
-    private List<(string Cause, DateTimeOffset Due)> TimesOf(FlowBackfill backfill)
+    private List<(string Cause, DateTimeOffset Due)> GetBackfillTimes(FlowBackfill backfill)
     {
         if (Timetable is not { } timetable || backfill.From is not { } from)
             throw new InvalidInputException(
@@ -414,6 +429,7 @@ internal sealed class FlowGrain(
                     ? $"backfill: flow '{Name}' has no schedule; specify a dataset to run the flow for its versions."
                     : "from: specify the start time of the backfill."
             );
+
         return
         [
             .. Times(timetable)

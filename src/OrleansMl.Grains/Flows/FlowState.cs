@@ -4,12 +4,12 @@ using OrleansMl.Grains.Schedules;
 
 namespace OrleansMl.Grains.Flows;
 
-/// <summary>What a flow's grain keeps; collections are replaced, never changed.</summary>
+/// <summary>Persistent state of a flow. Collections are replaced, never mutated.</summary>
 [GenerateSerializer]
 [Alias("oml.FlowState")]
 internal sealed record FlowState : IFiringState<FlowState>
 {
-    /// <summary>YAML; null only where there is no flow.</summary>
+    /// <summary>The YAML definition; null if the flow does not exist.</summary>
     [Id(0)]
     public string? Document { get; init; }
 
@@ -25,7 +25,7 @@ internal sealed record FlowState : IFiringState<FlowState>
     [Id(4)]
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>All times that were due until then are decided.</summary>
+    /// <summary>All schedule times up to this one have been processed.</summary>
     [Id(5)]
     public DateTimeOffset Cursor { get; init; }
 
@@ -41,12 +41,12 @@ internal sealed record FlowState : IFiringState<FlowState>
     [Id(9)]
     public IReadOnlyList<ScheduleFiring> Firings { get; init; } = [];
 
-    /// <summary>What it has seen of each thing that it waits for: <c>data/parcels</c> at version <c>3</c>.</summary>
+    /// <summary>The last value seen for each trigger subject, such as version <c>3</c> for <c>data/parcels</c>.</summary>
     [Id(10)]
     public IReadOnlyDictionary<string, string> Seen { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>The newest run that succeeded.</summary>
+    /// <summary>The id of the latest successful run.</summary>
     [Id(11)]
     public string? Succeeded { get; init; }
 

@@ -1,18 +1,18 @@
 namespace OrleansMl.Grains.Flows;
 
-/// <summary>Which flows wait for something new of a thing, by the thing's name: <c>data/parcels</c>.</summary>
+/// <summary>Tracks which flows subscribe to a subject. Keyed by the subject, such as <c>data/parcels</c>.</summary>
 [Alias("oml.INoticeBoardGrain")]
 internal interface INoticeBoardGrain : IGrainWithStringKey
 {
-    /// <summary>Has a flow told from now on; durable when this returns.</summary>
+    /// <summary>Subscribes a flow durably.</summary>
     [Alias("Watch")]
     Task WatchAsync(string flow, CancellationToken cancellationToken);
 
-    /// <summary>No longer.</summary>
+    /// <summary>Unsubscribes a flow.</summary>
     [Alias("Forget")]
     Task ForgetAsync(string flow, CancellationToken cancellationToken);
 
-    /// <summary>Tells all of them. When this returns each will look, whatever dies.</summary>
+    /// <summary>Notifies all subscribers. Once this returns, each will check its triggers even if a silo fails.</summary>
     [Alias("Tell")]
     Task TellAsync(CancellationToken cancellationToken);
 }

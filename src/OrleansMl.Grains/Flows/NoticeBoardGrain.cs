@@ -5,7 +5,7 @@ using OrleansMl.Grains.Operations;
 
 namespace OrleansMl.Grains.Flows;
 
-/// <summary>Passes notices on to the flows that wait for them: thousands that sleep cost nothing.</summary>
+/// <summary>Pushes change notifications to subscribed flows, so that idle flows need not poll.</summary>
 [GrainType("notice-board")]
 internal sealed class NoticeBoardGrain(
     [PersistentState("notice-board", GrainStorageNames.Default)]

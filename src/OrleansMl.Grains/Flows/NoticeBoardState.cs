@@ -1,6 +1,6 @@
 namespace OrleansMl.Grains.Flows;
 
-/// <summary>What a notice board's grain keeps.</summary>
+/// <summary>Persistent list of the flows that subscribe to a subject.</summary>
 [GenerateSerializer]
 [Alias("oml.NoticeBoardState")]
 internal sealed record NoticeBoardState

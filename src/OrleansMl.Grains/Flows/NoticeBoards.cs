@@ -2,7 +2,7 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Grains.Flows;
 
-/// <summary>Brings notices to their boards.</summary>
+/// <summary>Routes each notification to the grain of its subject.</summary>
 internal sealed class NoticeBoards(IGrainFactory grains) : INotices
 {
     public Task TellAsync(string subject, CancellationToken cancellationToken) =>

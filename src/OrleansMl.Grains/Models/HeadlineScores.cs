@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Grains.Models;
 
-/// <summary>The few scores that lists show.</summary>
+/// <summary>Selects the metrics shown in lists of runs and versions.</summary>
 internal static class HeadlineScores
 {
     private const int MaxMetrics = 16;
 
-    /// <summary>Those of the test split, else validation, else train.</summary>
+    /// <summary>Returns the metrics of the first available split: test, validation, cross-validation or train.</summary>
     public static (string? Split, IReadOnlyDictionary<string, double> Metrics) Of(
         IReadOnlyList<Evaluation> evaluations
     )

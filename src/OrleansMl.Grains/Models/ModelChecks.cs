@@ -8,13 +8,13 @@ using OrleansMl.Grains.Operations;
 
 namespace OrleansMl.Grains.Models;
 
-/// <summary>What a registration and an alias must be.</summary>
+/// <summary>Validates model registrations and aliases.</summary>
 internal static class ModelChecks
 {
     private const int MaxByLength = 200;
 
-    /// <summary>Checks a registration and reads its rules.</summary>
-    /// <exception cref="InvalidInputException">Something is wrong; nothing was done.</exception>
+    /// <summary>Validates a registration and returns its parsed promotion rules.</summary>
+    /// <exception cref="InvalidInputException">The name or the registration is invalid.</exception>
     public static IReadOnlyList<PromotionRule> Check(
         string name,
         ModelRegistration registration,
@@ -29,20 +29,23 @@ internal static class ModelChecks
         CheckTensors(name, "input", registration.Signature.Inputs);
         CheckTensors(name, "output", registration.Signature.Outputs);
         CheckAlias(registration.PromotionAlias);
+
         if (registration.RegisteredBy.Length > MaxByLength)
             throw new InvalidInputException(
                 $"registeredBy: expected at most {MaxByLength} characters, got {registration.RegisteredBy.Length}."
             );
+
         var bytes = JsonSerializer.SerializeToUtf8Bytes(registration, ContractsJson.Options).Length;
         if (bytes > maxBytes)
             throw new InvalidInputException(
                 $"model '{name}': expected a registration of at most {maxBytes} bytes as JSON, got {bytes}; shorten its class labels, scores or configuration."
             );
+
         return PromotionPolicy.Parse(registration.PromotionRules);
     }
 
-    /// <summary>Checks a registration against the versions that are there.</summary>
-    /// <exception cref="ConflictException">It is a pipeline and they are none, or the other way round; or the newest is not the expected one.</exception>
+    /// <summary>Validates a registration against the existing versions.</summary>
+    /// <exception cref="ConflictException">It would mix pipelines and models, or the latest version is not the expected one.</exception>
     public static void CheckNext(string name, ModelState state, ModelRegistration registration)
     {
         var pipeline = registration.Pipeline is not null;
@@ -52,13 +55,14 @@ internal static class ModelChecks
                     ? $"'{name}' is already the name of a model; choose another name for the pipeline."
                     : $"'{name}' is a pipeline; choose another name for the model."
             );
+
         if (registration.ExpectedLatest is { } expected && expected != state.LastVersion)
             throw new ConflictException(
                 $"The latest version of '{name}' was expected to be {(expected == 0 ? "none" : $"version {expected}")}, but is {(state.LastVersion == 0 ? "none" : $"version {state.LastVersion}")}; check its current versions and try again."
             );
     }
 
-    /// <exception cref="InvalidInputException">The text is no alias.</exception>
+    /// <exception cref="InvalidInputException">The alias is invalid.</exception>
     public static void CheckAlias(string? alias)
     {
         if (
@@ -77,9 +81,10 @@ internal static class ModelChecks
         IReadOnlyList<TensorSignature> tensors
     )
     {
-        // A model may give a constant; one that gives nothing is none.
+        // A constant model has no inputs, but every model needs an output.
         if (tensors.Count == 0 && kind == "output")
             throw new InvalidInputException($"model '{name}': its signature has no {kind}.");
+
         HashSet<string> names = [];
         foreach (var tensor in tensors)
         {

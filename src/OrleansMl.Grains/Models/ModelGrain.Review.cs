@@ -5,13 +5,13 @@ using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Grains.Models;
 
-/// <summary>Who decides what callers get.</summary>
+// Review: proposals and approvals, which control the versions that may become champion.
 internal sealed partial class ModelGrain
 {
-    private const int MostProposals = 100;
+    private const int MaxProposals = 100;
 
-    /// <summary>Who asks where nobody signs in.</summary>
-    private const string Anybody = "local";
+    /// <summary>The caller's name when authentication is disabled.</summary>
+    private const string AnonymousCaller = "local";
 
     public async Task<ModelSnapshot> SetReviewAsync(
         ReviewRules rules,
@@ -19,10 +19,10 @@ internal sealed partial class ModelGrain
         CancellationToken cancellationToken
     )
     {
-        var state = await ReadyAsync();
+        var state = await GetExistingStateAsync();
         var next = state with { Review = rules };
         if (rules.IsRequired)
-            next = Keep(next, "new versions now require approval", by);
+            next = PinChampion(next, "new versions now require approval", by);
         return await CommitReviewAsync(
             next,
             $"review {(rules.IsRequired ? "required" : "not required")}{(rules.Owner.Length > 0 ? $", owner {rules.Owner}" : "")}"
@@ -37,23 +37,19 @@ internal sealed partial class ModelGrain
     {
         await CompletePendingAsync(cancellationToken);
         var state = _state.Current;
-        if (state.LastVersion > 0 && Keep(state, reason, by) is var next && next != state)
+        if (state.LastVersion > 0 && PinChampion(state, reason, by) is var next && next != state)
             await CommitReviewAsync(next, reason);
     }
 
-    /// <summary>Without the alias calls go to the newest version, which nobody has judged.</summary>
-    private ModelState Keep(ModelState state, string reason, string by)
+    /// <summary>Pins the champion alias. Without the alias, requests would go to the newest version, which has not been reviewed.</summary>
+    private ModelState PinChampion(ModelState state, string reason, string by)
     {
         var next = state with { ChampionFollows = false };
-        return Find(state.Aliases, PromotionPolicy.ChampionAlias) is null
-            ? Move(
-                next,
-                PromotionPolicy.ChampionAlias,
-                state.Shared ?? state.LastVersion,
-                reason,
-                by
-            )
-            : next;
+        if (FindAlias(state.Aliases, PromotionPolicy.ChampionAlias) is not null)
+            return next;
+
+        var serving = state.Shared ?? state.LastVersion;
+        return WithAliasMoved(next, PromotionPolicy.ChampionAlias, serving, reason, by);
     }
 
     public async Task<ModelSnapshot> ProposeAsync(
@@ -63,13 +59,14 @@ internal sealed partial class ModelGrain
         CancellationToken cancellationToken
     )
     {
-        var state = await ReadyAsync();
+        var state = await GetExistingStateAsync();
         if (version < 1 || version > state.LastVersion)
             throw new NotFoundException(
                 $"Model '{Name}' has no version {version}; its versions are 1 to {state.LastVersion}."
             );
         if (FindProposal(version) is { IsApproved: not false })
             return Snapshot();
+
         return await CommitReviewAsync(
             Propose(state, version, reason, ChangeNotes.CallerOr(by)),
             $"version {version} proposed: {reason}"
@@ -84,34 +81,42 @@ internal sealed partial class ModelGrain
         CancellationToken cancellationToken
     )
     {
-        var state = await ReadyAsync();
+        var state = await GetExistingStateAsync();
         var proposal =
             FindProposal(version)
             ?? throw new NotFoundException(
                 $"{Name}@{version} has not been proposed; run 'oml model propose {Name}@{version}' first."
             );
+
         if (proposal.IsApproved == isApproved)
             return Snapshot();
         if (proposal.IsApproved is { } decided)
             throw new ConflictException(
                 $"{proposal.DecidedBy} has already {(decided ? "approved" : "declined")} {Name}@{version}: propose it again, or point the alias at another version."
             );
-        var who = ChangeNotes.CallerOr(by);
-        if (state.Review.Owner is { Length: > 0 } owner && owner != who)
+
+        var caller = ChangeNotes.CallerOr(by);
+        if (state.Review.Owner is { Length: > 0 } owner && owner != caller)
             throw new ConflictException(
-                $"Only the owner of {Name}, '{owner}', can approve or decline its versions; the caller is '{who}'."
+                $"Only the owner of {Name}, '{owner}', can approve or decline its versions; the caller is '{caller}'."
             );
-        if (isApproved && state.Review.IsRequired && who == proposal.By && who != Anybody)
+        if (
+            isApproved
+            && state.Review.IsRequired
+            && caller == proposal.By
+            && caller != AnonymousCaller
+        )
             throw new ConflictException(
-                $"'{who}' proposed {Name}@{version}, so someone else must approve it."
+                $"'{caller}' proposed {Name}@{version}, so someone else must approve it."
             );
+
         return await CommitReviewAsync(
-            Replace(
+            WithProposal(
                 state,
                 proposal with
                 {
                     IsApproved = isApproved,
-                    DecidedBy = who,
+                    DecidedBy = caller,
                     DecisionReason = reason,
                     DecidedAt = time.GetUtcNow(),
                 }
@@ -120,7 +125,7 @@ internal sealed partial class ModelGrain
         );
     }
 
-    private async Task<ModelState> ReadyAsync()
+    private async Task<ModelState> GetExistingStateAsync()
     {
         await CompletePendingAsync(CancellationToken.None);
         return _state.Current.LastVersion > 0
@@ -132,7 +137,7 @@ internal sealed partial class ModelGrain
     {
         ChangeNotes.Add(note);
         await _state.CommitAsync(next);
-        await _catalog.PublishAsync(Row);
+        await _catalog.PublishAsync(BuildCatalogChange);
         await push.SendAsync(Name);
         return Snapshot();
     }
@@ -155,7 +160,7 @@ internal sealed partial class ModelGrain
         _state.Current.Proposals.FirstOrDefault(proposal => proposal.Version == version);
 
     private ModelState Propose(ModelState state, int version, string reason, string by) =>
-        Replace(
+        WithProposal(
             state,
             new VersionProposal
             {
@@ -166,7 +171,7 @@ internal sealed partial class ModelGrain
             }
         );
 
-    private static ModelState Replace(ModelState state, VersionProposal proposal) =>
+    private static ModelState WithProposal(ModelState state, VersionProposal proposal) =>
         state with
         {
             Proposals =
@@ -174,7 +179,7 @@ internal sealed partial class ModelGrain
                 proposal,
                 .. state
                     .Proposals.Where(other => other.Version != proposal.Version)
-                    .Take(MostProposals - 1),
+                    .Take(MaxProposals - 1),
             ],
         };
 }

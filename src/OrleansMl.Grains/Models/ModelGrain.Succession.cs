@@ -9,13 +9,13 @@ internal sealed partial class ModelGrain
 {
     private async Task<PromotionChampion?> FindChampionAsync(CancellationToken cancellationToken)
     {
-        if (Find(_state.Current.Aliases, PromotionPolicy.ChampionAlias) is not { } number)
+        if (FindAlias(_state.Current.Aliases, PromotionPolicy.ChampionAlias) is not { } number)
             return null;
-        var champion = await ReadAsync(number, cancellationToken);
+        var champion = await ReadVersionAsync(number, cancellationToken);
         return new PromotionChampion(number, champion.Evaluations, champion.Warnings);
     }
 
-    private async Task<ModelSuccession> SucceedAsync(
+    private async Task<ModelSuccession> DecideSuccessionAsync(
         ModelRegistration registration,
         PromotionDecision? decision,
         CancellationToken cancellationToken
@@ -24,7 +24,7 @@ internal sealed partial class ModelGrain
         var model = Snapshot();
         Dictionary<int, ModelSignature> signatures = [];
         foreach (var number in ModelSuccession.Concerned(model, registration.PromotionAlias))
-            signatures[number] = (await ReadAsync(number, cancellationToken)).Signature;
+            signatures[number] = (await ReadVersionAsync(number, cancellationToken)).Signature;
         return ModelSuccession.Decide(
             model,
             _state.Current.ChampionFollows,
@@ -34,7 +34,7 @@ internal sealed partial class ModelGrain
         );
     }
 
-    private async Task<ModelVersionSnapshot> ReadAsync(
+    private async Task<ModelVersionSnapshot> ReadVersionAsync(
         int number,
         CancellationToken cancellationToken
     ) =>

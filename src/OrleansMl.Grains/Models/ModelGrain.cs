@@ -16,11 +16,12 @@ using OrleansMl.Services.Trust;
 
 namespace OrleansMl.Grains.Models;
 
-/// <summary>
-/// A model's numbers and aliases. A registration is written twice: first as pending, with its number and whole record,
-/// then as done. Between the two the version's record, its holds and its rows are made; whatever dies in between, the
-/// next call completes them, so that no number is given twice or lost.
-/// </summary>
+/// <summary>Manages a model's version numbers and aliases.</summary>
+/// <remarks>
+/// A registration is persisted twice: first as pending, with its number and full record, then as done. In between, the version
+/// record, dataset hold and catalogue row are created. If a silo fails midway, the next call completes these steps, so no version
+/// number is reused or skipped.
+/// </remarks>
 [GrainType("model")]
 internal sealed partial class ModelGrain(
     [PersistentState("model", GrainStorageNames.Default)] IPersistentState<ModelState> storage,
@@ -44,7 +45,7 @@ internal sealed partial class ModelGrain(
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         if (_state.Current.LastVersion > 0)
-            await _catalog.PublishAsync(Row);
+            await _catalog.PublishAsync(BuildCatalogChange);
     }
 
     public async Task<ModelVersionSnapshot> RegisterVersionAsync(
@@ -55,22 +56,24 @@ internal sealed partial class ModelGrain(
         var rules = ModelChecks.Check(Name, registration, _options.MaxVersionBytes);
         await CompletePendingAsync(cancellationToken);
         if (FindCommand(registration.CommandId) is { } command)
-            return await AnswerAgainAsync(command, registration, cancellationToken);
+            return await ReplayRegistrationAsync(command, registration, cancellationToken);
 
         var state = _state.Current;
         ModelChecks.CheckNext(Name, state, registration);
+
         var now = time.GetUtcNow();
         var id = new ModelVersionId(Name, state.LastVersion + 1);
         var decision = PromotionPolicy.Decide(
             registration.PromotionAlias,
-            Find(state.Aliases, registration.PromotionAlias),
+            FindAlias(state.Aliases, registration.PromotionAlias),
             rules,
             registration.Evaluations,
             rules.Count == 0 ? null : await FindChampionAsync(cancellationToken),
             registration.Warnings
         );
-        var succession = await SucceedAsync(registration, decision, cancellationToken);
+        var succession = await DecideSuccessionAsync(registration, decision, cancellationToken);
         decision = succession.Promotion;
+
         string? proposal = null;
         if (
             state.Review.IsRequired
@@ -85,6 +88,7 @@ internal sealed partial class ModelGrain(
             };
         }
         CheckAliasLimit(decision?.Promoted == true ? decision.Alias : null);
+
         var version = new ModelVersionSnapshot
         {
             Id = id,
@@ -102,6 +106,7 @@ internal sealed partial class ModelGrain(
             Warnings = registration.Warnings,
             Unbatched = registration.Unbatched,
         };
+
         await references.AddAsync(
             $"model/{id}",
             [version.Onnx, .. new[] { version.Weights, version.Golden }.OfType<ArtifactId>()],
@@ -129,7 +134,8 @@ internal sealed partial class ModelGrain(
     {
         if (_state.Current.LastVersion > 0)
             return Task.FromResult<ModelSnapshot?>(Snapshot());
-        // Anybody can ask for any name: what isn't there is not kept in memory.
+
+        // Callers can query arbitrary names, so do not keep activations of nonexistent models in memory.
         DeactivateOnIdle();
         return Task.FromResult<ModelSnapshot?>(null);
     }
@@ -149,7 +155,7 @@ internal sealed partial class ModelGrain(
         return Task.FromResult(
             reference switch
             {
-                null or "" => Find(state.Aliases, PromotionPolicy.ChampionAlias) ?? newest,
+                null or "" => FindAlias(state.Aliases, PromotionPolicy.ChampionAlias) ?? newest,
                 Latest => newest,
                 _ when int.TryParse(
                         reference,
@@ -157,85 +163,21 @@ internal sealed partial class ModelGrain(
                         CultureInfo.InvariantCulture,
                         out var number
                     ) => number >= 1 && number <= state.LastVersion ? number : null,
-                _ => Find(state.Aliases, reference),
+                _ => FindAlias(state.Aliases, reference),
             }
         );
     }
 
-    public async Task<ModelSnapshot> MoveAliasAsync(
-        AliasMove move,
-        CancellationToken cancellationToken
-    )
-    {
-        CommandIds.Check(move.CommandId);
-        ModelChecks.CheckAlias(move.Alias);
-        await CompletePendingAsync(cancellationToken);
-        if (FindCommand(move.CommandId) is { } command)
-            return AnswerAgain(command, move);
-
-        var state = _state.Current;
-        if (state.LastVersion == 0)
-            throw new NotFoundException($"Model '{Name}' was not found.");
-        if (move.Version is { } version && (version < 1 || version > state.LastVersion))
-            throw new NotFoundException(
-                $"Model '{Name}' has no version {version}; its versions are 1 to {state.LastVersion}."
-            );
-        var from = Find(state.Aliases, move.Alias);
-        if (move.Expected is { } expected && expected != (from ?? 0))
-            throw new ConflictException(
-                $"Alias '{move.Alias}' of model '{Name}' was expected to point to {(expected == 0 ? "no version" : $"version {expected}")}, but points to {(from is null ? "no version" : $"version {from}")}; check the model's current aliases and try again."
-            );
-        CheckAliasLimit(move.Version is null ? null : move.Alias);
-        if (move.Alias == PromotionPolicy.ChampionAlias)
-            RequireApproved(move.Version);
-        var next = Move(
-            state,
-            move.Alias,
-            move.Version,
-            move.Reason,
-            ChangeNotes.CallerOr(move.By)
-        );
-        ChangeNotes.Add(
-            $"{Describe(move.Alias, from, move.Version)}{(move.Reason.Length > 0 ? $": {move.Reason}" : "")}"
-        );
-        // Who points at an older version wants that one; who points at the newest has callers that can take it.
-        if (move.Alias == PromotionPolicy.ChampionAlias)
-            next =
-                move.Version == state.LastVersion
-                    ? next with
-                    {
-                        Shared = null,
-                    }
-                    : next with
-                    {
-                        ChampionFollows = false,
-                    };
-        await _state.CommitAsync(
-            Remember(
-                next,
-                new ModelCommand
-                {
-                    CommandId = move.CommandId,
-                    Alias = move.Alias,
-                    Target = move.Version,
-                    Aliases = next.Aliases,
-                    Moves = next.Moves,
-                    LastVersion = next.LastVersion,
-                }
-            )
-        );
-        await _catalog.PublishAsync(Row);
-        await push.SendAsync(Name);
-        return Snapshot();
-    }
-
+    /// <summary>Finishes the pending registration, if any. Every step is idempotent.</summary>
     private async Task CompletePendingAsync(CancellationToken cancellationToken)
     {
         if (_state.Current.Pending is not { } pending)
             return;
+
         var version = pending.Version;
         await VersionGrain(version.Id.Version).CreateAsync(version, cancellationToken);
         await HoldDatasetAsync(version, cancellationToken);
+
         var state = _state.Current;
         var next = state with
         {
@@ -247,8 +189,9 @@ internal sealed partial class ModelGrain(
             ChampionFollows = pending.Follows,
             Shared = pending.Shared,
         };
+
         if (pending.Held is { } held)
-            next = Move(
+            next = WithAliasMoved(
                 next,
                 PromotionPolicy.ChampionAlias,
                 held,
@@ -257,18 +200,19 @@ internal sealed partial class ModelGrain(
             );
         if (pending.Proposal is { } proposal)
             next = Propose(next, version.Id.Version, proposal, version.RegisteredBy);
-        AuditEntry? asked = null;
+
+        AuditEntry? auditEntry = null;
         if (version.Promotion is { Promoted: true } promotion)
         {
-            asked = await audit.AskAsync(
+            auditEntry = await audit.AskAsync(
                 "promotion",
                 "model.alias.move",
                 $"model/{Name}",
-                $"{Describe(promotion.Alias, Find(state.Aliases, promotion.Alias), version.Id.Version)}: {promotion.Reason}",
+                $"{DescribeAliasMove(promotion.Alias, FindAlias(state.Aliases, promotion.Alias), version.Id.Version)}: {promotion.Reason}",
                 $"promotion/{version.Id}",
                 cancellationToken
             );
-            next = Move(
+            next = WithAliasMoved(
                 next,
                 promotion.Alias,
                 version.Id.Version,
@@ -276,35 +220,34 @@ internal sealed partial class ModelGrain(
                 version.RegisteredBy
             );
         }
+
         await _state.CommitAsync(
-            Remember(
+            WithCommand(
                 next,
                 new ModelCommand { CommandId = pending.CommandId, Registered = version.Id.Version }
             )
         );
-        if (asked is not null)
-            await RecordDoneAsync(asked);
+        if (auditEntry is not null)
+            await RecordDoneAsync(auditEntry);
+
         GrainTelemetry.VersionsRegistered.Add(1);
         LogRegistered(version.Id, version.Lineage.Run?.Value ?? "no run");
-        await _catalog.PublishAsync(Row);
+        await _catalog.PublishAsync(BuildCatalogChange);
         await push.SendAsync(Name);
     }
 
-    private async Task RecordDoneAsync(AuditEntry asked)
+    private async Task RecordDoneAsync(AuditEntry auditEntry)
     {
         try
         {
-            await audit.DoneAsync(asked, CancellationToken.None);
+            await audit.DoneAsync(auditEntry, CancellationToken.None);
         }
         catch (UnavailableException error)
         {
-            // The alias has moved: the version is registered, whatever the log can take. It keeps "asked".
-            LogUnrecorded(asked.Request, error);
+            // The version is registered and the alias has moved, so do not fail. The audit entry keeps the status "asked".
+            LogUnrecorded(auditEntry.Request, error);
         }
     }
-
-    private static string Describe(string alias, int? from, int? to) =>
-        $"{alias}: {(from is null ? "no version" : $"version {from}")} -> {(to is null ? "no version" : $"version {to}")}";
 
     private async Task HoldDatasetAsync(
         ModelVersionSnapshot version,
@@ -324,13 +267,14 @@ internal sealed partial class ModelGrain(
         }
         catch (NotFoundException)
         {
-            // A run holds its dataset until its version does, so only a foreign model can name one that is gone: its
-            // lineage still says what it was.
+            // A run holds its dataset until the version takes over, so only an imported model can name a deleted dataset.
+            // Its lineage still records the name.
             LogDatasetGone(version.Id, dataset);
         }
     }
 
-    private async Task<ModelVersionSnapshot> AnswerAgainAsync(
+    /// <summary>Returns the original response to a retried registration.</summary>
+    private async Task<ModelVersionSnapshot> ReplayRegistrationAsync(
         ModelCommand command,
         ModelRegistration registration,
         CancellationToken cancellationToken
@@ -346,62 +290,7 @@ internal sealed partial class ModelGrain(
             );
     }
 
-    private ModelSnapshot AnswerAgain(ModelCommand command, AliasMove move)
-    {
-        if (command.Alias != move.Alias || command.Target != move.Version)
-            throw new ConflictException(
-                $"Command id '{command.CommandId}' was already used for a different command on model '{Name}'; choose a new id for a new command."
-            );
-        var later = (int)Math.Min(_state.Current.Moves - command.Moves, int.MaxValue);
-        return Snapshot() with
-        {
-            LatestVersion = command.LastVersion,
-            Aliases = command.Aliases ?? new Dictionary<string, int>(),
-            History = [.. _state.Current.History.Skip(later)],
-        };
-    }
-
-    private ModelState Move(ModelState state, string alias, int? to, string reason, string by)
-    {
-        var from = Find(state.Aliases, alias);
-        if (from == to)
-            return state;
-        var aliases = new Dictionary<string, int>(state.Aliases);
-        if (to is { } version)
-            aliases[alias] = version;
-        else
-            aliases.Remove(alias);
-        var change = new AliasChange
-        {
-            Alias = alias,
-            From = from,
-            To = to,
-            At = time.GetUtcNow(),
-            Reason = reason,
-            By = by,
-        };
-        return state with
-        {
-            Aliases = aliases,
-            History = [change, .. state.History.Take(_options.HistoryLimit - 1)],
-            Moves = state.Moves + 1,
-        };
-    }
-
-    private void CheckAliasLimit(string? alias)
-    {
-        var aliases = _state.Current.Aliases;
-        if (
-            alias is not null
-            && !aliases.ContainsKey(alias)
-            && aliases.Count >= _options.AliasLimit
-        )
-            throw new ConflictException(
-                $"Model '{Name}' has {aliases.Count} aliases, the maximum allowed; remove one before adding '{alias}'."
-            );
-    }
-
-    private ModelState Remember(ModelState state, ModelCommand command) =>
+    private ModelState WithCommand(ModelState state, ModelCommand command) =>
         state with
         {
             Commands =
@@ -440,7 +329,7 @@ internal sealed partial class ModelGrain(
         };
     }
 
-    private CatalogChange Row()
+    private CatalogChange BuildCatalogChange()
     {
         var state = _state.Current;
         return CatalogChange.Upsert(
@@ -465,7 +354,7 @@ internal sealed partial class ModelGrain(
     private IModelVersionGrain VersionGrain(int version) =>
         GrainFactory.GetGrain<IModelVersionGrain>(new ModelVersionId(Name, version).ToString());
 
-    private static int? Find(IReadOnlyDictionary<string, int> aliases, string alias) =>
+    private static int? FindAlias(IReadOnlyDictionary<string, int> aliases, string alias) =>
         aliases.TryGetValue(alias, out var version) ? version : null;
 
     [LoggerMessage(LogLevel.Error, "The audit log could not record the completion of {Change}.")]

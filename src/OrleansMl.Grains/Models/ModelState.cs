@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Grains.Models;
 
-/// <summary>What a model's grain keeps; collections are replaced, never changed.</summary>
+/// <summary>Persistent state of a model. Collections are replaced, never mutated.</summary>
 [GenerateSerializer]
 [Alias("oml.ModelState")]
 internal sealed record ModelState
@@ -23,11 +23,11 @@ internal sealed record ModelState
     [Id(4)]
     public IReadOnlyList<AliasChange> History { get; init; } = [];
 
-    /// <summary>Alias moves ever, also those no longer in the history.</summary>
+    /// <summary>Total number of alias moves, including those no longer in the history.</summary>
     [Id(5)]
     public long Moves { get; init; }
 
-    /// <summary>A registration that has its number but not all its traces yet; it is completed before anything else is done.</summary>
+    /// <summary>A registration that has a version number but is not complete. It is completed before any other change.</summary>
     [Id(6)]
     public PendingVersion? Pending { get; init; }
 
@@ -39,20 +39,20 @@ internal sealed record ModelState
     public bool IsPipeline { get; init; }
 
     /// <summary>
-    /// The alias <c>champion</c> was only set to keep callers from a version that they can't take: it goes on to every newer version that
-    /// they can, as calls did before it was there.
+    /// True if <c>champion</c> was set only to shield callers from an incompatible version. The alias then advances to each newer
+    /// compatible version, as requests did before it existed.
     /// </summary>
     [Id(9)]
     public bool ChampionFollows { get; init; }
 
-    /// <summary>The newest version that takes the calls that come without one, where the very newest doesn't.</summary>
+    /// <summary>The newest version compatible with requests that name no version; null if that is the latest version.</summary>
     [Id(10)]
     public int? Shared { get; init; }
 
     [Id(11)]
     public ReviewRules Review { get; init; } = new();
 
-    /// <summary>One a version, newest first.</summary>
+    /// <summary>At most one per version, newest first.</summary>
     [Id(12)]
     public IReadOnlyList<VersionProposal> Proposals { get; init; } = [];
 }

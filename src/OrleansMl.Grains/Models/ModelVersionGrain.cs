@@ -8,7 +8,7 @@ using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Grains.Models;
 
-/// <summary>Keeps one version's record, so that the model's own state stays small.</summary>
+/// <summary>Stores one version's record separately, so that the model's state stays small.</summary>
 [GrainType("model-version")]
 internal sealed class ModelVersionGrain(
     [PersistentState("model-version", GrainStorageNames.Default)]
@@ -19,14 +19,14 @@ internal sealed class ModelVersionGrain(
     ILogger<ModelVersionGrain> logger
 ) : Grain, IModelVersionGrain
 {
-    private const int SourceLength = 500;
+    private const int MaxSourceLength = 500;
     private readonly DurableState<ModelVersionState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         if (_state.Current.Version is { } version)
-            await _catalog.PublishAsync(() => Row(version));
+            await _catalog.PublishAsync(() => BuildCatalogChange(version));
     }
 
     public async Task CreateAsync(ModelVersionSnapshot version, CancellationToken cancellationToken)
@@ -35,24 +35,26 @@ internal sealed class ModelVersionGrain(
             throw new InvalidInputException(
                 $"model version {this.GetPrimaryKeyString()} can't store the record of a different version, {version.Id}."
             );
-        if (_state.Current.Version is { } there)
+
+        if (_state.Current.Version is { } existing)
         {
-            if (there.Onnx != version.Onnx || there.CreatedAt != version.CreatedAt)
+            if (existing.Onnx != version.Onnx || existing.CreatedAt != version.CreatedAt)
                 throw new ConflictException(
-                    $"model version {version.Id} already exists with ONNX file {there.Onnx}; versions are immutable."
+                    $"model version {version.Id} already exists with ONNX file {existing.Onnx}; versions are immutable."
                 );
             return;
         }
-        // First: whoever asks for the version to be made repeats it until the record is there.
+
+        // Record lineage first: the caller retries until the version is stored, so lineage is never missed.
         await derivations.RecordAsync(Things.Describe(version), cancellationToken);
         await _state.CommitAsync(new ModelVersionState { Version = version });
-        await _catalog.PublishAsync(() => Row(version));
+        await _catalog.PublishAsync(() => BuildCatalogChange(version));
     }
 
     public Task<ModelVersionSnapshot?> GetAsync(CancellationToken cancellationToken) =>
         Task.FromResult(_state.Current.Version);
 
-    private static CatalogChange Row(ModelVersionSnapshot version)
+    private static CatalogChange BuildCatalogChange(ModelVersionSnapshot version)
     {
         var (split, metrics) = HeadlineScores.Of(version.Evaluations);
         return CatalogChange.Upsert(
@@ -67,8 +69,8 @@ internal sealed class ModelVersionGrain(
                     Task = version.Signature.Task,
                     Dataset = version.Lineage.Dataset,
                     Run = version.Lineage.Run,
-                    Source = version.Lineage.Source is { Length: > SourceLength } source
-                        ? source[..SourceLength]
+                    Source = version.Lineage.Source is { Length: > MaxSourceLength } source
+                        ? source[..MaxSourceLength]
                         : version.Lineage.Source,
                     Split = split,
                     Metrics = metrics,

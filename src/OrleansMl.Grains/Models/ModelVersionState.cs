@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Grains.Models;
 
-/// <summary>What a model version's grain keeps.</summary>
+/// <summary>Persistent state of a model version.</summary>
 [GenerateSerializer]
 [Alias("oml.ModelVersionState")]
 internal sealed record ModelVersionState

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Grains.Models;
 
-/// <summary>A registration under way.</summary>
+/// <summary>A registration that is persisted but not yet complete.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PendingVersion")]
 internal sealed record PendingVersion
@@ -13,7 +13,7 @@ internal sealed record PendingVersion
     [Id(1)]
     public required ModelVersionSnapshot Version { get; init; }
 
-    /// <summary>The version that gets the alias <c>champion</c>, because its callers can't take the new one.</summary>
+    /// <summary>The version that receives the <c>champion</c> alias because the new one is incompatible with its callers.</summary>
     [Id(2)]
     public int? Held { get; init; }
 
@@ -23,7 +23,7 @@ internal sealed record PendingVersion
     [Id(4)]
     public int? Shared { get; init; }
 
-    /// <summary>Why it is proposed for the alias <c>champion</c>; null: it isn't.</summary>
+    /// <summary>The reason for proposing this version as <c>champion</c>; null if it is not proposed.</summary>
     [Id(5)]
     public string? Proposal { get; init; }
 }

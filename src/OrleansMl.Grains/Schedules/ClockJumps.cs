@@ -7,8 +7,8 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Grains.Schedules;
 
 /// <summary>
-/// Wakes flows and schedules when the clock has jumped ahead. Reminders count the time that a machine runs: after it was suspended for a night,
-/// one for three o'clock would come a night late.
+/// Wakes flows and schedules when the wall clock jumps ahead. Reminders count only the time that the machine is running, so after
+/// an overnight suspend they would fire a night late.
 /// </summary>
 public sealed partial class ClockJumps(
     IGrainFactory grains,
@@ -17,14 +17,14 @@ public sealed partial class ClockJumps(
     ILogger<ClockJumps> logger
 ) : BackgroundService
 {
-    private const int Page = 1_000;
-    private const int AtOnce = 8;
+    private const int PageSize = 1_000;
+    private const int MaxParallelism = 8;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var (clock, stamp, isOwed) = (time.GetUtcNow(), time.GetTimestamp(), false);
+        var (clock, stamp, needsRetry) = (time.GetUtcNow(), time.GetTimestamp(), false);
         while (true)
         {
             await Task.Delay(Period, time, stoppingToken);
@@ -32,36 +32,41 @@ public sealed partial class ClockJumps(
             (clock, stamp) = (time.GetUtcNow(), time.GetTimestamp());
             if (ahead > Period)
                 LogJumped(ahead);
-            else if (!isOwed)
+            else if (!needsRetry)
                 continue;
+
             try
             {
                 await WakeAsync<IFlowGrain>(CatalogKinds.Flow, stoppingToken);
                 await WakeAsync<IBatchScheduleGrain>(CatalogKinds.BatchSchedule, stoppingToken);
-                isOwed = false;
+                needsRetry = false;
             }
             catch (Exception error) when (!stoppingToken.IsCancellationRequested)
             {
-                // The network of a machine that has just woken may not be back yet.
+                // The network may not be available yet just after the machine resumes.
                 LogFailed(error);
-                isOwed = true;
+                needsRetry = true;
             }
         }
     }
 
-    private async Task WakeAsync<TGrain>(string kind, CancellationToken stop)
+    private async Task WakeAsync<TGrain>(string kind, CancellationToken cancellationToken)
         where TGrain : IGrainWithStringKey
     {
-        for (var (offset, count) = (0, Page); count == Page; offset += count)
+        for (var (offset, count) = (0, PageSize); count == PageSize; offset += count)
         {
             var rows = await catalog.ListAsync(
-                new CatalogQuery(kind, [], Offset: offset, Limit: Page),
-                stop
+                new CatalogQuery(kind, [], Offset: offset, Limit: PageSize),
+                cancellationToken
             );
             count = rows.Count;
             await Parallel.ForEachAsync(
                 rows,
-                new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stop },
+                new ParallelOptions
+                {
+                    MaxDegreeOfParallelism = MaxParallelism,
+                    CancellationToken = cancellationToken,
+                },
                 async (row, token) =>
                     await grains
                         .GetGrain<TGrain>(row.Key)

@@ -9,24 +9,25 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Schedules;
 
-/// <summary>
-/// Something that begins jobs at its times. A reminder wakes it at the next one, and each minute after that until it has done what was
-/// due. A firing is first written down, then its job is submitted under an id made of its cause, then that is written down: whatever dies
-/// between, the next wake-up submits the same job again, which is the same job.
-/// </summary>
+/// <summary>Base class of schedules and flows: starts a job whenever a schedule time is due or a trigger fires.</summary>
+/// <remarks>
+/// A reminder fires at the next due time, then every minute until everything due is handled. Each firing is persisted, its job is
+/// submitted under an id derived from the trigger, and the outcome is persisted. If a silo fails in between, the next reminder
+/// resubmits the same id, which creates no duplicate.
+/// </remarks>
 internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     where TState : class, IFiringState<TState>, new()
 {
-    private const string Reminder = "fire";
-    private const int MaxError = 2_000;
-    private static readonly TimeSpan LongestSleep = TimeSpan.FromDays(1);
+    private const string ReminderName = "fire";
+    private const int MaxErrorLength = 2_000;
+    private static readonly TimeSpan MaxReminderDelay = TimeSpan.FromDays(1);
     private readonly DurableState<TState> _state;
     private readonly CatalogPublisher _publisher;
     private readonly FiringServices _services;
     private (Timetable Timetable, ScheduleTimes Times)? _times;
     private IGrainTimer? _timer;
-    private bool _looksSoon;
-    private Task _sleeping = Task.CompletedTask;
+    private bool _checkRequested;
+    private Task _reminderUpdate = Task.CompletedTask;
 
     protected FiringGrain(IPersistentState<TState> storage, FiringServices services)
     {
@@ -35,8 +36,8 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         _publisher = new CatalogPublisher(this, services.Catalog, services.Logger);
     }
 
-    /// <summary>How soon it looks again at what it could not do.</summary>
-    protected static TimeSpan Again { get; } = TimeSpan.FromMinutes(1);
+    /// <summary>The delay before unfinished work is retried.</summary>
+    protected static TimeSpan RetryPeriod { get; } = TimeSpan.FromMinutes(1);
 
     protected string Name => this.GetPrimaryKeyString();
 
@@ -46,7 +47,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
 
     protected ScheduleOptions Options => _services.Options;
 
-    /// <summary>What it is, for messages: <c>schedule</c>.</summary>
+    /// <summary>The resource type for messages, such as <c>schedule</c>.</summary>
     protected abstract string What { get; }
 
     protected abstract bool IsThere { get; }
@@ -55,16 +56,16 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
 
     protected abstract OverlapPolicy Overlap { get; }
 
-    /// <summary>When it fires by itself; null: never.</summary>
+    /// <summary>The schedule; null if there is none.</summary>
     protected abstract Timetable? Timetable { get; }
 
-    /// <summary>The id of the job of a time.</summary>
+    /// <summary>Returns the id of the job for a schedule time.</summary>
     protected abstract string JobOf(DateTimeOffset due);
 
-    /// <summary>Submits a firing's job; the same id again is the same job.</summary>
+    /// <summary>Submits a firing's job. Must be idempotent for the same job id.</summary>
     protected abstract Task SubmitAsync(ScheduleFiring firing, CancellationToken cancellationToken);
 
-    /// <summary>Whether a job waits or runs.</summary>
+    /// <summary>Returns whether a job is queued or running.</summary>
     protected abstract Task<bool> GoesOnAsync(string? job, CancellationToken cancellationToken);
 
     protected abstract Task CancelAsync(string job, CancellationToken cancellationToken);
@@ -80,77 +81,25 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     public Task ReceiveReminder(string reminderName, TickStatus status) =>
         AdvanceAsync(CancellationToken.None);
 
-    /// <summary>Something beside the clock that it fires for, with the state in which that is decided; null: nothing.</summary>
+    /// <summary>Returns a firing for a trigger other than the schedule, with the state to persist for it; null if none has fired.</summary>
     protected virtual Task<(ScheduleFiring Firing, TState State)?> FindCauseAsync(
         CancellationToken cancellationToken
     ) => Task.FromResult<(ScheduleFiring, TState)?>(null);
 
-    /// <summary>Does what is due, and says when to be woken next.</summary>
+    /// <summary>Starts everything that is due and schedules the next wake-up.</summary>
     protected async Task AdvanceAsync(CancellationToken cancellationToken)
     {
-        _looksSoon = false;
+        _checkRequested = false;
         if (State.Firing.Starting is not null)
-            await StartAsync(cancellationToken);
-        if (
-            State.Firing is { Starting: null, Waiting: { } waiting } held
-            && MayStart(waiting)
-            && !await GoesOnAsync(held.Job, cancellationToken)
-        )
-            await DecideAsync(
-                waiting with
-                {
-                    Outcome = FiringOutcome.Starting,
-                },
-                State.With(held with { Waiting = null }),
-                cancellationToken
-            );
-        while (
-            IsThere
-            && !IsPaused
-            && Timetable is { } timetable
-            && State.Firing is { Starting: null } firing
-            // Where each time has its job, the next one is decided when none waits.
-            && (firing.Waiting is null || timetable.Misfire is not MisfirePolicy.FireAll)
-            && DueFiring.At(Times(timetable), timetable, firing.Cursor, Now) is { } due
-        )
-        {
-            var next = State.With(
-                firing with
-                {
-                    Cursor = due.Cursor,
-                    Firings = due.Missed is { } missed
-                        ? Remember(firing.Firings, missed)
-                        : firing.Firings,
-                }
-            );
-            if (due.Fire is { } time)
-                await DecideAsync(
-                    new ScheduleFiring
-                    {
-                        Due = time,
-                        Outcome = FiringOutcome.Starting,
-                        Job = JobOf(time),
-                    },
-                    next,
-                    cancellationToken
-                );
-            else
-                await CommitAsync(next);
-            Tell(due.Missed);
-        }
-        while (
-            IsThere
-            && !IsPaused
-            // What waits comes first; by then there may be something newer, which is the cause then.
-            && State.Firing is { Starting: null, Waiting: null }
-            && await FindCauseAsync(cancellationToken) is var (cause, state)
-        )
-            await DecideAsync(cause, state, cancellationToken);
-        await WakeAsync();
+            await SubmitStartingAsync(cancellationToken);
+        await StartWaitingAsync(cancellationToken);
+        await FireDueTimesAsync(cancellationToken);
+        await FireTriggersAsync(cancellationToken);
+        await ScheduleWakeUpAsync();
     }
 
-    /// <summary>Fires now, whatever the clock says and paused or not; the overlap policy holds. The same command is the same firing.</summary>
-    /// <exception cref="UnavailableException">An earlier firing's job is not submitted yet.</exception>
+    /// <summary>Fires immediately, even if paused, subject to the overlap policy. Idempotent for the same command id.</summary>
+    /// <exception cref="UnavailableException">An earlier firing's job has not been submitted yet.</exception>
     protected async Task<ScheduleFiring> FireAsync(
         string commandId,
         CancellationToken cancellationToken,
@@ -160,18 +109,20 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         CommandIds.Check(commandId);
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(commandId));
         var job = $"{Name}-run-{Convert.ToHexStringLower(hash.AsSpan(0, 8))}";
-        if (Find(job) is { } known)
+        if (FindFiring(job) is { } known)
         {
             await AdvanceAsync(cancellationToken);
-            return Find(job) ?? known;
+            return FindFiring(job) ?? known;
         }
+
         if (State.Firing.Starting is not null)
-            await StartAsync(cancellationToken);
+            await SubmitStartingAsync(cancellationToken);
         if (State.Firing.Starting is { } other)
             throw new UnavailableException(
-                $"{Capital(What)} '{Name}': the job due at {other.Due:O} has not been submitted yet ({other.Error}); try again in a minute."
+                $"{Capitalize(What)} '{Name}': the job due at {other.Due:O} has not been submitted yet ({other.Error}); try again in a minute."
             );
-        await DecideAsync(
+
+        await ProcessFiringAsync(
             new ScheduleFiring
             {
                 Due = Now,
@@ -183,22 +134,23 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
             State,
             cancellationToken
         );
-        await WakeAsync();
-        return Find(job)!;
+        await ScheduleWakeUpAsync();
+        return FindFiring(job)!;
     }
 
-    /// <summary>Fires for a cause that is kept by who brings it. The same job again is the same firing.</summary>
-    /// <exception cref="UnavailableException">It can't be decided now: bring it again later.</exception>
+    /// <summary>Fires for a trigger that the caller stores and redelivers. Idempotent for the same job id.</summary>
+    /// <exception cref="UnavailableException">The trigger cannot be processed now and should be redelivered later.</exception>
     protected async Task FireForAsync(ScheduleFiring firing, CancellationToken cancellationToken)
     {
-        if (Find(firing.Job!) is not null)
+        if (FindFiring(firing.Job!) is not null)
             return;
         if (IsPaused || State.Firing is not { Starting: null, Waiting: null })
             throw new UnavailableException(
-                $"{Capital(What)} '{Name}' {(IsPaused ? "is paused" : "already has a run waiting to start")}."
+                $"{Capitalize(What)} '{Name}' {(IsPaused ? "is paused" : "already has a run waiting to start")}."
             );
-        await DecideAsync(firing, State, cancellationToken);
-        await WakeAsync();
+
+        await ProcessFiringAsync(firing, State, cancellationToken);
+        await ScheduleWakeUpAsync();
     }
 
     protected async Task CommitAsync(TState next)
@@ -207,23 +159,23 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         await _publisher.PublishAsync(Row);
     }
 
-    /// <summary>Writes other rules. Whatever dies here, the reminder comes in a minute and goes by what was written: it is never without one.</summary>
+    /// <summary>Persists a changed definition. Sets a retry reminder first, so that a silo failure cannot leave the grain without one.</summary>
     protected async Task CommitRulesAsync(TState next)
     {
-        await SleepAsync(Now + Again);
+        await SetReminderAsync(Now + RetryPeriod);
         await CommitAsync(next);
-        await WakeAsync();
+        await ScheduleWakeUpAsync();
     }
 
     protected async Task RemoveAsync(string catalogKind, CancellationToken cancellationToken)
     {
         await _services.Catalog.RemoveAsync(catalogKind, Name, cancellationToken);
         await _state.ClearAsync();
-        // Nothing is lost when this fails: a reminder that finds nothing goes.
-        await SleepAsync(null);
+        // Harmless if this fails: a reminder that finds no state unregisters itself.
+        await SetReminderAsync(null);
     }
 
-    /// <exception cref="OverloadedException">There are as many as may be.</exception>
+    /// <exception cref="OverloadedException">The cluster's limit is reached.</exception>
     protected async Task RequireRoomAsync(string catalogKind, CancellationToken cancellationToken)
     {
         var counts = await _services.Catalog.CountAsync(catalogKind, cancellationToken);
@@ -238,214 +190,226 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         if (_times is { } known && known.Timetable == timetable)
             return known.Times;
         if (!ScheduleTimes.TryCreate(Name, timetable, out var times, out var problem))
-            // It could be read when it was set: this silo lacks the time zone.
+            // The timetable was valid when it was set, so this silo must lack the time zone.
             throw new UnavailableException(
-                $"{Capital(What)} '{Name}' can't be evaluated on this silo: {problem}"
+                $"{Capitalize(What)} '{Name}' can't be evaluated on this silo: {problem}"
             );
+
         _times = (timetable, times);
         return times;
     }
 
-    /// <summary>The next firings by the clock, jitter included.</summary>
-    protected IReadOnlyList<DateTimeOffset> NextTimes(int count) =>
-        IsPaused || Timetable is not { } timetable
-            ? []
-            :
-            [
-                .. DueFiring
-                    .Coming(Times(timetable), timetable, State.Firing.Cursor, Now)
-                    .Take(count)
-                    .Select(Times(timetable).Jittered),
-            ];
-
-    protected Task WakeAsync()
+    /// <summary>Returns the upcoming schedule times, including jitter.</summary>
+    protected IReadOnlyList<DateTimeOffset> NextTimes(int count)
     {
-        // A reminder comes each minute at the most; while this activation lives, what waits need not wait for that.
-        if (Haste is not { } haste || State.Firing is { Starting: null, Waiting: null })
-        {
-            _timer?.Dispose();
-            _timer = null;
-        }
-        else
-            _timer ??= this.RegisterGrainTimer(
-                AdvanceAsync,
-                new GrainTimerCreationOptions(haste, haste) { KeepAlive = true }
-            );
-        return SleepAsync(_looksSoon ? Now + Again : WakeUp());
+        if (IsPaused || Timetable is not { } timetable)
+            return [];
+
+        var times = Times(timetable);
+        return
+        [
+            .. DueFiring
+                .Coming(times, timetable, State.Firing.Cursor, Now)
+                .Take(count)
+                .Select(times.Jittered),
+        ];
     }
 
-    /// <summary>How soon it looks again at what waits, as long as nothing dies; null: once a minute.</summary>
-    protected virtual TimeSpan? Haste => null;
-
-    /// <summary>Looks at what is due as soon as this call has ended; should the silo die, within a minute. May come while another call runs.</summary>
-    protected async Task AdvanceSoonAsync()
+    /// <summary>Starts the queued firing once the previous job has ended.</summary>
+    private async Task StartWaitingAsync(CancellationToken cancellationToken)
     {
-        _looksSoon = true;
-        await SleepAsync(Now + Again);
-        this.RegisterGrainTimer(
-            AdvanceAsync,
-            new GrainTimerCreationOptions(TimeSpan.Zero, Timeout.InfiniteTimeSpan)
+        if (State.Firing is not { Starting: null, Waiting: { } waiting } current)
+            return;
+        if (!MayStart(waiting) || await GoesOnAsync(current.Job, cancellationToken))
+            return;
+
+        await ProcessFiringAsync(
+            waiting with
             {
-                KeepAlive = true,
-            }
+                Outcome = FiringOutcome.Starting,
+            },
+            State.With(current with { Waiting = null }),
+            cancellationToken
         );
     }
 
-    /// <summary>Writes down what becomes of a firing, together with the rest of the state, and begins it.</summary>
-    private async Task DecideAsync(
+    /// <summary>Processes the schedule times between the cursor and now, according to the misfire policy.</summary>
+    private async Task FireDueTimesAsync(CancellationToken cancellationToken)
+    {
+        while (
+            IsThere
+            && !IsPaused
+            && Timetable is { } timetable
+            && State.Firing is { Starting: null } firing
+            // With FireAll, every time gets its own job, so the next one is processed only when none is waiting.
+            && (firing.Waiting is null || timetable.Misfire is not MisfirePolicy.FireAll)
+            && DueFiring.At(Times(timetable), timetable, firing.Cursor, Now) is { } due
+        )
+        {
+            var history = due.Missed is { } missed
+                ? AddToHistory(firing.Firings, missed)
+                : firing.Firings;
+            var next = State.With(firing with { Cursor = due.Cursor, Firings = history });
+
+            if (due.Fire is { } time)
+                await ProcessFiringAsync(
+                    new ScheduleFiring
+                    {
+                        Due = time,
+                        Outcome = FiringOutcome.Starting,
+                        Job = JobOf(time),
+                    },
+                    next,
+                    cancellationToken
+                );
+            else
+                await CommitAsync(next);
+            RecordOutcome(due.Missed);
+        }
+    }
+
+    private async Task FireTriggersAsync(CancellationToken cancellationToken)
+    {
+        while (
+            IsThere
+            && !IsPaused
+            // Pending firings go first. Triggers are checked afterwards, so that the next run uses their latest values.
+            && State.Firing is { Starting: null, Waiting: null }
+            && await FindCauseAsync(cancellationToken) is var (cause, state)
+        )
+            await ProcessFiringAsync(cause, state, cancellationToken);
+    }
+
+    /// <summary>Applies the overlap policy, persists the decision together with the given state, and starts the job if allowed.</summary>
+    private async Task ProcessFiringAsync(
         ScheduleFiring firing,
         TState state,
         CancellationToken cancellationToken
     )
     {
         var decided = firing with { At = Now };
-        var held = state.Firing;
-        if (await GoesOnAsync(held.Job, cancellationToken))
-        {
-            decided = Overlap switch
-            {
-                OverlapPolicy.Cancel => decided with { Cancels = held.Job },
-                OverlapPolicy.Queue when held.Waiting is null => decided with
-                {
-                    Outcome = FiringOutcome.Waiting,
-                },
-                _ => decided with
-                {
-                    Outcome = FiringOutcome.Overlapped,
-                    Error =
-                        Overlap is OverlapPolicy.Queue
-                            ? $"job {held.Job} is still running, and the run due at {held.Waiting!.Due:O} is already waiting"
-                            : $"job {held.Job} is still running",
-                },
-            };
-        }
+        var current = state.Firing;
+        if (await GoesOnAsync(current.Job, cancellationToken))
+            decided = ApplyOverlapPolicy(decided, current);
+
         await CommitAsync(
             state.With(
                 decided.Outcome switch
                 {
-                    FiringOutcome.Starting => held with { Starting = decided },
-                    FiringOutcome.Waiting => held with { Waiting = decided },
-                    _ => held with { Firings = Remember(held.Firings, decided) },
+                    FiringOutcome.Starting => current with { Starting = decided },
+                    FiringOutcome.Waiting => current with { Waiting = decided },
+                    _ => current with { Firings = AddToHistory(current.Firings, decided) },
                 }
             )
         );
+
         if (decided.Outcome is FiringOutcome.Starting)
-            await StartAsync(cancellationToken);
+            await SubmitStartingAsync(cancellationToken);
         else if (decided.Outcome is FiringOutcome.Overlapped)
-            Tell(decided);
+            RecordOutcome(decided);
     }
 
-    /// <summary>Submits the job of the firing that was written down, and writes down how that went.</summary>
-    private async Task StartAsync(CancellationToken cancellationToken)
+    private ScheduleFiring ApplyOverlapPolicy(ScheduleFiring firing, FiringState current) =>
+        Overlap switch
+        {
+            OverlapPolicy.Cancel => firing with { Cancels = current.Job },
+            OverlapPolicy.Queue when current.Waiting is { } waiting => firing with
+            {
+                Outcome = FiringOutcome.Overlapped,
+                Error =
+                    $"job {current.Job} is still running, and the run due at {waiting.Due:O} is already waiting",
+            },
+            OverlapPolicy.Queue => firing with { Outcome = FiringOutcome.Waiting },
+            _ => firing with
+            {
+                Outcome = FiringOutcome.Overlapped,
+                Error = $"job {current.Job} is still running",
+            },
+        };
+
+    /// <summary>Submits the job of the persisted firing and records the outcome.</summary>
+    private async Task SubmitStartingAsync(CancellationToken cancellationToken)
     {
-        var held = State.Firing;
-        var firing = held.Starting!;
-        var ended = firing;
+        var current = State.Firing;
+        var firing = current.Starting!;
+        var result = firing;
         try
         {
             if (firing.Cancels is { } earlier)
                 await CancelAsync(earlier, cancellationToken);
             await SubmitAsync(firing, cancellationToken);
-            ended = firing with { Outcome = FiringOutcome.Started, At = Now, Error = null };
+            result = firing with { Outcome = FiringOutcome.Started, At = Now, Error = null };
         }
         catch (Exception error)
         {
             LogSubmitFailed(_services.Logger, error, What, Name, firing.Due);
-            ended = firing with
+            result = firing with
             {
                 At = Now,
                 Tries = firing.Tries + 1,
-                Error = error.Message.Length > MaxError ? error.Message[..MaxError] : error.Message,
+                Error =
+                    error.Message.Length > MaxErrorLength
+                        ? error.Message[..MaxErrorLength]
+                        : error.Message,
             };
-            var forGood =
+            var isPermanent =
                 error is InvalidInputException or NotFoundException or ConflictException
-                || ended.Tries >= Options.SubmitTries;
-            if (forGood)
-                ended = ended with { Outcome = FiringOutcome.Failed };
+                || result.Tries >= Options.SubmitTries;
+            if (isPermanent)
+                result = result with { Outcome = FiringOutcome.Failed };
         }
-        if (ended.Outcome is FiringOutcome.Starting)
+
+        if (result.Outcome is FiringOutcome.Starting)
         {
-            await CommitAsync(State.With(held with { Starting = ended }));
+            await CommitAsync(State.With(current with { Starting = result }));
             return;
         }
+
         await CommitAsync(
             State.With(
-                held with
+                current with
                 {
                     Starting = null,
-                    Job = ended.Outcome is FiringOutcome.Started ? ended.Job : held.Job,
-                    Firings = Remember(held.Firings, ended),
+                    Job = result.Outcome is FiringOutcome.Started ? result.Job : current.Job,
+                    Firings = AddToHistory(current.Firings, result),
                 }
             )
         );
+
         if (
-            ended is { Outcome: FiringOutcome.Started, ByHand: false, Cause: null }
+            result is { Outcome: FiringOutcome.Started, ByHand: false, Cause: null }
             && Timetable is { } timetable
         )
             ScheduleTelemetry.LateSeconds.Record(
-                Math.Max(0, (Now - Times(timetable).Jittered(ended.Due)).TotalSeconds)
+                Math.Max(0, (Now - Times(timetable).Jittered(result.Due)).TotalSeconds)
             );
-        Tell(ended);
-    }
-
-    /// <summary>When the state needs a look again; null: never.</summary>
-    private DateTimeOffset? WakeUp()
-    {
-        if (!IsThere)
-            return null;
-        if (State.Firing.Starting is not null || (State.Firing.Waiting is { } w && MayStart(w)))
-            return Now + Again;
-        if (IsPaused)
-            return null;
-        return Timetable is { } timetable && Times(timetable).After(State.Firing.Cursor) is { } due
-            ? Times(timetable).Jittered(due)
-            : null;
+        RecordOutcome(result);
     }
 
     private bool MayStart(ScheduleFiring waiting) => waiting.ByHand || (IsThere && !IsPaused);
 
-    // One after another: a notice may come while the reminder is taken away.
-    private Task SleepAsync(DateTimeOffset? until) => _sleeping = SleepAfterAsync(_sleeping, until);
-
-    private async Task SleepAfterAsync(Task earlier, DateTimeOffset? until)
-    {
-        await earlier.ConfigureAwait(
-            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
-        );
-        if (until is { } time)
-        {
-            var sleep = time - Now;
-            await this.RegisterOrUpdateReminder(
-                Reminder,
-                sleep < TimeSpan.Zero ? TimeSpan.Zero
-                    : sleep > LongestSleep ? LongestSleep
-                    : sleep,
-                Again
-            );
-        }
-        else if (await this.GetReminder(Reminder) is { } reminder)
-            await this.UnregisterReminder(reminder);
-    }
-
-    private IReadOnlyList<ScheduleFiring> Remember(
+    private IReadOnlyList<ScheduleFiring> AddToHistory(
         IReadOnlyList<ScheduleFiring> firings,
         ScheduleFiring firing
     ) =>
-        // What was asked for stands in the job, and may be long.
+        // The request is dropped from the history: it can be large, and the job already stores it.
         [firing with { Ask = null }, .. firings.Take(Options.History - 1)];
 
-    private ScheduleFiring? Find(string job)
+    private ScheduleFiring? FindFiring(string job)
     {
-        var held = State.Firing;
-        return held.Starting?.Job == job ? held.Starting
-            : held.Waiting?.Job == job ? held.Waiting
-            : held.Firings.FirstOrDefault(firing => firing.Job == job);
+        var current = State.Firing;
+        if (current.Starting?.Job == job)
+            return current.Starting;
+        if (current.Waiting?.Job == job)
+            return current.Waiting;
+        return current.Firings.FirstOrDefault(firing => firing.Job == job);
     }
 
-    private void Tell(ScheduleFiring? firing)
+    private void RecordOutcome(ScheduleFiring? firing)
     {
         if (firing is null)
             return;
+
         ScheduleTelemetry.Firings.Add(
             firing.Count,
             GrainTelemetry.Tag("outcome", firing.Outcome.ToString().ToLowerInvariant())
@@ -461,7 +425,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         );
     }
 
-    private static string Capital(string word) => $"{char.ToUpperInvariant(word[0])}{word[1..]}";
+    private static string Capitalize(string word) => $"{char.ToUpperInvariant(word[0])}{word[1..]}";
 
     [LoggerMessage(
         LogLevel.Information,

@@ -4,7 +4,7 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Grains.Schedules;
 
-/// <summary>What grains need that fire.</summary>
+/// <summary>The services that schedule and flow grains share.</summary>
 internal sealed class FiringServices(
     ICatalog catalog,
     IOptions<ScheduleOptions> options,

@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Serving.Schedules;
 
 namespace OrleansMl.Grains.Schedules;
 
-/// <summary>What is kept of firings.</summary>
-/// <param name="Cursor">All that was due until then is decided.</param>
-/// <param name="Starting">The firing whose job is to be submitted: written before it is, so that it is submitted whatever dies.</param>
-/// <param name="Waiting">The firing that waits for the end of <paramref name="Job"/>.</param>
+/// <summary>The firing state that schedules and flows share.</summary>
+/// <param name="Cursor">All schedule times up to this one have been processed.</param>
+/// <param name="Starting">The firing whose job is being submitted. Persisted first, so that the submission survives a silo failure.</param>
+/// <param name="Waiting">The firing that is waiting for <paramref name="Job"/> to end.</param>
 /// <param name="Job">The newest job.</param>
 /// <param name="Firings">Newest first.</param>
 internal sealed record FiringState(

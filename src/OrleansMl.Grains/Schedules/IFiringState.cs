@@ -1,12 +1,12 @@
 namespace OrleansMl.Grains.Schedules;
 
-/// <summary>A grain's state that has firings in it.</summary>
+/// <summary>A grain state that contains a firing state.</summary>
 /// <typeparam name="TState">The state.</typeparam>
 internal interface IFiringState<out TState>
 {
-    /// <summary>What it has of them.</summary>
+    /// <summary>The current firing state.</summary>
     FiringState Firing { get; }
 
-    /// <summary>The state with others.</summary>
+    /// <summary>Returns a copy with the given firing state.</summary>
     TState With(FiringState firing);
 }

@@ -15,7 +15,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Scoring;
 
-/// <summary>Long-running inference: a piece of work whose attempts hand in chunk after chunk (<see cref="ScoringWork"/>).</summary>
+/// <summary>Manages a batch scoring job, whose attempts report their results chunk by chunk (see <see cref="ScoringWork"/>).</summary>
 [GrainType("inference-job")]
 internal sealed class InferenceJobGrain(
     [PersistentState("inference-job", GrainStorageNames.Default)]
@@ -46,9 +46,9 @@ internal sealed class InferenceJobGrain(
         CancellationToken cancellationToken
     )
     {
-        if (State.Spec is { } there)
+        if (State.Spec is { } existing)
         {
-            if (!ScoringSpecs.AreSame(there, spec))
+            if (!ScoringSpecs.AreSame(existing, spec))
                 throw new ConflictException(
                     $"Job '{Id}' already exists with a different spec; choose another id for a new job."
                 );
@@ -64,11 +64,12 @@ internal sealed class InferenceJobGrain(
                 new WorkCourse { SubmittedAt = Now }
             );
         }
+
         await PlaceAsync(cancellationToken);
         return Snapshot();
     }
 
-    // Silos of release 0.1.0 call the following four while an upgrade is open: what they began goes on here.
+    // Silos of release 0.1.0 call the next four methods during an upgrade. Each ends the old attempt, so that the job is requeued.
     public async Task<InferenceJobSnapshot?> BeginAttemptAsync(
         string silo,
         CancellationToken cancellationToken
@@ -107,16 +108,18 @@ internal sealed class InferenceJobGrain(
 
     protected override async Task<InferenceJobState?> TakeAsync(WorkReport report)
     {
-        if (Read(report.Checkpoint)?.Chunk is not { } chunk)
+        if (ParseStep(report.Checkpoint)?.Chunk is not { } chunk)
             return State;
+
         var chunks = State.Chunks;
         if (chunk.Index < chunks.Count)
-            // A repeat whose first answer was lost.
+            // A retry after a lost response; a different chunk means that another attempt wrote it.
             return chunks[chunk.Index] == chunk with { Notes = null } ? State : null;
         if (chunk.Index > chunks.Count)
             throw new InvalidInputException(
                 $"job '{Id}': expected chunk {chunks.Count}, got {chunk.Index}."
             );
+
         if (chunk.Artifact is { } artifact)
             await References.AddAsync(Owner, [artifact], CancellationToken.None);
         return State with
@@ -134,22 +137,25 @@ internal sealed class InferenceJobGrain(
             throw new InvalidInputException(
                 $"job '{Id}': expected {State.Spec.Rows} processed rows, got {done}."
             );
-        var step = Read(result)!;
+
+        var step = ParseStep(result)!;
         if (step.Result is { } artifact)
             await References.AddAsync(Owner, [artifact], CancellationToken.None);
         return State with { Result = step.Result, ResultDataset = step.Dataset };
     }
 
-    protected override InferenceJobState? Expire() =>
-        State.Phase is InferenceJobPhase.Succeeded
-            ? State with
-            {
-                Phase = InferenceJobPhase.Expired,
-                Chunks = [],
-                RowsBefore = State.Spec!.Rows,
-                Result = null,
-            }
-            : State;
+    protected override InferenceJobState? Expire()
+    {
+        if (State.Phase is not InferenceJobPhase.Succeeded)
+            return State;
+        return State with
+        {
+            Phase = InferenceJobPhase.Expired,
+            Chunks = [],
+            RowsBefore = State.Spec!.Rows,
+            Result = null,
+        };
+    }
 
     protected override Task HoldAsync(CancellationToken cancellationToken) =>
         HoldAsync(State.Spec!, cancellationToken);
@@ -219,6 +225,6 @@ internal sealed class InferenceJobGrain(
         return AttemptDirective.Stale;
     }
 
-    private static ScoringStep? Read(string? json) =>
+    private static ScoringStep? ParseStep(string? json) =>
         json is null ? null : JsonSerializer.Deserialize<ScoringStep>(json, ContractsJson.Options);
 }

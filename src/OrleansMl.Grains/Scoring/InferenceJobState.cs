@@ -10,12 +10,12 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Scoring;
 
-/// <summary>What a job's grain keeps; collections are replaced, never changed.</summary>
+/// <summary>Persistent state of a scoring job. Collections are replaced, never mutated.</summary>
 [GenerateSerializer]
 [Alias("oml.InferenceJobState")]
 internal sealed record InferenceJobState : IWorkState<InferenceJobState>
 {
-    /// <summary>Null only where there is no job.</summary>
+    /// <summary>Null if the job does not exist.</summary>
     [Id(0)]
     public InferenceJobSpec? Spec { get; init; }
 
@@ -72,7 +72,7 @@ internal sealed record InferenceJobState : IWorkState<InferenceJobState>
     [Id(17)]
     public JobNotes? Notes { get; init; }
 
-    /// <summary>The lease of the attempt at work; empty also for one that a silo of release 0.1.0 began.</summary>
+    /// <summary>The lease of the running attempt. Empty if there is none, or if a silo of release 0.1.0 started it.</summary>
     [Id(18)]
     public string LeaseId { get; init; } = "";
 
@@ -126,32 +126,34 @@ internal sealed record InferenceJobState : IWorkState<InferenceJobState>
             FailedAttempts = course.FailedAttempts,
             LostAttempts = course.LostAttempts,
             CancelRequested = course.CancelRequested,
-            // While it is tried again, too, people see what went wrong.
-            Error =
-                course.Error
-                ?? (
-                    course.IsEnded
-                        ? null
-                        : course
-                            .Attempts.LastOrDefault(a => a.Outcome is AttemptOutcome.Error)
-                            ?.Error
-                ),
+            Error = course.Error ?? GetErrorDuringRetry(course),
             SubmittedAt = course.SubmittedAt,
             EndedAt = course.EndedAt,
             ExpiresAt = expiresAt,
         };
-        if (course.Attempt == Attempt || course.Attempts is not [.., var begun])
+
+        if (course.Attempt == Attempt || course.Attempts is not [.., var newAttempt])
             return next;
         return next with
         {
-            Silo = begun.Slot.Split('/')[0],
-            StartedAt = begun.StartedAt,
+            Silo = newAttempt.Slot.Split('/')[0],
+            StartedAt = newAttempt.StartedAt,
             ChunkAt = null,
             RowsBefore = RowsOf(Chunks),
         };
     }
 
-    /// <summary>Rows of the recorded chunks, answered or not.</summary>
+    /// <summary>Counts the rows of the given chunks, including rows without a prediction.</summary>
     public static long RowsOf(IEnumerable<JobChunk> chunks) =>
         chunks.Sum(chunk => chunk.Rows + chunk.Unanswered);
+
+    /// <summary>Returns the last attempt error, so that users can see it while the job is being retried.</summary>
+    private static string? GetErrorDuringRetry(WorkCourse course)
+    {
+        if (course.IsEnded)
+            return null;
+        return course
+            .Attempts.LastOrDefault(attempt => attempt.Outcome is AttemptOutcome.Error)
+            ?.Error;
+    }
 }

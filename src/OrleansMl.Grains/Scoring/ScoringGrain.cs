@@ -5,7 +5,7 @@ using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Grains.Scoring;
 
-/// <summary>The way in for Orleans clients. Keeps nothing.</summary>
+/// <summary>Stateless entry point through which Orleans clients submit scoring jobs.</summary>
 [GrainType("scoring")]
 [StatelessWorker]
 [Reentrant]

@@ -7,25 +7,26 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Scoring;
 
-/// <summary>What a job's ask must be, and its row of the catalogue.</summary>
+/// <summary>Validates and compares scoring job specs, and builds a job's catalogue row.</summary>
 internal static class ScoringSpecs
 {
-    private const int MaxBy = 200;
-    private const int MaxPrefix = 50;
-    private const int MaxRowError = 500;
+    private const int MaxSubmitterLength = 200;
+    private const int MaxPrefixLength = 50;
+    private const int MaxCatalogErrorLength = 500;
     private const int MaxChunkRows = 1_000_000;
 
     /// <summary>Statuses of jobs that have not ended.</summary>
     public static IReadOnlyCollection<string> ActiveStatuses { get; } =
     [nameof(InferenceJobPhase.Queued), nameof(InferenceJobPhase.Running)];
 
-    /// <exception cref="InvalidInputException">Something is wrong; nothing was done.</exception>
+    /// <exception cref="InvalidInputException">The id or the spec is invalid.</exception>
     public static void Check(string id, InferenceJobSpec spec, int maxChunks)
     {
         if (!ResourceName.IsValid(id))
             throw new InvalidInputException(
                 $"'{id}' is not a valid job id: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
+
         if (spec.Request is null == spec.Dataset is null)
             throw new InvalidInputException(
                 $"job '{id}': expected a request or a dataset, got {(spec.Request is null ? "neither" : "both")}."
@@ -42,6 +43,7 @@ internal static class ScoringSpecs
             throw new InvalidInputException(
                 $"job '{id}': output: '{spec.Output}' is not a valid dataset name."
             );
+
         if (spec.ChunkRows is < 1 or > MaxChunkRows)
             throw new InvalidInputException(
                 $"job '{id}': chunkRows: expected 1 to {MaxChunkRows}, got {spec.ChunkRows}."
@@ -50,13 +52,14 @@ internal static class ScoringSpecs
             throw new InvalidInputException(
                 $"job '{id}': expected 1 to {maxChunks} chunks, got {spec.Rows} rows in chunks of {spec.ChunkRows}; use a larger chunk size."
             );
+
         if (spec.KeepFor < TimeSpan.FromMinutes(1) || spec.KeepFor > TimeSpan.FromDays(3_650))
             throw new InvalidInputException(
                 $"job '{id}': keepFor: expected 1 minute to 3,650 days, got {spec.KeepFor}."
             );
-        if (spec.Prefix.Length > MaxPrefix || spec.SubmittedBy.Length > MaxBy)
+        if (spec.Prefix.Length > MaxPrefixLength || spec.SubmittedBy.Length > MaxSubmitterLength)
             throw new InvalidInputException(
-                $"job '{id}': expected a prefix of at most {MaxPrefix} and a submitter of at most {MaxBy} characters."
+                $"job '{id}': expected a prefix of at most {MaxPrefixLength} and a submitter of at most {MaxSubmitterLength} characters."
             );
     }
 
@@ -84,8 +87,8 @@ internal static class ScoringSpecs
                 RowsDone = job.RowsDone,
                 Rows = job.Spec.Rows,
                 ResultDataset = job.ResultDataset,
-                Error = job.Error is { Length: > MaxRowError } error
-                    ? error[..MaxRowError]
+                Error = job.Error is { Length: > MaxCatalogErrorLength } error
+                    ? error[..MaxCatalogErrorLength]
                     : job.Error,
                 SubmittedAt = job.SubmittedAt,
                 EndedAt = job.EndedAt,

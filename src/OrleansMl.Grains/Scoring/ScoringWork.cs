@@ -11,7 +11,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Scoring;
 
-/// <summary>Runs a model over a stored request or a dataset version, from the chunk after the last recorded one.</summary>
+/// <summary>Scores a stored request or a dataset version, resuming after the last recorded chunk.</summary>
 internal sealed class ScoringWork(
     IGrainFactory grains,
     DatasetScoring datasets,
@@ -21,7 +21,7 @@ internal sealed class ScoringWork(
     TimeProvider time
 ) : IWork<InferenceJobSnapshot, ScoringStep>
 {
-    /// <summary>Its kind, and that of the slots for it.</summary>
+    /// <summary>The name of this task kind and of its slots.</summary>
     public const string Kind = "scoring";
 
     public async Task<ScoringStep> RunAsync(
@@ -30,8 +30,9 @@ internal sealed class ScoringWork(
     )
     {
         var job = work.Document;
-        var report = new Report(grains, work, time, stop);
+        var report = new ChunkReporter(grains, work, time, stop);
         var batchRows = options.Value.BatchRows;
+
         JobResult result;
         if (job.Spec.Dataset is not { } dataset)
             result = await requests.RunAsync(
@@ -57,23 +58,24 @@ internal sealed class ScoringWork(
             using var inputs = await signatures.OfRowsAsync(job.Spec.Model, rows, stop);
             result = await datasets.RunAsync(job, manifest, inputs, batchRows, report, stop);
         }
+
         return new ScoringStep { Result = result.Result, Dataset = result.Dataset };
     }
 
-    private sealed class Report(
+    private sealed class ChunkReporter(
         IGrainFactory grains,
         WorkContext<InferenceJobSnapshot, ScoringStep> work,
         TimeProvider time,
         CancellationToken stop
     ) : IScoringReport
     {
-        private long _done = InferenceJobState.RowsOf(work.Document.Chunks);
+        private long _rowsDone = InferenceJobState.RowsOf(work.Document.Chunks);
 
         public Task ChunkAsync(JobChunk chunk, CancellationToken cancellationToken)
         {
-            _done += InferenceJobState.RowsOf([chunk]);
+            _rowsDone += InferenceJobState.RowsOf([chunk]);
             return work.ReportAsync(
-                _done,
+                _rowsDone,
                 work.Document.Spec.Rows,
                 "rows",
                 new ScoringStep { Chunk = chunk }

@@ -7,7 +7,7 @@ using OrleansMl.Grains.Operations;
 
 namespace OrleansMl.Grains.Training;
 
-/// <summary>A slot's address in the cluster: placed on the slot's own silo, it hands calls to that silo's supervisor.</summary>
+/// <summary>Makes a slot addressable in the cluster. Placed on the slot's silo, it forwards calls to the local worker supervisor.</summary>
 [GrainType("compute-slot")]
 [Immovable]
 [OnSlotSilo]

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Grains.Training;
 
-/// <summary>A checkpoint with the training that led to it.</summary>
+/// <summary>A retained checkpoint and the training time spent to reach it.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.KeptCheckpoint")]
 internal sealed record KeptCheckpoint

@@ -5,7 +5,7 @@ using OrleansMl.Grains.Operations;
 
 namespace OrleansMl.Grains.Training;
 
-/// <summary>A run's row of the catalogue.</summary>
+/// <summary>Builds the catalogue row of a training run.</summary>
 internal static class RunRows
 {
     private const int ErrorLength = 500;
@@ -18,7 +18,7 @@ internal static class RunRows
         Status(TrainingRunPhase.Registering),
     ];
 
-    /// <summary>A phase as a status: its name.</summary>
+    /// <summary>Returns the catalogue status for a phase.</summary>
     public static string Status(TrainingRunPhase phase) => phase.ToString();
 
     public static CatalogEntry Of(TrainingRunSnapshot run)

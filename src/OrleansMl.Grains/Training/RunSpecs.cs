@@ -6,20 +6,21 @@ using OrleansMl.Grains.Models;
 
 namespace OrleansMl.Grains.Training;
 
-/// <summary>What a run's spec must be, and when two are one.</summary>
+/// <summary>Validates and compares training run specs.</summary>
 internal static class RunSpecs
 {
     private const int MaxNameLength = 200;
-    private const int MaxTries = 100;
+    private const int MaxCount = 100;
     private const int MaxLabels = 32;
 
-    /// <exception cref="InvalidInputException">Something is wrong; nothing was done.</exception>
+    /// <exception cref="InvalidInputException">The id or the spec is invalid.</exception>
     public static void Check(string run, TrainingRunSpec spec, int maxConfigLength)
     {
         if (!ResourceName.IsValid(run))
             throw new InvalidInputException(
                 $"'{run}' is not a valid run id: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
+
         Require(
             spec.Config.Length is > 0 && spec.Config.Length <= maxConfigLength,
             $"config: expected 1 to {maxConfigLength} characters of YAML, got {spec.Config.Length}"
@@ -41,12 +42,12 @@ internal static class RunSpecs
             $"accelerator: expected cpu or cuda, got '{spec.Accelerator}'"
         );
         Require(
-            spec.MaxAttempts is >= 1 and <= MaxTries,
-            $"max attempts: expected 1 to {MaxTries}, got {spec.MaxAttempts}"
+            spec.MaxAttempts is >= 1 and <= MaxCount,
+            $"max attempts: expected 1 to {MaxCount}, got {spec.MaxAttempts}"
         );
         Require(
-            spec.KeepCheckpoints is >= 1 and <= MaxTries,
-            $"checkpoints kept: expected 1 to {MaxTries}, got {spec.KeepCheckpoints}"
+            spec.KeepCheckpoints is >= 1 and <= MaxCount,
+            $"checkpoints kept: expected 1 to {MaxCount}, got {spec.KeepCheckpoints}"
         );
         Require(
             spec.RequiredLabels.Count <= MaxLabels,
@@ -56,12 +57,13 @@ internal static class RunSpecs
             Math.Abs(spec.Priority) <= WorkSpec.MaxPriority,
             $"priority: expected -{WorkSpec.MaxPriority} to {WorkSpec.MaxPriority}, got {spec.Priority}"
         );
+
         ModelChecks.CheckAlias(spec.PromotionAlias);
         PromotionPolicy.Parse(spec.PromotionRules);
 
-        void Require(bool holds, string problem)
+        void Require(bool condition, string problem)
         {
-            if (!holds)
+            if (!condition)
                 throw new InvalidInputException($"run '{run}', {problem}.");
         }
     }

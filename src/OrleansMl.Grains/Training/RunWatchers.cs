@@ -4,28 +4,29 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Grains.Training;
 
-/// <summary>Those who watch a run. A slow one misses events in between, never the newest.</summary>
+/// <summary>Broadcasts a run's events to its watchers. A slow watcher may miss intermediate events, but never the latest.</summary>
 internal sealed class RunWatchers(int limit, int buffer)
 {
-    // More than the events there can be between two writes of the state: a new activation counts on past them, so that
-    // numbers never go back.
+    // Larger than the number of events between two state writes. A new activation skips ahead by this much, so that
+    // sequence numbers never decrease.
     private const long ActivationStride = 1_000_000;
     private readonly List<Channel<TrainingEvent>> _channels = [];
 
-    /// <summary>The newest event's number.</summary>
+    /// <summary>The sequence number of the latest event.</summary>
     public long Sequence { get; private set; }
 
     public bool Any => _channels.Count > 0;
 
     public void GoOnFrom(long written) => Sequence = written == 0 ? 0 : written + ActivationStride;
 
-    /// <exception cref="OverloadedException">There are too many.</exception>
+    /// <exception cref="OverloadedException">The watcher limit is reached.</exception>
     public Channel<TrainingEvent> Add()
     {
         if (_channels.Count >= limit)
             throw new OverloadedException(
                 $"The run has reached its limit of {_channels.Count} watchers; try again later or poll its status."
             );
+
         var channel = Channel.CreateBounded<TrainingEvent>(
             new BoundedChannelOptions(buffer) { FullMode = BoundedChannelFullMode.DropOldest }
         );
@@ -40,18 +41,19 @@ internal sealed class RunWatchers(int limit, int buffer)
         Sequence++;
         if (_channels.Count == 0)
             return;
+
         var next = new TrainingEvent
         {
             Sequence = Sequence,
             Run = run(),
             Points = points,
         };
-        // A full channel drops its oldest, so this always takes.
+        // A full channel drops its oldest event, so TryWrite never fails for lack of space.
         foreach (var channel in _channels)
             channel.Writer.TryWrite(next);
     }
 
-    /// <summary>No event follows: watchers see what they still have, then the end or the error.</summary>
+    /// <summary>Closes all streams. Watchers receive their buffered events, then completion or the error.</summary>
     public void Complete(Exception? error)
     {
         foreach (var channel in _channels)

@@ -7,38 +7,38 @@ using OrleansMl.Services.Training.Sharing;
 
 namespace OrleansMl.Grains.Training;
 
-/// <summary>Lets the slots of an attempt meet; the rounds close by the rule that those of devices close by.</summary>
+/// <summary>Coordinates the slots of one data-parallel training attempt. Rounds close by the same rule as federated rounds.</summary>
 [GrainType("shared-training")]
 [PreferLocalPlacement]
 [Immovable]
 [Reentrant]
 internal sealed class SharedTrainingGrain(LongPoll polls) : Grain, ISharedTraining
 {
-    // Below the time after which a call counts as lost.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
-    private readonly HashSet<int> _there = [];
+    // Must stay below the grain call timeout.
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(10);
+    private readonly HashSet<int> _participants = [];
     private readonly Dictionary<int, TrainingPart> _parts = [];
     private readonly Dictionary<int, SharedChange> _changes = [];
-    private TaskCompletionSource _changed = New();
+    private TaskCompletionSource _changed = CreateSignal();
     private SharedRound? _round;
-    private bool _isDealt;
-    private bool _isOver;
+    private bool _arePartsAssigned;
+    private bool _hasEnded;
 
     public async Task<int> GatherAsync(int wanted, CancellationToken cancellationToken)
     {
-        await WaitAsync(() => _there.Count + 1 >= wanted, cancellationToken);
-        return _there.Count + 1;
+        await WaitAsync(() => _participants.Count + 1 >= wanted, cancellationToken);
+        return _participants.Count + 1;
     }
 
     public Task<int> DealAsync()
     {
-        if (!_isDealt)
+        if (!_arePartsAssigned)
         {
-            var of = _there.Count + 1;
-            foreach (var (place, i) in _there.Order().Select((place, i) => (place, i)))
-                _parts[place] = new TrainingPart(i + 1, of);
-            _isDealt = true;
-            Change();
+            var partCount = _participants.Count + 1;
+            foreach (var (place, i) in _participants.Order().Select((place, i) => (place, i)))
+                _parts[place] = new TrainingPart(i + 1, partCount);
+            _arePartsAssigned = true;
+            SignalChange();
         }
         return Task.FromResult(_parts.Count + 1);
     }
@@ -47,7 +47,7 @@ internal sealed class SharedTrainingGrain(LongPoll polls) : Grain, ISharedTraini
     {
         _round = round;
         _changes.Clear();
-        Change();
+        SignalChange();
         return Task.CompletedTask;
     }
 
@@ -58,31 +58,39 @@ internal sealed class SharedTrainingGrain(LongPoll polls) : Grain, ISharedTraini
     )
     {
         if (!isLate)
-            await WaitAsync(() => Judge(isLate: false) is RoundVerdict.Full, cancellationToken);
-        if (Judge(isLate) is RoundVerdict.Open)
+            await WaitAsync(
+                () => EvaluateRound(isLate: false) is RoundVerdict.Full,
+                cancellationToken
+            );
+        if (EvaluateRound(isLate) is RoundVerdict.Open)
             return null;
-        _there.IntersectWith(_changes.Keys);
+
+        _participants.IntersectWith(_changes.Keys);
         return [.. _changes.Values.Where(change => change.Round == round)];
     }
 
     public Task EndAsync()
     {
-        _isOver = true;
-        Change();
+        _hasEnded = true;
+        SignalChange();
         return Task.CompletedTask;
     }
 
     public async Task<TrainingPart?> JoinAsync(int place, CancellationToken cancellationToken)
     {
-        if (!_isDealt)
+        if (!_arePartsAssigned)
         {
-            _there.Add(place);
-            Change();
-            await WaitAsync(() => _isDealt || _isOver, cancellationToken);
+            _participants.Add(place);
+            SignalChange();
+            await WaitAsync(() => _arePartsAssigned || _hasEnded, cancellationToken);
         }
-        return !_isDealt && !_isOver ? null
-            : _isOver ? new TrainingPart(place, 0)
-            : _parts.GetValueOrDefault(place) ?? new TrainingPart(place, 0);
+
+        // A part count of 0 tells the caller that there is no work for it; null tells it to poll again.
+        if (_hasEnded)
+            return new TrainingPart(place, 0);
+        if (!_arePartsAssigned)
+            return null;
+        return _parts.GetValueOrDefault(place) ?? new TrainingPart(place, 0);
     }
 
     public async Task<SharedRound?> NextAsync(
@@ -91,50 +99,52 @@ internal sealed class SharedTrainingGrain(LongPoll polls) : Grain, ISharedTraini
         CancellationToken cancellationToken
     )
     {
-        await WaitAsync(() => _isOver || _round?.Round > after, cancellationToken);
-        if (_isOver)
+        await WaitAsync(() => _hasEnded || _round?.Round > after, cancellationToken);
+        if (_hasEnded)
             return new SharedRound(0, 0, 0, default);
         if (_round is null || _round.Round <= after)
             return null;
-        _there.Add(place);
+
+        _participants.Add(place);
         return _round;
     }
 
     public Task<bool> SendAsync(SharedChange change)
     {
-        if (_isOver || change.Round != _round?.Round)
+        if (_hasEnded || change.Round != _round?.Round)
             return Task.FromResult(false);
+
         _changes[change.Place] = change;
-        Change();
+        SignalChange();
         return Task.FromResult(true);
     }
 
     public Task LeaveAsync(int place)
     {
-        _there.Remove(place);
-        Change();
+        _participants.Remove(place);
+        SignalChange();
         return Task.CompletedTask;
     }
 
-    /// <summary>The leader's own change counts, so that one is always there.</summary>
-    private RoundVerdict Judge(bool isLate) =>
+    /// <summary>Decides whether the round can close. The leader's own update counts, so the quorum of one is always met.</summary>
+    private RoundVerdict EvaluateRound(bool isLate) =>
         RoundClosing.Judge(
             _changes.Count + 1,
-            _there.Union(_changes.Keys).Count() + 1,
+            _participants.Union(_changes.Keys).Count() + 1,
             quorum: 1,
             isLate
         );
 
     private Task WaitAsync(Func<bool> isDone, CancellationToken cancellationToken) =>
-        polls.WaitAsync(isDone, () => _changed.Task, Patience, cancellationToken);
+        polls.WaitAsync(isDone, () => _changed.Task, PollTimeout, cancellationToken);
 
-    private void Change()
+    private void SignalChange()
     {
-        var before = _changed;
-        _changed = New();
-        before.TrySetResult();
+        var previous = _changed;
+        _changed = CreateSignal();
+        previous.TrySetResult();
     }
 
-    private static TaskCompletionSource New() =>
+    private static TaskCompletionSource CreateSignal() =>
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

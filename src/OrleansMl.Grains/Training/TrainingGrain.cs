@@ -5,7 +5,7 @@ using OrleansMl.Services.Training;
 
 namespace OrleansMl.Grains.Training;
 
-/// <summary>The way in for Orleans clients. Keeps nothing.</summary>
+/// <summary>Stateless entry point through which Orleans clients submit and validate training configurations.</summary>
 [GrainType("training")]
 [StatelessWorker]
 [Reentrant]

@@ -24,8 +24,10 @@ internal sealed partial class TrainingRunGrain
             || state.Phase is not (TrainingRunPhase.Queued or TrainingRunPhase.Running)
         )
             return null;
-        var again = state.Phase is TrainingRunPhase.Running && state.LeaseId == leaseId;
-        if (state.Phase is TrainingRunPhase.Running && !again)
+
+        // The same lease means that the pool is retrying this call; a different one supersedes the running attempt.
+        var isRetry = state.Phase is TrainingRunPhase.Running && state.LeaseId == leaseId;
+        if (state.Phase is TrainingRunPhase.Running && !isRetry)
         {
             state = await CloseAttemptAsync(
                 state,
@@ -39,20 +41,21 @@ internal sealed partial class TrainingRunGrain
             if (state.Phase is not TrainingRunPhase.Queued)
                 return null;
         }
+
         var dataset = await FindDatasetAsync(spec, cancellationToken);
         if (dataset is null)
         {
-            await EndAsync(state, WorkPhase.Failed, NoDataset(spec).Message);
+            await EndAsync(state, WorkPhase.Failed, DatasetNotFound(spec).Message);
             return null;
         }
-        if (again)
-            return Assignment(state, dataset);
+        if (isRetry)
+            return CreateAssignment(state, dataset);
 
         var number = state.Attempt + 1;
         var resume = state.Checkpoints is [.., var newest] ? newest : null;
         try
         {
-            // The fence goes up before the state: from here on no older attempt writes points, whatever happens next.
+            // Fence the metrics store before writing the state, so that older attempts can no longer append points.
             await metrics.BeginAttemptAsync(
                 Id,
                 number,
@@ -62,8 +65,9 @@ internal sealed partial class TrainingRunGrain
         }
         catch (StaleAttemptException error)
         {
-            throw OutOfDate(error);
+            throw DeactivateAsStale(error);
         }
+
         _elapsedSeconds = resume?.TrainingSeconds ?? 0;
         await CommitAsync(
             state with
@@ -78,7 +82,7 @@ internal sealed partial class TrainingRunGrain
             }
         );
         LogBegan(Id, number, slot, resume?.Reference.Step ?? 0);
-        return Assignment(State.Current, dataset);
+        return CreateAssignment(State.Current, dataset);
     }
 
     public async Task<AttemptDirective> ReportAsync(
@@ -90,16 +94,20 @@ internal sealed partial class TrainingRunGrain
             throw new InvalidInputException(
                 $"run '{Id}': expected at most {MaxPoints} metric points per report, got {report.Points.Count}; send the rest in another report."
             );
+
         if (State.Current.Course.Refuse(report.Attempt) is { } directive)
             return directive;
+
         if (
             report.Points.Count > 0
-            && !await AppendAsync(report.Attempt, report.Points, cancellationToken)
+            && !await TryAppendMetricsAsync(report.Attempt, report.Points, cancellationToken)
         )
             return AttemptDirective.Stale;
+
         _progress = report.Progress;
         foreach (var point in report.Points)
             _elapsedSeconds = Math.Max(_elapsedSeconds, point.ElapsedSeconds);
+
         if (time.GetUtcNow() - _progressWrittenAt >= _options.ProgressWritePeriod)
             await CommitAsync(State.Current);
         _watchers.Publish(Snapshot, report.Points);
@@ -114,6 +122,7 @@ internal sealed partial class TrainingRunGrain
     {
         if (State.Current.Course.Refuse(attempt) is { } directive)
             return directive;
+
         var state = State.Current;
         if (
             state.Checkpoints.Any(kept =>
@@ -122,12 +131,15 @@ internal sealed partial class TrainingRunGrain
             )
         )
             return State.Current.Course.Directive;
+
         if (checkpoint.Step < 1 || checkpoint.Bytes < 1)
             throw new InvalidInputException(
                 $"run '{Id}': a checkpoint's step and size must both be at least 1, got step {checkpoint.Step}, {checkpoint.Bytes} bytes."
             );
-        // References first, so that nothing that the state names can be collected; those dropped go last.
+
+        // Add the reference before the state names the checkpoint, so that it cannot be garbage-collected. Remove old ones last.
         await references.AddAsync(Owner, [checkpoint.Artifact], cancellationToken);
+
         List<KeptCheckpoint> all =
         [
             .. state.Checkpoints.Where(kept => kept.Reference.Step < checkpoint.Step),
@@ -144,9 +156,10 @@ internal sealed partial class TrainingRunGrain
             .Except(keep.Select(kept => kept.Reference.Artifact))
             .ToList();
         await CommitAsync(state with { Checkpoints = keep, Dropped = dropped });
+
         if (dropped.Count > 0)
         {
-            // They stay noted as dropped until the next checkpoint: should this fail, they are removed then.
+            // They stay in Dropped, so a failed removal is retried at the next checkpoint.
             try
             {
                 await references.RemoveAsync(Owner, dropped, cancellationToken);
@@ -156,6 +169,7 @@ internal sealed partial class TrainingRunGrain
                 LogDropFailed(error, Id);
             }
         }
+
         return State.Current.Course.Directive;
     }
 
@@ -165,6 +179,7 @@ internal sealed partial class TrainingRunGrain
             throw new InvalidInputException(
                 $"run '{Id}': an attempt that ended without a model can't have the outcome {end.Outcome}."
             );
+
         var state = State.Current;
         if (
             state.Spec is null
@@ -172,6 +187,7 @@ internal sealed partial class TrainingRunGrain
             || state.Attempt != end.Attempt
         )
             return;
+
         state = await CloseAttemptAsync(state, end);
         await FreeSlotAsync(end.Attempt, state.Phase is TrainingRunPhase.Queued);
     }
@@ -186,11 +202,11 @@ internal sealed partial class TrainingRunGrain
         LogAttemptEnded(Id, end.Attempt, end.Outcome, (TrainingRunPhase)course.Phase, end.Error);
         await CommitAsync(state with { Course = course, TrainingSeconds = _elapsedSeconds });
         if (course.IsEnded)
-            await TellEndedAsync();
+            await OnEndedAsync();
         return State.Current;
     }
 
-    /// <summary>Tells the pool that the slot is free. Should that fail, the slot's next report tells it, or the reconciliation.</summary>
+    /// <summary>Releases the attempt's lease. If this fails, the pool catches up from the slot's next report or by reconciliation.</summary>
     private async Task FreeSlotAsync(int attempt, bool requeue)
     {
         var spec = State.Current.Spec!;
@@ -213,7 +229,7 @@ internal sealed partial class TrainingRunGrain
         }
     }
 
-    private async Task<bool> AppendAsync(
+    private async Task<bool> TryAppendMetricsAsync(
         int attempt,
         IReadOnlyList<MetricPoint> points,
         CancellationToken cancellationToken
@@ -227,16 +243,16 @@ internal sealed partial class TrainingRunGrain
         catch (StaleAttemptException error)
         {
             LogFenced(error, Id, attempt);
-            LetWatchersGo();
+            DisconnectWatchers();
             DeactivateOnIdle();
             return false;
         }
     }
 
-    private UnavailableException OutOfDate(StaleAttemptException error)
+    private UnavailableException DeactivateAsStale(StaleAttemptException error)
     {
         LogFenced(error, Id, State.Current.Attempt + 1);
-        LetWatchersGo();
+        DisconnectWatchers();
         DeactivateOnIdle();
         return new UnavailableException(
             $"This activation of run '{Id}' is out of date: a newer attempt has begun; try again."
@@ -259,15 +275,17 @@ internal sealed partial class TrainingRunGrain
         return await Dataset(spec).GetVersionAsync(spec.Dataset.Version, cancellationToken);
     }
 
-    private AttemptAssignment Assignment(TrainingRunState state, DatasetManifest dataset)
+    private AttemptAssignment CreateAssignment(TrainingRunState state, DatasetManifest dataset)
     {
-        // The same lease again must get what it got before: the checkpoint that this attempt began from.
-        var from = state.Attempts is [.., var attempt] ? attempt.FromStep : 0;
+        // A retry under the same lease must receive the same assignment, including the checkpoint that the attempt started from.
+        var fromStep = state.Attempts is [.., var attempt] ? attempt.FromStep : 0;
         var newest = state.Checkpoints is [.., var last] ? last : null;
         var resume =
-            from == 0
+            fromStep == 0
                 ? null
-                : state.Checkpoints.FirstOrDefault(kept => kept.Reference.Step == from) ?? newest;
+                : state.Checkpoints.FirstOrDefault(kept => kept.Reference.Step == fromStep)
+                    ?? newest;
+
         return new AttemptAssignment
         {
             Run = Id,

@@ -22,6 +22,7 @@ internal sealed partial class TrainingRunGrain
             await RegisterAsync(cancellationToken);
             return AttemptDirective.Continue;
         }
+
         if (state.Course.Refuse(result.Attempt) is { } directive)
             return directive;
         if (state.CancelRequested)
@@ -37,6 +38,7 @@ internal sealed partial class TrainingRunGrain
             );
             return AttemptDirective.Cancel;
         }
+
         await references.AddAsync(
             Owner,
             result.Golden is { } golden
@@ -44,6 +46,7 @@ internal sealed partial class TrainingRunGrain
                 : [result.Onnx, result.Weights],
             cancellationToken
         );
+
         _progress = result.Progress;
         _elapsedSeconds = result.TrainingSeconds;
         await CommitAsync(
@@ -61,7 +64,8 @@ internal sealed partial class TrainingRunGrain
             1,
             GrainTelemetry.Tag("outcome", AttemptOutcome.Succeeded)
         );
-        // The slot is done with the run, whatever becomes of the registration.
+
+        // The slot is no longer needed, whether or not registration succeeds.
         await FreeSlotAsync(result.Attempt, requeue: false);
         await RegisterAsync(cancellationToken);
         return AttemptDirective.Continue;
@@ -74,16 +78,18 @@ internal sealed partial class TrainingRunGrain
     {
         if (State.Current.Course.Refuse(result.Attempt) is { } directive)
             return directive;
+
         var spec = State.Current.Spec!;
         var version = await GrainFactory
             .GetGrain<IModelGrain>(spec.Model)
             .RegisterVersionAsync(
-                Registration(spec, result) with
+                CreateRegistration(spec, result) with
                 {
                     CommandId = $"{Owner}/{result.Progress.Step}",
                 },
                 cancellationToken
             );
+
         await CommitAsync(
             State.Current with
             {
@@ -96,7 +102,7 @@ internal sealed partial class TrainingRunGrain
         return State.Current.Course.Directive;
     }
 
-    /// <summary>Registers the result that is in the state. The model's grain knows the command, so that a repeat makes no second version.</summary>
+    /// <summary>Registers the stored result as a model version. The command id makes retries idempotent.</summary>
     private async Task RegisterAsync(CancellationToken cancellationToken)
     {
         var state = State.Current;
@@ -104,12 +110,13 @@ internal sealed partial class TrainingRunGrain
             state is not { Phase: TrainingRunPhase.Registering, Result: { } result, Spec: { } spec }
         )
             return;
+
         ModelVersionSnapshot version;
         try
         {
             version = await GrainFactory
                 .GetGrain<IModelGrain>(spec.Model)
-                .RegisterVersionAsync(Registration(spec, result), cancellationToken);
+                .RegisterVersionAsync(CreateRegistration(spec, result), cancellationToken);
         }
         catch (Exception error) when (error is InvalidInputException or ConflictException)
         {
@@ -123,9 +130,10 @@ internal sealed partial class TrainingRunGrain
         catch (Exception error)
         {
             LogRegisterFailed(error, Id, _options.RegisterRetryDelay);
-            RegisterLater(_options.RegisterRetryDelay);
+            ScheduleRegistration(_options.RegisterRetryDelay);
             throw;
         }
+
         _registerTimer?.Dispose();
         _registerTimer = null;
         await EndAsync(
@@ -141,7 +149,7 @@ internal sealed partial class TrainingRunGrain
         );
     }
 
-    private ModelRegistration Registration(TrainingRunSpec spec, AttemptResult result) =>
+    private ModelRegistration CreateRegistration(TrainingRunSpec spec, AttemptResult result) =>
         new()
         {
             CommandId = Owner,
@@ -167,7 +175,7 @@ internal sealed partial class TrainingRunGrain
             RegisteredBy = Owner,
         };
 
-    private void RegisterLater(TimeSpan delay) =>
+    private void ScheduleRegistration(TimeSpan delay) =>
         _registerTimer ??= this.RegisterGrainTimer(
             RegisterAsync,
             new GrainTimerCreationOptions(delay, _options.RegisterRetryDelay) { KeepAlive = true }

@@ -17,12 +17,12 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Training;
 
-/// <summary>
-/// A run from submission to its model version. Every step is written before it is acted on, and each act may be repeated:
-/// what a dying silo leaves half done is gone on with by the next call, by this grain when it wakes, or by the pool's
-/// reconciliation. The run awaits the pool, the model and the dataset, none of which ever waits for a run; slots are
-/// called without being awaited, because their workers report here.
-/// </summary>
+/// <summary>Manages a training run from submission to its registered model version.</summary>
+/// <remarks>
+/// Each transition is persisted before its side effects run, and every side effect is idempotent. If a silo fails midway, the
+/// next call, the next activation or the pool's reconciliation finishes the transition. To avoid deadlocks, the run only awaits
+/// grains that never await a run (pool, model, dataset). Calls to slots are not awaited, because their workers call back here.
+/// </remarks>
 [GrainType("training-run")]
 internal sealed partial class TrainingRunGrain(
     [PersistentState("training-run", GrainStorageNames.Default)]
@@ -38,7 +38,7 @@ internal sealed partial class TrainingRunGrain(
     ILogger<TrainingRunGrain> logger
 ) : Grain, ITrainingRunGrain, ITrainingRunRepair
 {
-    // How often watchers of a queued run hear its place.
+    // How often watchers of a queued run receive its queue position.
     private static readonly TimeSpan PositionPeriod = TimeSpan.FromSeconds(2);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
     private readonly TrainingRunOptions _options = options.Value;
@@ -54,9 +54,9 @@ internal sealed partial class TrainingRunGrain(
     private IGrainTimer? _positionTimer;
     private IGrainTimer? _registerTimer;
 
-    // An activation ends only when its last call has: watchers, who wait for events, are let go first.
+    // An activation cannot end while calls are in progress, so watch streams are closed first.
     private DurableState<TrainingRunState> State =>
-        _state ??= new DurableState<TrainingRunState>(storage, context, logger, LetWatchersGo);
+        _state ??= new DurableState<TrainingRunState>(storage, context, logger, DisconnectWatchers);
 
     private TrainingRunId Id => new(this.GetPrimaryKeyString());
 
@@ -70,13 +70,15 @@ internal sealed partial class TrainingRunGrain(
         var state = State.Current;
         if (state.Spec is null)
             return;
+
         _progress = state.Progress;
         _elapsedSeconds = state.TrainingSeconds;
         _progressWrittenAt = time.GetUtcNow();
         _watchers.GoOnFrom(state.Sequence);
-        await _catalog.PublishAsync(Row);
+        await _catalog.PublishAsync(BuildCatalogChange);
+
         if (state.Phase is TrainingRunPhase.Registering)
-            RegisterLater(TimeSpan.Zero);
+            ScheduleRegistration(TimeSpan.Zero);
         else if (state.Course.IsEnded)
             await ReleaseDatasetAsync();
     }
@@ -86,7 +88,7 @@ internal sealed partial class TrainingRunGrain(
         CancellationToken cancellationToken
     )
     {
-        LetWatchersGo();
+        DisconnectWatchers();
         return Task.CompletedTask;
     }
 
@@ -95,19 +97,21 @@ internal sealed partial class TrainingRunGrain(
         CancellationToken cancellationToken
     )
     {
-        if (State.Current.Spec is { } there)
+        if (State.Current.Spec is { } existing)
         {
-            if (!RunSpecs.AreSame(there, spec))
+            if (!RunSpecs.AreSame(existing, spec))
                 throw new ConflictException(
                     $"Run '{Id}' already exists with a different spec; choose another id for a new run."
                 );
             if (State.Current.Phase is TrainingRunPhase.Queued)
-                await PlaceAsync(cancellationToken);
+                await EnqueueAsync(cancellationToken);
             return await GetSnapshotAsync(cancellationToken);
         }
+
         RunSpecs.Check(this.GetPrimaryKeyString(), spec, _options.MaxConfigLength);
         if (await Dataset(spec).GetVersionAsync(spec.Dataset.Version, cancellationToken) is null)
-            throw NoDataset(spec);
+            throw DatasetNotFound(spec);
+
         await CommitAsync(
             new TrainingRunState
             {
@@ -116,18 +120,20 @@ internal sealed partial class TrainingRunGrain(
                 SubmittedAt = time.GetUtcNow(),
             }
         );
+
         try
         {
-            await PlaceAsync(cancellationToken);
+            await EnqueueAsync(cancellationToken);
         }
         catch (Exception error) when (error is OverloadedException or NotFoundException)
         {
-            // Refused: nothing of it stays.
+            // The submission was rejected: remove every trace of it.
             await Dataset(spec).ReleaseAsync(Owner, cancellationToken);
             await catalog.RemoveAsync(CatalogKinds.TrainingRun, Id.Value, cancellationToken);
             await State.ClearAsync();
             throw;
         }
+
         LogSubmitted(Id, spec.Dataset, spec.Accelerator);
         return await GetSnapshotAsync(cancellationToken);
     }
@@ -136,7 +142,7 @@ internal sealed partial class TrainingRunGrain(
     {
         if (State.Current.Spec is null)
             return null;
-        _ = SpecForCaller();
+        _ = GetAuthorizedSpec();
         return await GetSnapshotAsync(cancellationToken);
     }
 
@@ -144,18 +150,20 @@ internal sealed partial class TrainingRunGrain(
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        _ = SpecForCaller();
+        _ = GetAuthorizedSpec();
+
         var channel = _watchers.Add();
         await using var stopping = lifetime.ApplicationStopping.Register(() =>
-            channel.Writer.TryComplete(Moving())
+            channel.Writer.TryComplete(RunMovedError())
         );
         try
         {
-            StartTellingPosition();
+            StartPositionUpdates();
             var run = await GetSnapshotAsync(cancellationToken);
             yield return new TrainingEvent { Sequence = _watchers.Sequence, Run = run };
             if (WorkCourse.HasEnded((WorkPhase)run.Phase))
                 yield break;
+
             await foreach (var next in channel.Reader.ReadAllAsync(cancellationToken))
                 yield return next;
         }
@@ -167,35 +175,39 @@ internal sealed partial class TrainingRunGrain(
 
     public async Task<TrainingRunSnapshot> CancelAsync(CancellationToken cancellationToken)
     {
-        _ = SpecForCaller();
+        _ = GetAuthorizedSpec();
         var state = State.Current;
-        // What has ended stays; a run that registers is past its training, and its version is as good as there.
+
+        // Cancel leaves ended runs unchanged, and also registering runs, whose training is already complete.
         var course = state.Course.Cancel(time.GetUtcNow());
         if (course != state.Course)
             await CommitAsync(state with { Course = course });
+
         if (course.IsEnded && state.Phase is TrainingRunPhase.Queued)
         {
-            await TellEndedAsync();
+            await OnEndedAsync();
             await Pool.RemoveAsync(Id, cancellationToken);
         }
         else if (course.CancelRequested && state.Attempts is [.., var attempt])
             _ = StopSlotAsync(attempt.Slot, attempt.Number);
+
         return await GetSnapshotAsync(cancellationToken);
     }
 
     public async Task<TrainingRunSnapshot> ResumeAsync(CancellationToken cancellationToken)
     {
-        var spec = SpecForCaller();
+        var spec = GetAuthorizedSpec();
         var state = State.Current;
         if (state.Phase is not (TrainingRunPhase.Failed or TrainingRunPhase.Cancelled))
             throw new ConflictException(
                 $"Run '{Id}' is {state.Phase}; only a failed or cancelled run can be resumed."
             );
+
         await HoldDatasetAsync(spec, cancellationToken);
         await CommitAsync(state with { Course = state.Course.Resume() });
         try
         {
-            await PlaceAsync(cancellationToken);
+            await EnqueueAsync(cancellationToken);
         }
         catch (OverloadedException)
         {
@@ -203,6 +215,7 @@ internal sealed partial class TrainingRunGrain(
             await ReleaseDatasetAsync();
             throw;
         }
+
         return await GetSnapshotAsync(cancellationToken);
     }
 
@@ -210,15 +223,17 @@ internal sealed partial class TrainingRunGrain(
     {
         if (State.Current.Spec is not { } spec)
         {
-            // A row without a run: its submission was refused, and the silo died while it cleared up.
+            // An orphaned catalogue row: the submission was rejected and the silo failed during cleanup.
             await catalog.RemoveAsync(CatalogKinds.TrainingRun, Id.Value, cancellationToken);
             return null;
         }
+
         if (State.Current.Phase is TrainingRunPhase.Registering)
             await RegisterAsync(cancellationToken);
         if (State.Current.Phase is TrainingRunPhase.Queued)
             await HoldDatasetAsync(spec, cancellationToken);
-        await _catalog.PublishAsync(Row);
+
+        await _catalog.PublishAsync(BuildCatalogChange);
         return new RunStanding
         {
             Phase = State.Current.Phase,
@@ -230,15 +245,20 @@ internal sealed partial class TrainingRunGrain(
         };
     }
 
-    /// <summary>Everything that makes a queued run known; each part may be repeated. The row comes first: from then on the pool finds the run whatever dies.</summary>
-    private async Task PlaceAsync(CancellationToken cancellationToken)
+    /// <summary>
+    /// Publishes a queued run, pins its inputs and enqueues it. Idempotent. The catalogue row is written first, so that the pool's
+    /// reconciliation finds the run even if this silo fails.
+    /// </summary>
+    private async Task EnqueueAsync(CancellationToken cancellationToken)
     {
         var spec = State.Current.Spec!;
-        await catalog.UpsertAsync(Row().Row!, cancellationToken);
+        await catalog.UpsertAsync(BuildCatalogChange().Row!, cancellationToken);
         await HoldDatasetAsync(spec, cancellationToken);
-        // The version may be deleted while the run waits; its files are needed for each attempt.
+
+        // The warm-start version may be deleted while the run is queued, but every attempt needs its files.
         if (spec.Start is { } start)
             await references.AddAsync(Owner, [start.Onnx, start.Weights], cancellationToken);
+
         if (await upgrade.KnowsAsync(IClusterUpgrade.Since010, cancellationToken))
             await GrainFactory
                 .GetGrain<IWorkPool>(ITrainingPoolGrain.Key)
@@ -268,7 +288,7 @@ internal sealed partial class TrainingRunGrain(
                 cancellationToken
             );
 
-    /// <summary>Takes the hold back once the run needs its dataset no more; after a failure the next activation tries again.</summary>
+    /// <summary>Releases the hold on the dataset version. If this fails, the next activation retries.</summary>
     private async Task ReleaseDatasetAsync()
     {
         try
@@ -290,10 +310,10 @@ internal sealed partial class TrainingRunGrain(
                 Result = null,
             }
         );
-        await TellEndedAsync();
+        await OnEndedAsync();
     }
 
-    private Task TellEndedAsync()
+    private Task OnEndedAsync()
     {
         var state = State.Current;
         GrainTelemetry.RunsEnded.Add(1, GrainTelemetry.Tag("phase", state.Phase));
@@ -301,7 +321,7 @@ internal sealed partial class TrainingRunGrain(
         return ReleaseDatasetAsync();
     }
 
-    /// <summary>Writes the state, then tells it: to the catalogue and to watchers, who are let go when the run has ended.</summary>
+    /// <summary>Persists the state, then publishes it to the catalogue and to watchers. Closes watch streams if the run has ended.</summary>
     private async Task CommitAsync(TrainingRunState next)
     {
         var ended = next.Course.IsEnded;
@@ -314,7 +334,8 @@ internal sealed partial class TrainingRunGrain(
             }
         );
         _progressWrittenAt = time.GetUtcNow();
-        await _catalog.PublishAsync(Row);
+
+        await _catalog.PublishAsync(BuildCatalogChange);
         _watchers.Publish(Snapshot, []);
         if (ended)
             _watchers.Complete(null);
@@ -357,18 +378,18 @@ internal sealed partial class TrainingRunGrain(
         };
     }
 
-    private CatalogChange Row() => CatalogChange.Upsert(RunRows.Of(Snapshot()));
+    private CatalogChange BuildCatalogChange() => CatalogChange.Upsert(RunRows.Of(Snapshot()));
 
-    private void StartTellingPosition()
+    private void StartPositionUpdates()
     {
         if (State.Current.Phase is TrainingRunPhase.Queued)
             _positionTimer ??= this.RegisterGrainTimer(
-                TellPositionAsync,
+                PublishPositionAsync,
                 new GrainTimerCreationOptions(PositionPeriod, PositionPeriod) { Interleave = true }
             );
     }
 
-    private async Task TellPositionAsync(CancellationToken cancellationToken)
+    private async Task PublishPositionAsync(CancellationToken cancellationToken)
     {
         if (!_watchers.Any || State.Current.Phase is not TrainingRunPhase.Queued)
         {
@@ -376,9 +397,11 @@ internal sealed partial class TrainingRunGrain(
             _positionTimer = null;
             return;
         }
+
         var position = await Pool.GetPositionAsync(Id, cancellationToken);
         if (position == _position || State.Current.Phase is not TrainingRunPhase.Queued)
             return;
+
         _position = position;
         _watchers.Publish(Snapshot, []);
     }
@@ -393,7 +416,7 @@ internal sealed partial class TrainingRunGrain(
         }
         catch (Exception error)
         {
-            // The attempt's next report is answered with Cancel; without one its lease expires.
+            // Best effort: the attempt's next report receives Cancel, and if it never reports, its lease expires.
             LogStopFailed(error, Id, attempt, slot);
         }
     }
@@ -401,13 +424,13 @@ internal sealed partial class TrainingRunGrain(
     private IDatasetGrain Dataset(TrainingRunSpec spec) =>
         GrainFactory.GetGrain<IDatasetGrain>(spec.Dataset.Name);
 
-    private void LetWatchersGo() => _watchers.Complete(Moving());
+    private void DisconnectWatchers() => _watchers.Complete(RunMovedError());
 
-    private UnavailableException Moving() =>
+    private UnavailableException RunMovedError() =>
         new($"Run '{this.GetPrimaryKeyString()}' is moving to another silo; watch it again.");
 
-    /// <summary>What was asked for, if there is a run and a client that asks may use its model.</summary>
-    private TrainingRunSpec SpecForCaller()
+    /// <summary>Returns the spec after checking that the run exists and that the caller may access its model.</summary>
+    private TrainingRunSpec GetAuthorizedSpec()
     {
         var spec =
             State.Current.Spec
@@ -416,6 +439,6 @@ internal sealed partial class TrainingRunGrain(
         return spec;
     }
 
-    private static NotFoundException NoDataset(TrainingRunSpec spec) =>
+    private static NotFoundException DatasetNotFound(TrainingRunSpec spec) =>
         new($"Dataset version {spec.Dataset} was not found; import it first.");
 }

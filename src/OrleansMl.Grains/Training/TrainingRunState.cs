@@ -7,12 +7,12 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Training;
 
-/// <summary>What a run's grain keeps; collections are replaced, never changed.</summary>
+/// <summary>Persistent state of a training run. Collections are replaced, never mutated.</summary>
 [GenerateSerializer]
 [Alias("oml.TrainingRunState")]
 internal sealed record TrainingRunState
 {
-    /// <summary>Null only where there is no run.</summary>
+    /// <summary>Null if the run does not exist.</summary>
     [Id(0)]
     public TrainingRunSpec? Spec { get; init; }
 
@@ -22,11 +22,11 @@ internal sealed record TrainingRunState
     [Id(2)]
     public int Attempt { get; init; }
 
-    /// <summary>The lease that the newest attempt began under.</summary>
+    /// <summary>The lease under which the latest attempt started.</summary>
     [Id(3)]
     public string LeaseId { get; init; } = "";
 
-    /// <summary>Oldest first, the newest few.</summary>
+    /// <summary>The most recent attempts, oldest first.</summary>
     [Id(4)]
     public IReadOnlyList<AttemptSnapshot> Attempts { get; init; } = [];
 
@@ -34,22 +34,22 @@ internal sealed record TrainingRunState
     [Id(5)]
     public int FailedAttempts { get; init; }
 
-    /// <summary>Attempts that went with their silos, since the run was submitted or resumed.</summary>
+    /// <summary>Attempts lost to silo failures or shutdowns since the run was submitted or resumed.</summary>
     [Id(6)]
     public int LostAttempts { get; init; }
 
-    /// <summary>By step.</summary>
+    /// <summary>Retained checkpoints, ordered by step.</summary>
     [Id(7)]
     public IReadOnlyList<KeptCheckpoint> Checkpoints { get; init; } = [];
 
-    /// <summary>Checkpoints no longer kept, to which the run may still refer.</summary>
+    /// <summary>Discarded checkpoints whose artifact references may not have been removed yet.</summary>
     [Id(8)]
     public IReadOnlyList<ArtifactId> Dropped { get; init; } = [];
 
     [Id(9)]
     public TrainingProgress? Progress { get; init; }
 
-    /// <summary>Registering: what is to be registered.</summary>
+    /// <summary>The result to register; set only in the Registering phase.</summary>
     [Id(10)]
     public AttemptResult? Result { get; init; }
 
@@ -83,7 +83,7 @@ internal sealed record TrainingRunState
     [Id(20)]
     public bool CancelRequested { get; init; }
 
-    /// <summary>The newest event's number when this was written.</summary>
+    /// <summary>The sequence number of the latest event when this state was written.</summary>
     [Id(21)]
     public long Sequence { get; init; }
 
@@ -93,7 +93,7 @@ internal sealed record TrainingRunState
     [Id(23)]
     public IReadOnlyList<TrainingWarning>? Warnings { get; init; }
 
-    /// <summary>What a run has in common with all work.</summary>
+    /// <summary>Maps the lifecycle fields to and from the state machine shared by all tasks.</summary>
     [JsonIgnore]
     public WorkCourse Course
     {

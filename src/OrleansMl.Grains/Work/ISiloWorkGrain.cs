@@ -2,12 +2,12 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>The work within one silo's process; its key is the silo's name, and it lives there alone.</summary>
+/// <summary>Runs tasks inside one silo's process. Keyed by the silo's name and always placed on that silo.</summary>
 [Alias("oml.ISiloWorkGrain")]
 internal interface ISiloWorkGrain : IGrainWithStringKey
 {
-    /// <summary>Begins the next attempt and lets it run; gives its number, or 0 when the work no longer wants one.</summary>
-    /// <exception cref="Contracts.ConflictException">A slot has other work.</exception>
+    /// <summary>Starts the task's next attempt and returns its number, or 0 if the task no longer needs to run.</summary>
+    /// <exception cref="Contracts.ConflictException">A slot is in use by another task.</exception>
     [Alias("Start")]
     Task<int> StartAsync(
         WorkKey work,
@@ -16,7 +16,7 @@ internal interface ISiloWorkGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Stops the work's attempt if one is here.</summary>
+    /// <summary>Stops the task's attempt if it is running on this silo.</summary>
     [Alias("Stop")]
     Task StopAsync(WorkKey work, CancellationToken cancellationToken);
 }

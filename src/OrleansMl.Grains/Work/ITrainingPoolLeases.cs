@@ -3,11 +3,11 @@ using OrleansMl.Grains.Training;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>What runs tell the pool of their leases. Implemented by the pool's grain.</summary>
+/// <summary>Lets training runs release their leases. Implemented by the pool grain.</summary>
 [Alias("oml.ITrainingPoolLeases")]
 internal interface ITrainingPoolLeases : IGrainWithStringKey
 {
-    /// <summary>An attempt ended: its slot is free, and the run waits again at its old place if it is to go on.</summary>
+    /// <summary>Frees the slot of an ended attempt and optionally requeues the run at its original position.</summary>
     [Alias("EndLease")]
     Task EndLeaseAsync(
         TrainingRunId run,

@@ -2,11 +2,11 @@ using OrleansMl.Grains.Training;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>What the pool asks of a run that it does not know. Implemented by the run's grain.</summary>
+/// <summary>Lets the pool reconcile a training run that it has lost track of. Implemented by the run grain.</summary>
 [Alias("oml.ITrainingRunRepair")]
 internal interface ITrainingRunRepair : IGrainWithStringKey
 {
-    /// <summary>Goes on with what a dead silo left half done, and says where the run stands; null when there is none.</summary>
+    /// <summary>Completes any interrupted transition and returns the run's status, or null if the run does not exist.</summary>
     [Alias("Repair")]
     Task<RunStanding?> RepairAsync(CancellationToken cancellationToken);
 }

@@ -2,23 +2,23 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>What pieces of work tell the pool. Implemented by the pool's grain; silos of release 0.1.0 don't know it.</summary>
+/// <summary>The pool operations used by tasks. Implemented by the pool grain; silos of release 0.1.0 do not support it.</summary>
 [Alias("oml.IWorkPool")]
 internal interface IWorkPool : IGrainWithStringKey
 {
-    /// <summary>Queues work; durable when this returns. What is queued or leased already stays where it is.</summary>
-    /// <param name="work">The work.</param>
-    /// <param name="limit">How much of its type may wait; null: it was accepted before, and is never refused.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="Contracts.OverloadedException">As much waits already.</exception>
+    /// <summary>Enqueues a task durably. Has no effect if the task is already queued or leased.</summary>
+    /// <param name="work">The task and its resource requirements.</param>
+    /// <param name="limit">Maximum queued tasks of this type; null for a previously accepted task, which is never rejected.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="Contracts.OverloadedException">The queue is full.</exception>
     [Alias("Enqueue")]
     Task EnqueueAsync(PooledWork work, int? limit, CancellationToken cancellationToken);
 
-    /// <summary>Takes work out of the queue and ends its lease, if it has one.</summary>
+    /// <summary>Removes a task from the queue and ends its lease, if any.</summary>
     [Alias("Remove")]
     Task RemoveAsync(WorkKey work, CancellationToken cancellationToken);
 
-    /// <summary>An attempt ended: its slots are free, and the work waits again at its old place if it is to go on.</summary>
+    /// <summary>Frees the slots of an ended attempt and optionally requeues the task at its original position.</summary>
     [Alias("EndLease")]
     Task EndLeaseAsync(
         PooledWork work,
@@ -28,7 +28,7 @@ internal interface IWorkPool : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>The work's place in the queue, 1 is next; null when it does not wait.</summary>
+    /// <summary>Returns the task's 1-based queue position, or null if it is not queued.</summary>
     [Alias("GetPosition")]
     Task<int?> GetPositionAsync(WorkKey work, CancellationToken cancellationToken);
 }

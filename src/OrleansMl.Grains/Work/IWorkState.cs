@@ -3,18 +3,18 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>What a piece of work's grain keeps.</summary>
+/// <summary>The persistent state that every task grain has.</summary>
 internal interface IWorkState<out TSelf>
 {
-    /// <summary>How it goes.</summary>
+    /// <summary>The task's phase and attempts.</summary>
     WorkCourse Course { get; }
 
-    /// <summary>Counts the changes.</summary>
+    /// <summary>Incremented on every change.</summary>
     long Revision { get; }
 
-    /// <summary>Until when it is kept; null: it has not ended.</summary>
+    /// <summary>When the task's data expires; null until the task has ended.</summary>
     DateTimeOffset? ExpiresAt { get; }
 
-    /// <summary>The state with another course; progress is null where there is none since the grain woke.</summary>
+    /// <summary>Returns an updated copy. Progress is null if none was reported since the grain was activated.</summary>
     TSelf With(WorkCourse course, long revision, WorkProgress? progress, DateTimeOffset? expiresAt);
 }

@@ -5,7 +5,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>Where a run stands, for the pool.</summary>
+/// <summary>The status of a training run, as reported to the pool.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.RunStanding")]
 internal sealed record RunStanding
@@ -28,7 +28,7 @@ internal sealed record RunStanding
     [Id(5)]
     public int Priority { get; init; }
 
-    /// <summary>The same as of any work.</summary>
+    /// <summary>Converts to the status type shared by all tasks.</summary>
     public WorkStanding For(WorkKey work) =>
         new(
             (WorkPhase)Phase,

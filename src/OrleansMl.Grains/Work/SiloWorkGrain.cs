@@ -6,7 +6,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>A silo's address for work: hands calls to the silo's <see cref="WorkRunner"/>.</summary>
+/// <summary>Forwards calls to the <see cref="WorkRunner"/> of the silo named by its key.</summary>
 [GrainType("silo-work")]
 [Immovable]
 [Reentrant]

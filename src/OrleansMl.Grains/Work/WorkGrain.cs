@@ -13,7 +13,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>A piece of work of any kind that the silos know (<see cref="WorkKind"/>).</summary>
+/// <summary>Manages a task of any registered <see cref="WorkKind"/>.</summary>
 [GrainType("work")]
 [Immovable]
 internal sealed class WorkGrain(
@@ -26,10 +26,10 @@ internal sealed class WorkGrain(
 ) : WorkItemGrain<WorkState, WorkSnapshot>(state, services, "work"), IWorkGrain
 {
     private const int MaxSlots = 256;
-    private const int MaxBy = 200;
-    private const int MaxJson = 2 << 20;
-    private const int MaxRowError = 500;
-    private static readonly TimeSpan LongestKept = TimeSpan.FromDays(3_650);
+    private const int MaxSubmitterLength = 200;
+    private const int MaxJsonLength = 2 << 20;
+    private const int MaxCatalogErrorLength = 500;
+    private static readonly TimeSpan MaxRetention = TimeSpan.FromDays(3_650);
 
     protected override int QueueLimit => Kind(State.Spec!).QueueLimit;
 
@@ -58,66 +58,34 @@ internal sealed class WorkGrain(
         }
     }
 
-    // An owner of its own: what the work makes may be the same bytes as what it needs.
+    // Inputs have a separate owner, because an output may be the same artifact as an input and must outlive its release.
     private string Inputs => $"{Owner}/inputs";
 
     public async Task<WorkSnapshot> SubmitAsync(WorkSpec spec, CancellationToken cancellationToken)
     {
         spec = spec with { SubmittedBy = ChangeNotes.CallerOr(spec.SubmittedBy) };
-        if (State.Spec is { } there)
-        {
-            if (Text(there) != Text(spec))
-                throw new ConflictException(
-                    $"Task '{Id}' already exists with a different spec; choose another id for a new task."
-                );
-        }
-        else
-        {
-            Check(spec);
-            await References.AddAsync(Inputs, spec.Inputs, cancellationToken);
-            var kind = kinds.First(kind => kind.Name == spec.Kind);
-            var derivation = await earlier.DeriveAsync(kind, Id, spec, cancellationToken);
-            var same = spec.Again
-                ? null
-                : await earlier.FindAsync(kind, derivation, cancellationToken);
-            if (same is { Files.Count: > 0 })
-                await References.AddAsync(
-                    Owner,
-                    [.. same.Files.Select(file => file.Artifact)],
-                    cancellationToken
-                );
-            await CommitAsync(
-                new WorkState
-                {
-                    Spec = spec,
-                    Derivation = derivation,
-                    FoundIn = same?.Id,
-                    Result = same?.Result,
-                    Files = same?.Files ?? [],
-                },
-                same is null
-                    ? new WorkCourse { SubmittedAt = Now }
-                    : new WorkCourse
-                    {
-                        Phase = WorkPhase.Succeeded,
-                        SubmittedAt = Now,
-                        EndedAt = Now,
-                    }
+
+        if (State.Spec is not { } existing)
+            await CreateAsync(spec, cancellationToken);
+        else if (ToComparableJson(existing) != ToComparableJson(spec))
+            throw new ConflictException(
+                $"Task '{Id}' already exists with a different spec; choose another id for a new task."
             );
-        }
+
         await PlaceAsync(cancellationToken);
         return Snapshot();
     }
 
-    protected override async Task<WorkSnapshot> DescribeAsync(
-        CancellationToken cancellationToken
-    ) =>
-        State.Course.Phase is WorkPhase.Queued
-            ? Snapshot() with
-            {
-                QueuePosition = await Pool.GetPositionAsync(Key, cancellationToken),
-            }
-            : Snapshot();
+    protected override async Task<WorkSnapshot> DescribeAsync(CancellationToken cancellationToken)
+    {
+        var snapshot = Snapshot();
+        if (State.Course.Phase is not WorkPhase.Queued)
+            return snapshot;
+        return snapshot with
+        {
+            QueuePosition = await Pool.GetPositionAsync(Key, cancellationToken),
+        };
+    }
 
     protected override WorkSnapshot Snapshot()
     {
@@ -161,8 +129,8 @@ internal sealed class WorkGrain(
                 Attempt = course.Attempt,
                 Progress = Progress ?? State.Progress,
                 SubmittedBy = State.Spec?.SubmittedBy ?? "",
-                Error = course.Error is { Length: > MaxRowError } error
-                    ? error[..MaxRowError]
+                Error = course.Error is { Length: > MaxCatalogErrorLength } error
+                    ? error[..MaxCatalogErrorLength]
                     : course.Error,
                 SubmittedAt = course.SubmittedAt,
                 EndedAt = course.EndedAt,
@@ -199,6 +167,7 @@ internal sealed class WorkGrain(
                     $"Task '{Id}' can't be resumed: its input files were deleted after it ended. Submit it again."
                 );
         }
+
         await References.AddAsync(Inputs, inputs, cancellationToken);
     }
 
@@ -207,12 +176,10 @@ internal sealed class WorkGrain(
     protected override Task<WorkState?> TakeAsync(WorkReport report)
     {
         RequireSize(report.Checkpoint, "checkpoint");
-        var next = report.Checkpoint is null
-            ? State
-            : State with
-            {
-                Checkpoint = report.Checkpoint,
-            };
+
+        var next = State;
+        if (report.Checkpoint is not null)
+            next = next with { Checkpoint = report.Checkpoint };
         if (report.File is { } file)
             next = next with
             {
@@ -236,6 +203,40 @@ internal sealed class WorkGrain(
         await base.ForgetAsync();
     }
 
+    /// <summary>Validates and persists a new task. If an identical task has already succeeded, reuses its result.</summary>
+    private async Task CreateAsync(WorkSpec spec, CancellationToken cancellationToken)
+    {
+        Check(spec);
+        await References.AddAsync(Inputs, spec.Inputs, cancellationToken);
+
+        var kind = kinds.First(kind => kind.Name == spec.Kind);
+        var derivation = await earlier.DeriveAsync(kind, Id, spec, cancellationToken);
+        var cached = spec.Again
+            ? null
+            : await earlier.FindAsync(kind, derivation, cancellationToken);
+        if (cached is { Files.Count: > 0 })
+            await References.AddAsync(
+                Owner,
+                [.. cached.Files.Select(file => file.Artifact)],
+                cancellationToken
+            );
+
+        var course = new WorkCourse { SubmittedAt = Now };
+        if (cached is not null)
+            course = course with { Phase = WorkPhase.Succeeded, EndedAt = Now };
+        await CommitAsync(
+            new WorkState
+            {
+                Spec = spec,
+                Derivation = derivation,
+                FoundIn = cached?.Id,
+                Result = cached?.Result,
+                Files = cached?.Files ?? [],
+            },
+            course
+        );
+    }
+
     private void Check(WorkSpec spec)
     {
         if (!ResourceName.IsValid(Id))
@@ -243,6 +244,7 @@ internal sealed class WorkGrain(
                 $"'{Id}' is not a valid task id: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
         WorkKind.Find(kinds, spec.Kind, ChangeNotes.IsClients).Check(spec.Document);
+
         Require(
             spec.Priority is >= -WorkSpec.MaxPriority and <= WorkSpec.MaxPriority,
             "priority: expected -100 to 100",
@@ -259,37 +261,38 @@ internal sealed class WorkGrain(
             spec.Needs.Accelerator
         );
         Require(
-            spec.SubmittedBy.Length <= MaxBy,
+            spec.SubmittedBy.Length <= MaxSubmitterLength,
             "submitter: expected at most 200 characters",
             spec.SubmittedBy.Length
         );
         Require(
             spec.KeepFor is null
-                || (spec.KeepFor >= TimeSpan.FromMinutes(1) && spec.KeepFor <= LongestKept),
+                || (spec.KeepFor >= TimeSpan.FromMinutes(1) && spec.KeepFor <= MaxRetention),
             "keep: expected 1 minute to 3,650 days",
             spec.KeepFor
         );
 
-        static void Require(bool holds, string expected, object? got)
+        static void Require(bool condition, string expected, object? got)
         {
-            if (!holds)
+            if (!condition)
                 throw new InvalidInputException($"{expected}, got {got}.");
         }
     }
 
     private void RequireSize(string? json, string what)
     {
-        if (json is { Length: > MaxJson })
+        if (json is { Length: > MaxJsonLength })
             throw new InvalidInputException(
-                $"task '{Id}': expected a {what} of at most {MaxJson} characters, got {json.Length}; store the rest as a file."
+                $"task '{Id}': expected a {what} of at most {MaxJsonLength} characters, got {json.Length}; store the rest as a file."
             );
     }
 
     private WorkKindRules Kind(WorkSpec spec) =>
         kinds.FirstOrDefault(kind => kind.Name == spec.Kind)?.Options ?? new WorkKindRules();
 
-    // Records with maps in them are equal by reference alone. Who repeats an ask may do so by another silo, which is nearer then.
-    private static string Text(WorkSpec spec) =>
+    // Specs are compared as JSON because records compare their dictionaries by reference. NearSilo is ignored because a retried
+    // submission may arrive through another silo.
+    private static string ToComparableJson(WorkSpec spec) =>
         JsonSerializer.Serialize(
             spec with
             {

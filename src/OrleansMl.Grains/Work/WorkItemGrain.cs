@@ -11,43 +11,43 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>
-/// A piece of work from its submission to its result, whatever its kind. Every step is written before it is acted on, under the number of
-/// the attempt: an attempt that another one has followed is refused. What a dead silo left is gone on with by the next attempt, from the
-/// last checkpoint. The work awaits the pool, which never waits for work.
-/// </summary>
+/// <summary>Base class that manages a task of any kind from submission to result.</summary>
+/// <remarks>
+/// Each transition is persisted before its side effects run. Writes are fenced by the attempt number, so a superseded attempt is
+/// rejected. After a silo failure, the next attempt resumes from the last checkpoint. The task awaits the pool, never the reverse.
+/// </remarks>
 internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkItem, IRemindable
     where TState : class, IWorkState<TState>, new()
     where TSnapshot : class
 {
-    private const string Expiry = "expiry";
+    private const string ExpiryReminder = "expiry";
     private static readonly TimeSpan ExpiryPeriod = TimeSpan.FromHours(1);
 
-    // How often plain progress is written; watchers see it at once, and a silo that dies loses it.
+    // How often routine progress is persisted. Watchers see it immediately; unwritten progress is lost if the silo fails.
     private static readonly TimeSpan ProgressWritePeriod = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan StartPeriod = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StartRetryDelay = TimeSpan.FromSeconds(1);
     private readonly DurableState<TState> _state;
-    private readonly CatalogPublisher _rows;
+    private readonly CatalogPublisher _catalog;
     private readonly WorkItemServices _services;
-    private readonly string _owner;
+    private readonly string _ownerPrefix;
     private TaskCompletionSource _changed = new();
     private bool _isStarting;
-    private bool _isGone;
+    private bool _isDeactivating;
     private DateTimeOffset _writtenAt;
 
-    /// <param name="state">What is kept.</param>
-    /// <param name="services">The silo's.</param>
-    /// <param name="owner">What precedes the id where the work refers to artifacts and data sets.</param>
+    /// <param name="state">The persistent state.</param>
+    /// <param name="services">Services shared by all task grains on this silo.</param>
+    /// <param name="owner">The prefix of the owner name under which the task references artifacts and datasets.</param>
     protected WorkItemGrain(IPersistentState<TState> state, WorkItemServices services, string owner)
     {
-        _state = new DurableState<TState>(state, GrainContext, services.Logger, Tell);
-        _rows = new CatalogPublisher(this, services.Catalog, services.Logger);
-        (_services, _owner) = (services, owner);
+        _state = new DurableState<TState>(state, GrainContext, services.Logger, NotifyWaiters);
+        _catalog = new CatalogPublisher(this, services.Catalog, services.Logger);
+        (_services, _ownerPrefix) = (services, owner);
     }
 
     protected string Id => this.GetPrimaryKeyString();
 
-    protected string Owner => $"{_owner}/{Id}";
+    protected string Owner => $"{_ownerPrefix}/{Id}";
 
     protected WorkKey Key => new(this.GetGrainId().Type.ToString()!, Id);
 
@@ -61,19 +61,19 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
     protected IWorkPool Pool => GrainFactory.GetGrain<IWorkPool>(ITrainingPoolGrain.Key);
 
-    /// <summary>How much of its type may wait.</summary>
+    /// <summary>Maximum queued tasks of this type.</summary>
     protected abstract int QueueLimit { get; }
 
     protected abstract WorkLimits Limits { get; }
 
-    /// <summary>How long it is kept after its end.</summary>
+    /// <summary>Returns how long the task is retained after it ends.</summary>
     protected abstract TimeSpan KeepFor(TState state);
 
     protected abstract PooledWork Needs { get; }
 
     protected abstract TSnapshot Snapshot();
 
-    /// <summary>The snapshot with what others know.</summary>
+    /// <summary>Returns the snapshot, optionally extended with information from other grains.</summary>
     protected virtual Task<TSnapshot> DescribeAsync(CancellationToken cancellationToken) =>
         Task.FromResult(Snapshot());
 
@@ -81,35 +81,36 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
     protected abstract WorkStart Start(IReadOnlyList<string> slots);
 
-    /// <summary>The state with what an attempt has reached; null: another attempt must have been here.</summary>
+    /// <summary>Returns the state with an attempt's report applied, or null if the report conflicts with another attempt's.</summary>
     protected abstract Task<TState?> TakeAsync(WorkReport report);
 
-    /// <summary>The state with the result.</summary>
+    /// <summary>Returns the state with the result applied.</summary>
     protected abstract Task<TState> TakeResultAsync(string result);
 
-    /// <summary>Keeps what the work needs from being deleted; repeating is harmless.</summary>
+    /// <summary>Protects the task's inputs from deletion. Must be idempotent.</summary>
     protected virtual Task HoldAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>The opposite, once the work has ended.</summary>
+    /// <summary>Releases the task's inputs once it has ended.</summary>
     protected virtual Task LetGoAsync() => Task.CompletedTask;
 
-    /// <summary>Refuses a client that may not know of the work.</summary>
+    /// <summary>Throws if the caller may not access the task.</summary>
     protected virtual void RequireCaller() { }
 
-    /// <summary>What stays when the work is kept no longer; null: nothing.</summary>
+    /// <summary>Returns the state to keep after the retention period, or null to delete the task.</summary>
     protected virtual TState? Expire() => null;
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         if (!Exists)
             return;
-        await _rows.PublishAsync(Publish);
-        // Without the pool nobody else notices what went with another silo.
+
+        await _catalog.PublishAsync(BuildCatalogChange);
+        // Without the pool, nothing else restarts a task whose silo failed.
         if (
             State.Course.Phase is WorkPhase.Queued or WorkPhase.Running
             && !await _services.HasPoolAsync(cancellationToken)
         )
-            _ = StartAsync();
+            _ = StartWithoutPoolAsync();
     }
 
     public override Task OnDeactivateAsync(
@@ -117,8 +118,8 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         CancellationToken cancellationToken
     )
     {
-        _isGone = true;
-        Tell();
+        _isDeactivating = true;
+        NotifyWaiters();
         return Task.CompletedTask;
     }
 
@@ -132,7 +133,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
     public async Task<TSnapshot?> WaitAsync(long seen, CancellationToken cancellationToken)
     {
-        // Without a change in a while: as it is, then.
+        // Long poll: on timeout, return the unchanged snapshot.
         if (Exists && Revision == seen && !State.Course.IsEnded)
             await _services.Polls.WaitAsync(_changed.Task, LongPoll.Longest, cancellationToken);
         return await GetAsync(cancellationToken);
@@ -157,6 +158,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
             throw new ConflictException(
                 $"{Owner} is {State.Course.Phase}; only a failed or cancelled task can be resumed."
             );
+
         await HoldAsync(cancellationToken);
         await CommitAsync(State, State.Course.Resume());
         await EnqueueAsync(null, cancellationToken);
@@ -172,17 +174,23 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         var course = State.Course;
         if (!Exists || course.Phase is not (WorkPhase.Queued or WorkPhase.Running))
             return null;
+
         if (course.Phase is WorkPhase.Running)
         {
             if (course.LeaseId == leaseId)
                 return Start(slots);
-            course = course.Close(Lost(course.Attempt, "superseded by a newer lease"), Limits, Now);
+            course = course.Close(
+                LeaseLostEnd(course.Attempt, "superseded by a newer lease"),
+                Limits,
+                Now
+            );
             if (course.IsEnded)
             {
                 await CommitAsync(State, course);
                 return null;
             }
         }
+
         await CommitAsync(State, course.Begin(slots[0], leaseId, 0, Limits, Now));
         return Start(slots);
     }
@@ -192,20 +200,22 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         CancellationToken cancellationToken
     )
     {
-        if (State.Course.Refuse(report.Attempt) is { } refusal)
-            return refusal;
+        if (State.Course.Refuse(report.Attempt) is { } directive)
+            return directive;
+
         if (report.File is { } file)
             await References.AddAsync(Owner, [file.Artifact], cancellationToken);
         if (await TakeAsync(report) is not { } next)
             return AttemptDirective.Stale;
+
         if (report.Progress is { } progress)
             Progress = progress;
         if (next != State || Now - _writtenAt >= ProgressWritePeriod)
             await CommitAsync(next, next.Course);
         else
         {
-            Unwritten++;
-            Tell();
+            UnwrittenChanges++;
+            NotifyWaiters();
         }
         return State.Course.Directive;
     }
@@ -218,8 +228,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     {
         if (State.Course is { Phase: WorkPhase.Succeeded } done && done.Attempt == attempt)
             return AttemptDirective.Continue;
-        if (State.Course.Refuse(attempt) is { } refusal)
-            return refusal;
+        if (State.Course.Refuse(attempt) is { } directive)
+            return directive;
+
         var lease = State.Course.LeaseId;
         var next = await TakeResultAsync(result);
         await CommitAsync(next, next.Course.Deliver(WorkPhase.Succeeded, Now));
@@ -232,6 +243,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         var course = State.Course;
         if (course.Phase is not WorkPhase.Running || course.Attempt != end.Attempt)
             return;
+
         await CommitAsync(State, course.Close(end, Limits, Now));
         await EndLeaseAsync(end.Attempt, course.LeaseId);
     }
@@ -240,12 +252,13 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     {
         if (!Exists)
         {
-            // A row without work: its submission was refused, and the silo died while it cleared up.
+            // An orphaned catalogue row: the submission was rejected and the silo failed during cleanup.
             var row = Row();
             await _services.Catalog.RemoveAsync(row.Kind, row.Key, cancellationToken);
             return null;
         }
-        await _rows.PublishAsync(Publish);
+
+        await _catalog.PublishAsync(BuildCatalogChange);
         return await _services.HasPoolAsync(cancellationToken)
             ? new WorkStanding(State.Course.Phase, State.Course.Attempt, Needs)
             : null;
@@ -259,29 +272,34 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
                 return;
             await References.ReleaseAsync(Owner, CancellationToken.None);
             await LetGoAsync();
-            if (Expire() is { } rest)
-                await CommitAsync(rest, rest.Course);
+            if (Expire() is { } retained)
+                await CommitAsync(retained, retained.Course);
             else
                 await ForgetAsync();
         }
-        if (await this.GetReminder(Expiry) is { } reminder)
+
+        if (await this.GetReminder(ExpiryReminder) is { } reminder)
             await this.UnregisterReminder(reminder);
     }
 
-    /// <summary>Progress that is not written yet.</summary>
+    /// <summary>The latest reported progress, which may not be persisted yet.</summary>
     protected WorkProgress? Progress { get; private set; }
 
-    /// <summary>Counts the changes, those of progress too.</summary>
-    protected long Revision => State.Revision + Unwritten;
+    /// <summary>Incremented on every change, including unpersisted progress.</summary>
+    protected long Revision => State.Revision + UnwrittenChanges;
 
-    private long Unwritten { get; set; }
+    private long UnwrittenChanges { get; set; }
 
-    /// <summary>Makes submitted work known; each part may be repeated. The row comes first: from then on the pool finds the work whatever dies.</summary>
-    /// <exception cref="OverloadedException">Too much waits: nothing of it stays.</exception>
+    /// <summary>
+    /// Publishes and enqueues a submitted task. Idempotent. The catalogue row is written first, so that the pool's reconciliation finds
+    /// the task even if this silo fails.
+    /// </summary>
+    /// <exception cref="OverloadedException">The queue is full; the task has been removed.</exception>
     protected async Task PlaceAsync(CancellationToken cancellationToken)
     {
         if (State.Course.Phase is not WorkPhase.Queued)
             return;
+
         await _services.Catalog.UpsertAsync(Row(), cancellationToken);
         try
         {
@@ -296,13 +314,14 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         }
     }
 
-    /// <summary>Writes the state and tells it: to the catalogue and to whoever waits. What ends is kept for a while.</summary>
+    /// <summary>Persists the state, notifies long polls and updates the catalogue. Schedules expiry if the task has just ended.</summary>
     protected async Task CommitAsync(TState next, WorkCourse course)
     {
-        var ends = course.IsEnded && !State.Course.IsEnded;
-        if (ends)
-            // The reminder is there before the end is written, so that nothing is kept for ever.
-            await this.RegisterOrUpdateReminder(Expiry, KeepFor(next), ExpiryPeriod);
+        var isEnding = course.IsEnded && !State.Course.IsEnded;
+        if (isEnding)
+            // Register the reminder before persisting the end, so that no ended task is left without one.
+            await this.RegisterOrUpdateReminder(ExpiryReminder, KeepFor(next), ExpiryPeriod);
+
         await _state.CommitAsync(
             next.With(
                 course,
@@ -311,10 +330,12 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
                 course.IsEnded ? State.ExpiresAt ?? Now + KeepFor(next) : null
             )
         );
-        (Unwritten, _writtenAt) = (0, Now);
-        Tell();
-        await _rows.PublishAsync(Publish);
-        if (!ends)
+
+        (UnwrittenChanges, _writtenAt) = (0, Now);
+        NotifyWaiters();
+        await _catalog.PublishAsync(BuildCatalogChange);
+
+        if (!isEnding)
             return;
         LogEnded(_services.Logger, Key, course.Phase, course.Error ?? "");
         await _services.TryAsync(LetGoAsync(), Key);
@@ -332,33 +353,38 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         if (await _services.HasPoolAsync(cancellationToken))
             await Pool.EnqueueAsync(Needs, limit, cancellationToken);
         else
-            _ = StartAsync();
+            _ = StartWithoutPoolAsync();
     }
 
     private async Task EndLeaseAsync(int attempt, string leaseId)
     {
-        var again = State.Course.Phase is WorkPhase.Queued;
+        var requeue = State.Course.Phase is WorkPhase.Queued;
         if (await _services.HasPoolAsync(CancellationToken.None))
             await _services.TryAsync(
-                Pool.EndLeaseAsync(Needs, attempt, leaseId, again, CancellationToken.None),
+                Pool.EndLeaseAsync(Needs, attempt, leaseId, requeue, CancellationToken.None),
                 Key
             );
-        else if (again)
-            _ = StartAsync();
+        else if (requeue)
+            _ = StartWithoutPoolAsync();
     }
 
-    /// <summary>Begins the next attempt without the pool: on the silo that the work needs, else on this one, as soon as no other of its kind runs there.</summary>
-    private async Task StartAsync()
+    /// <summary>
+    /// Starts the next attempt without the pool, on the required silo or else on this one. Retries until no other task of the same
+    /// kind is running there.
+    /// </summary>
+    private async Task StartWithoutPoolAsync()
     {
         if (_isStarting)
             return;
+
         _isStarting = true;
         var silo = Needs.OnSilo ?? _services.Silo;
-        var left = State.Course.LeaseId;
+        var previousLeaseId = State.Course.LeaseId;
+
         while (
-            !_isGone
+            !_isDeactivating
             && !State.Course.IsEnded
-            && (State.Course.LeaseId is "" || State.Course.LeaseId == left)
+            && (State.Course.LeaseId is "" || State.Course.LeaseId == previousLeaseId)
         )
         {
             try
@@ -374,8 +400,8 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
             }
             catch (Exception error)
             {
-                LogWaits(_services.Logger, error, Key, silo);
-                await Task.Delay(StartPeriod, _services.Time, CancellationToken.None);
+                LogStartDeferred(_services.Logger, error, Key, silo);
+                await Task.Delay(StartRetryDelay, _services.Time, CancellationToken.None);
             }
         }
         _isStarting = false;
@@ -385,21 +411,21 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     {
         if (!Exists)
             throw new NotFoundException(
-                $"{(_owner == "work" ? "Task" : "Job")} '{Id}' was not found."
+                $"{(_ownerPrefix == "work" ? "Task" : "Job")} '{Id}' was not found."
             );
         RequireCaller();
     }
 
-    private CatalogChange Publish() => CatalogChange.Upsert(Row());
+    private CatalogChange BuildCatalogChange() => CatalogChange.Upsert(Row());
 
-    private void Tell()
+    private void NotifyWaiters()
     {
         var changed = _changed;
         _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         changed.TrySetResult();
     }
 
-    private static AttemptEnd Lost(int attempt, string reason) =>
+    private static AttemptEnd LeaseLostEnd(int attempt, string reason) =>
         new()
         {
             Attempt = attempt,
@@ -408,7 +434,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         };
 
     [LoggerMessage(LogLevel.Debug, "{Work} can't start on {Silo} yet")]
-    private static partial void LogWaits(
+    private static partial void LogStartDeferred(
         ILogger logger,
         Exception error,
         WorkKey work,

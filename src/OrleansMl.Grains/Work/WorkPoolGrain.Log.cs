@@ -25,7 +25,7 @@ internal sealed partial class WorkPoolGrain
         LogLevel.Warning,
         "Run {Work} could not be notified that attempt {Attempt} is lost; will retry."
     )]
-    private partial void LogTellFailed(Exception error, WorkKey work, int attempt);
+    private partial void LogNotifyFailed(Exception error, WorkKey work, int attempt);
 
     [LoggerMessage(
         LogLevel.Warning,

@@ -5,19 +5,19 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;
 
-// What the pool finds out by itself.
+// Reconciliation: recovers tasks that the catalogue lists as active but that the pool has lost track of.
 internal sealed partial class WorkPoolGrain
 {
     private const int ReconcilePage = 1_000;
 
-    // Types of grains that have work, and where the catalogue lists them.
+    // The grain types that run tasks, each with its catalogue kind.
     private static readonly (string Type, string Kind)[] Kinds =
     [
         (WorkKey.RunType, CatalogKinds.TrainingRun),
         ("inference-job", CatalogKinds.InferenceJob),
         ("work", CatalogKinds.Work),
     ];
-    private static readonly string[] Active =
+    private static readonly string[] ActiveStatuses =
     [
         nameof(WorkPhase.Queued),
         nameof(WorkPhase.Running),
@@ -26,7 +26,7 @@ internal sealed partial class WorkPoolGrain
     private bool _reconciling;
     private DateTimeOffset _reconcileAt;
 
-    /// <summary>Finds work that is to be done but that the pool does not know: what a silo left that died between the work's write and the pool's.</summary>
+    /// <summary>Finds active tasks unknown to the pool, left by a silo that failed between the task's write and the pool's.</summary>
     private async Task ReconcileAsync()
     {
         _reconciling = true;
@@ -34,7 +34,7 @@ internal sealed partial class WorkPoolGrain
         {
             foreach (var (type, kind) in Kinds)
             {
-                // The catalogue has the newest first; what came first is to be first again.
+                // The catalogue lists newest first; reverse it to preserve submission order.
                 foreach (var row in Enumerable.Reverse(await ListAsync(kind)))
                     await RepairAsync(new WorkKey(type, row.Key), row.Status);
             }
@@ -56,7 +56,7 @@ internal sealed partial class WorkPoolGrain
         while (true)
         {
             var page = await catalog.ListAsync(
-                new CatalogQuery(kind, Active, Offset: rows.Count, Limit: ReconcilePage),
+                new CatalogQuery(kind, ActiveStatuses, Offset: rows.Count, Limit: ReconcilePage),
                 _stopped
             );
             rows.AddRange(page);
@@ -67,27 +67,33 @@ internal sealed partial class WorkPoolGrain
 
     private async Task RepairAsync(WorkKey work, string status)
     {
-        if (IsInOrder(work, status))
+        if (MatchesPoolState(work, status))
             return;
+
         try
         {
-            var standing = work.IsRun
+            var current = work.IsRun
                 ? (await Repair(work).RepairAsync(_stopped))?.For(work)
                 : await Item(work).RepairAsync(_stopped);
-            if (standing is null || _leasing.FindLease(work) is not null)
+            if (current is null || _leasing.FindLease(work) is not null)
                 return;
-            if (standing.Phase is WorkPhase.Queued && !_leasing.Knows(work))
+
+            if (current.Phase is WorkPhase.Queued && !_leasing.Knows(work))
             {
-                LogRepaired(work, standing.Phase);
-                _leasing.Enqueue(standing.Work, int.MaxValue);
+                LogRepaired(work, current.Phase);
+                _leasing.Enqueue(current.Work, int.MaxValue);
                 await SaveAsync();
-                Kick();
+                RequestDispatch();
             }
-            else if (standing.Phase is WorkPhase.Running)
+            else if (current.Phase is WorkPhase.Running)
             {
-                LogRepaired(work, standing.Phase);
-                // Fenced by the attempt's number: should the work have got a new lease meanwhile, this does nothing.
-                await LoseAsync(work, standing.Attempt, "the pool has no lease for this attempt");
+                LogRepaired(work, current.Phase);
+                // Fenced by the attempt number: has no effect if the task has received a new lease in the meantime.
+                await EndAttemptAsLostAsync(
+                    work,
+                    current.Attempt,
+                    "the pool has no lease for this attempt"
+                );
             }
         }
         catch (Exception error) when (!_stopped.IsCancellationRequested)
@@ -96,8 +102,10 @@ internal sealed partial class WorkPoolGrain
         }
     }
 
-    private bool IsInOrder(WorkKey work, string status) =>
-        _leasing.FindLease(work) is not null
-            ? status != nameof(WorkPhase.Registering)
-            : _leasing.Knows(work) && status == nameof(WorkPhase.Queued);
+    private bool MatchesPoolState(WorkKey work, string status)
+    {
+        if (_leasing.FindLease(work) is not null)
+            return status != nameof(WorkPhase.Registering);
+        return _leasing.Knows(work) && status == nameof(WorkPhase.Queued);
+    }
 }

@@ -12,11 +12,12 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>
-/// The queue and the leases of all work. Work calls the pool and the pool calls work, so no request of the pool ever waits for work or a
-/// slot: a request changes the ledger, waits until that is durable, and answers. Work and slots are called from tasks of the activation
-/// that belong to no request (<see cref="Kick"/>), and only after the lease that they act on was written.
-/// </summary>
+/// <summary>Owns the cluster-wide task queue and the slot leases.</summary>
+/// <remarks>
+/// Tasks and the pool call each other, so to avoid deadlocks a request to the pool never awaits a task or a slot: it updates the queue
+/// and leases, waits until they are persisted, and returns. Tasks and slots are called from a background loop
+/// (<see cref="RequestDispatch"/>), and only after the relevant lease has been persisted.
+/// </remarks>
 [GrainType("training-pool")]
 [Immovable]
 internal sealed partial class WorkPoolGrain(
@@ -31,15 +32,15 @@ internal sealed partial class WorkPoolGrain(
 {
     private readonly DurableState<WorkPoolState> _state = new(storage, context, logger);
     private readonly TrainingPoolOptions _options = options.Value;
-    private readonly HashSet<string> _starting = [];
-    private readonly HashSet<WorkKey> _telling = [];
+    private readonly HashSet<string> _startingLeases = [];
+    private readonly HashSet<WorkKey> _notifyingOfLoss = [];
     private readonly CancellationTokenSource _stopping = new();
     private CancellationToken _stopped;
     private SlotLeasing _leasing = null!;
     private long _savedRevision;
     private Task? _write;
-    private bool _pumping;
-    private bool _again;
+    private bool _isDispatching;
+    private bool _dispatchRequested;
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -56,9 +57,10 @@ internal sealed partial class WorkPoolGrain(
         );
         _savedRevision = _leasing.Revision;
         _reconcileAt = now;
-        Measure(_leasing.Queue.Count, _leasing.Leases.Count);
+        RecordGauges(_leasing.Queue.Count, _leasing.Leases.Count);
+
         this.RegisterGrainTimer(
-            Tick,
+            OnTickAsync,
             new GrainTimerCreationOptions(_options.CheckPeriod, _options.CheckPeriod)
             {
                 Interleave = true,
@@ -73,8 +75,8 @@ internal sealed partial class WorkPoolGrain(
         CancellationToken cancellationToken
     )
     {
-        // From here on another silo tells of them.
-        Measure(0, 0);
+        // Reset the gauges; the next activation, possibly on another silo, reports them.
+        RecordGauges(0, 0);
         return _stopping.CancelAsync();
     }
 
@@ -85,7 +87,7 @@ internal sealed partial class WorkPoolGrain(
         string accelerator,
         IReadOnlyDictionary<string, string> requiredLabels,
         CancellationToken cancellationToken
-    ) => EnqueueAsync(Pooled(run, accelerator, requiredLabels), null, cancellationToken);
+    ) => EnqueueAsync(ToPooledWork(run, accelerator, requiredLabels), null, cancellationToken);
 
     public async Task EnqueueAsync(PooledWork work, int? limit, CancellationToken cancellationToken)
     {
@@ -94,8 +96,9 @@ internal sealed partial class WorkPoolGrain(
             throw new OverloadedException(
                 $"The queue is full: '{work.Work.Id}' was rejected because {_leasing.CountWaiting(work.Work.Type)} tasks of the same type are waiting (limit: {limit}); submit it again later."
             );
+
         await SaveAsync();
-        Kick();
+        RequestDispatch();
     }
 
     public Task RemoveAsync(TrainingRunId run, CancellationToken cancellationToken) =>
@@ -107,7 +110,7 @@ internal sealed partial class WorkPoolGrain(
         await SaveAsync();
         if (lease is not null && (lease.Attempt > 0 || !work.IsRun))
             _ = StopAsync(lease);
-        Kick();
+        RequestDispatch();
     }
 
     public Task EndLeaseAsync(
@@ -119,7 +122,7 @@ internal sealed partial class WorkPoolGrain(
         CancellationToken cancellationToken
     ) =>
         EndLeaseAsync(
-            Pooled(run, accelerator, requiredLabels),
+            ToPooledWork(run, accelerator, requiredLabels),
             attempt,
             "",
             requeue,
@@ -135,11 +138,11 @@ internal sealed partial class WorkPoolGrain(
     )
     {
         _leasing.End(work.Work, attempt, leaseId, requeue);
-        // What was accepted once is never refused: the limit is for new work.
+        // The queue limit applies only to new tasks: an accepted task is always requeued.
         if (requeue)
             _leasing.Enqueue(work, int.MaxValue);
         await SaveAsync();
-        Kick();
+        RequestDispatch();
     }
 
     public Task<int?> GetPositionAsync(TrainingRunId run, CancellationToken cancellationToken) =>
@@ -151,9 +154,9 @@ internal sealed partial class WorkPoolGrain(
     public async Task ReportSlotsAsync(SiloSlotsReport report, CancellationToken cancellationToken)
     {
         SlotReports.Check(report);
-        LogLost(_leasing.Observe(report, time.GetUtcNow()));
+        RecordLostLeases(_leasing.Observe(report, time.GetUtcNow()));
         await SaveAsync();
-        Kick();
+        RequestDispatch();
     }
 
     public Task<TrainingPoolSnapshot> GetAsync(CancellationToken cancellationToken) =>
@@ -172,125 +175,136 @@ internal sealed partial class WorkPoolGrain(
             }
         );
 
-    private Task Tick(CancellationToken cancellationToken)
+    private Task OnTickAsync(CancellationToken cancellationToken)
     {
-        Kick();
+        RequestDispatch();
         if (!_reconciling && time.GetUtcNow() >= _reconcileAt)
             _ = ReconcileAsync();
         return Task.CompletedTask;
     }
 
-    /// <summary>Looks for work until there is none: one such task at a time, on the activation's scheduler.</summary>
-    private void Kick()
+    /// <summary>Starts the dispatch loop, or requests another pass if it is running. At most one loop runs per activation.</summary>
+    private void RequestDispatch()
     {
-        _again = true;
-        if (!_pumping)
-            _ = PumpAsync();
+        _dispatchRequested = true;
+        if (!_isDispatching)
+            _ = DispatchLoopAsync();
     }
 
-    private async Task PumpAsync()
+    private async Task DispatchLoopAsync()
     {
-        _pumping = true;
+        _isDispatching = true;
         try
         {
-            while (_again && !_stopped.IsCancellationRequested)
+            while (_dispatchRequested && !_stopped.IsCancellationRequested)
             {
-                _again = false;
-                LogLost(_leasing.Expire(time.GetUtcNow()));
+                _dispatchRequested = false;
+
+                RecordLostLeases(_leasing.Expire(time.GetUtcNow()));
                 foreach (var lease in _leasing.Grant(time.GetUtcNow()))
                     LogGranted(lease.Work, lease.Slot, lease.LeaseId);
                 await SaveAsync();
+
                 foreach (var lease in _leasing.Leases.ToList())
                 {
-                    if (lease.Attempt == 0 && _starting.Add(lease.LeaseId))
+                    if (lease.Attempt == 0 && _startingLeases.Add(lease.LeaseId))
                         _ = StartAsync(lease);
                 }
+
                 foreach (var waiting in _leasing.Queue.ToList())
                 {
-                    if (waiting.LostAttempt > 0 && _telling.Add(waiting.Work))
-                        _ = TellLostAsync(waiting);
+                    if (waiting.LostAttempt > 0 && _notifyingOfLoss.Add(waiting.Work))
+                        _ = NotifyLostAttemptAsync(waiting);
                 }
             }
         }
         catch (UnavailableException error)
         {
-            // The activation ends; the next one goes on from what was written.
+            // The activation is ending; the next one resumes from the persisted state.
             LogSaveFailed(error);
         }
         finally
         {
-            _pumping = false;
+            _isDispatching = false;
         }
     }
 
+    /// <summary>Starts an attempt under a newly granted lease. Runs in the background, so failures are only logged.</summary>
     private async Task StartAsync(SlotLease lease)
     {
-        var work = lease.Work;
         try
         {
-            int attempt;
-            AttemptAssignment? assignment = null;
-            try
-            {
-                if (work.IsRun)
-                {
-                    assignment = await Run(work)
-                        .BeginAttemptAsync(lease.Slot, lease.LeaseId, _stopped);
-                    attempt = assignment?.Attempt ?? 0;
-                }
-                else
-                    attempt = await Silo(lease)
-                        .StartAsync(
-                            work,
-                            [lease.Slot, .. lease.MoreSlots],
-                            lease.LeaseId,
-                            _stopped
-                        );
-            }
-            catch (Exception error)
-            {
-                await TakeBackAsync(lease, error);
-                return;
-            }
-            if (attempt == 0)
-            {
-                // It ended, or was cancelled, while it waited.
-                if (_leasing.FindLease(work)?.LeaseId == lease.LeaseId)
-                    _leasing.Remove(work);
-                await SaveAsync();
-                return;
-            }
-            if (!_leasing.Begin(lease.LeaseId, work, attempt))
-            {
-                await LoseAsync(work, attempt, "the lease was lost before the attempt started");
-                return;
-            }
-            await SaveAsync();
-            if (assignment is null)
-                return;
-            try
-            {
-                await Slot(lease).StartAsync(assignment, _stopped);
-                LogStarted(work, attempt, lease.Slot);
-            }
-            catch (Exception error)
-            {
-                await TakeBackAsync(lease, error);
-            }
+            await StartAttemptAsync(lease);
         }
         catch (Exception error)
         {
-            // What is left undone is found by the next look or the reconciliation.
-            LogStartFailed(error, work, lease.Slot);
+            // The next dispatch pass or reconciliation picks up anything left incomplete.
+            LogStartFailed(error, lease.Work, lease.Slot);
         }
         finally
         {
-            _starting.Remove(lease.LeaseId);
-            Kick();
+            _startingLeases.Remove(lease.LeaseId);
+            RequestDispatch();
         }
     }
 
-    private async Task TakeBackAsync(SlotLease lease, Exception error)
+    private async Task StartAttemptAsync(SlotLease lease)
+    {
+        var work = lease.Work;
+        int attempt;
+        AttemptAssignment? assignment = null;
+        try
+        {
+            if (work.IsRun)
+            {
+                assignment = await Run(work).BeginAttemptAsync(lease.Slot, lease.LeaseId, _stopped);
+                attempt = assignment?.Attempt ?? 0;
+            }
+            else
+                attempt = await Silo(lease)
+                    .StartAsync(work, [lease.Slot, .. lease.MoreSlots], lease.LeaseId, _stopped);
+        }
+        catch (Exception error)
+        {
+            await RevokeLeaseAsync(lease, error);
+            return;
+        }
+
+        if (attempt == 0)
+        {
+            // The task ended or was cancelled while it was queued.
+            if (_leasing.FindLease(work)?.LeaseId == lease.LeaseId)
+                _leasing.Remove(work);
+            await SaveAsync();
+            return;
+        }
+
+        if (!_leasing.Begin(lease.LeaseId, work, attempt))
+        {
+            await EndAttemptAsLostAsync(
+                work,
+                attempt,
+                "the lease was lost before the attempt started"
+            );
+            return;
+        }
+        await SaveAsync();
+
+        // Other tasks are already running at this point; a training run still has to be sent to its slot.
+        if (assignment is null)
+            return;
+        try
+        {
+            await Slot(lease).StartAsync(assignment, _stopped);
+            LogStarted(work, attempt, lease.Slot);
+        }
+        catch (Exception error)
+        {
+            await RevokeLeaseAsync(lease, error);
+        }
+    }
+
+    private async Task RevokeLeaseAsync(SlotLease lease, Exception error)
     {
         LogStartFailed(error, lease.Work, lease.Slot);
         _leasing.TakeBack(
@@ -302,21 +316,21 @@ internal sealed partial class WorkPoolGrain(
         await SaveAsync();
     }
 
-    private async Task TellLostAsync(QueuedWork waiting)
+    private async Task NotifyLostAttemptAsync(QueuedWork waiting)
     {
         try
         {
-            await LoseAsync(waiting.Work, waiting.LostAttempt, waiting.LostReason);
+            await EndAttemptAsLostAsync(waiting.Work, waiting.LostAttempt, waiting.LostReason);
             _leasing.AcknowledgeLoss(waiting.Work, waiting.LostAttempt);
             await SaveAsync();
-            _telling.Remove(waiting.Work);
-            Kick();
+            _notifyingOfLoss.Remove(waiting.Work);
+            RequestDispatch();
         }
         catch (Exception error)
         {
-            // Not kicked: the next tick tells it again.
-            LogTellFailed(error, waiting.Work, waiting.LostAttempt);
-            _telling.Remove(waiting.Work);
+            // Leave the retry to the next tick, to avoid a busy loop.
+            LogNotifyFailed(error, waiting.Work, waiting.LostAttempt);
+            _notifyingOfLoss.Remove(waiting.Work);
         }
     }
 
@@ -332,16 +346,16 @@ internal sealed partial class WorkPoolGrain(
         }
         catch (Exception error)
         {
-            // Its next report is answered with Stale or Cancel, which stops it too.
+            // Best effort: the attempt's next report receives Stale or Cancel, which also stops it.
             LogStopFailed(error, lease.Work, lease.Slot);
         }
     }
 
-    /// <summary>Returns once everything done up to now is durable; writes that meet are made as one.</summary>
+    /// <summary>Waits until all changes so far are persisted. Concurrent callers share one write.</summary>
     private async Task SaveAsync()
     {
-        var wanted = _leasing.Revision;
-        while (_savedRevision < wanted)
+        var targetRevision = _leasing.Revision;
+        while (_savedRevision < targetRevision)
         {
             if (_write is null or { IsCompleted: true })
                 _write = WriteAsync();
@@ -364,16 +378,16 @@ internal sealed partial class WorkPoolGrain(
             }
         );
         _savedRevision = revision;
-        Measure(_leasing.Queue.Count, _leasing.Leases.Count);
+        RecordGauges(_leasing.Queue.Count, _leasing.Leases.Count);
     }
 
-    private static void Measure(int queue, int leases)
+    private static void RecordGauges(int queue, int leases)
     {
         GrainTelemetry.Queue.Record(queue);
         GrainTelemetry.Leases.Record(leases);
     }
 
-    private void LogLost(IReadOnlyList<LostLease> lost)
+    private void RecordLostLeases(IReadOnlyList<LostLease> lost)
     {
         foreach (var (lease, reason) in lost)
         {
@@ -382,7 +396,7 @@ internal sealed partial class WorkPoolGrain(
         }
     }
 
-    private Task LoseAsync(WorkKey work, int attempt, string reason)
+    private Task EndAttemptAsLostAsync(WorkKey work, int attempt, string reason)
     {
         var end = new AttemptEnd
         {
@@ -410,7 +424,7 @@ internal sealed partial class WorkPoolGrain(
     private ISiloWorkGrain Silo(SlotLease lease) =>
         GrainFactory.GetGrain<ISiloWorkGrain>(lease.Silo);
 
-    private static PooledWork Pooled(
+    private static PooledWork ToPooledWork(
         TrainingRunId run,
         string accelerator,
         IReadOnlyDictionary<string, string> requiredLabels

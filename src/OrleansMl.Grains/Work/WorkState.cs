@@ -4,10 +4,10 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>What a piece of work's grain keeps. Only storage serializes it, as JSON: the grain does not migrate.</summary>
+/// <summary>Persistent state of a task. Serialized only by storage, as JSON, because the grain does not migrate.</summary>
 internal sealed record WorkState : IWorkState<WorkState>
 {
-    /// <summary>Null only where there is no work.</summary>
+    /// <summary>Null if the task does not exist.</summary>
     public WorkSpec? Spec { get; init; }
 
     public WorkCourse Course { get; init; } = new();
@@ -16,16 +16,17 @@ internal sealed record WorkState : IWorkState<WorkState>
 
     public WorkProgress? Progress { get; init; }
 
-    /// <summary>From where the next attempt goes on, JSON.</summary>
+    /// <summary>The JSON checkpoint from which the next attempt resumes.</summary>
     public string? Checkpoint { get; init; }
 
     public string? Result { get; init; }
 
     public IReadOnlyList<WorkFile> Files { get; init; } = [];
 
-    /// <summary>How it was made; null: its kind doesn't say what it depends on.</summary>
+    /// <summary>The task's lineage; null if its kind does not declare its dependencies.</summary>
     public Derivation? Derivation { get; init; }
 
+    /// <summary>The id of the earlier task whose result was reused, if any.</summary>
     public string? FoundIn { get; init; }
 
     public DateTimeOffset? ExpiresAt { get; init; }

@@ -9,7 +9,7 @@ using OrleansMl.Services.Scoring.Schedules;
 
 namespace OrleansMl.Grains.Scoring.Schedules;
 
-/// <summary>A schedule of batch jobs.</summary>
+/// <summary>Submits batch scoring jobs on a cron schedule.</summary>
 [GrainType("batch-schedule")]
 internal sealed class BatchScheduleGrain(
     [PersistentState("batch-schedule", GrainStorageNames.Default)]
@@ -18,8 +18,8 @@ internal sealed class BatchScheduleGrain(
     FiringServices services
 ) : FiringGrain<BatchScheduleState>(storage, services), IBatchScheduleGrain
 {
-    private const int Previewed = 5;
-    private const int MaxBy = 200;
+    private const int PreviewCount = 5;
+    private const int MaxAuthorLength = 200;
     private (BatchScheduleSpec Spec, Timetable Timetable)? _timetable;
 
     protected override string What => "schedule";
@@ -36,7 +36,7 @@ internal sealed class BatchScheduleGrain(
         {
             if (State.Spec is not { } spec)
                 return null;
-            if (_timetable is not { } known || !ReferenceEquals(known.Spec, spec))
+            if (_timetable is not { } cached || !ReferenceEquals(cached.Spec, spec))
                 _timetable = (spec, Timetable.Of(spec));
             return _timetable.Value.Timetable;
         }
@@ -53,20 +53,25 @@ internal sealed class BatchScheduleGrain(
             throw new InvalidInputException(
                 $"'{Name}' is not a valid schedule name: expected lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
-        if (state.Spec is { } there && AreSame(there, spec))
+
+        if (state.Spec is { } existing && AreSame(existing, spec))
             return Snapshot();
         if (expected is { } revision && revision != state.Revision)
             throw new ConflictException(
                 $"Schedule '{Name}' has revision {state.Revision}, not {revision}: reload it and try again."
             );
+
         List<string> problems =
         [
             .. ScheduleChecks.Problems(Name, Timetable.Of(spec), Options.MinInterval, Now),
         ];
-        if (spec.SetBy.Length > MaxBy)
-            problems.Add($"set by: expected at most {MaxBy} characters, got {spec.SetBy.Length}.");
+        if (spec.SetBy.Length > MaxAuthorLength)
+            problems.Add(
+                $"set by: expected at most {MaxAuthorLength} characters, got {spec.SetBy.Length}."
+            );
         if (problems.Count > 0)
             throw new InvalidInputException($"Schedule '{Name}': {string.Join(' ', problems)}");
+
         if (state.Spec is null)
             await RequireRoomAsync(CatalogKinds.BatchSchedule, cancellationToken);
         await CommitSpecAsync(state, spec);
@@ -81,7 +86,7 @@ internal sealed class BatchScheduleGrain(
         CancellationToken cancellationToken
     )
     {
-        var state = Existing();
+        var state = RequireExisting();
         if (state.Spec!.Paused != paused)
             await CommitSpecAsync(state, state.Spec with { Paused = paused });
         return Snapshot();
@@ -89,7 +94,7 @@ internal sealed class BatchScheduleGrain(
 
     public Task<ScheduleFiring> RunAsync(string commandId, CancellationToken cancellationToken)
     {
-        Existing();
+        RequireExisting();
         return FireAsync(commandId, cancellationToken);
     }
 
@@ -122,6 +127,7 @@ internal sealed class BatchScheduleGrain(
     {
         if (State.Spec is null)
             return new CatalogChange(CatalogKinds.BatchSchedule, Name, null);
+
         var schedule = Snapshot();
         return CatalogChange.Upsert(
             CatalogPublisher.Row(
@@ -147,23 +153,24 @@ internal sealed class BatchScheduleGrain(
     private Task CommitSpecAsync(BatchScheduleState state, BatchScheduleSpec spec)
     {
         var old = state.Spec;
-        var anew =
+        var resetsCursor =
             old is null
             || old.Paused
             || (old.Cron, old.TimeZone, old.From, old.Until, old.Jitter)
                 != (spec.Cron, spec.TimeZone, spec.From, spec.Until, spec.Jitter);
+
         return CommitRulesAsync(
             state with
             {
                 Spec = spec,
                 Revision = state.Revision + 1,
                 CreatedAt = old is null ? Now : state.CreatedAt,
-                Cursor = anew ? Now : state.Cursor,
+                Cursor = resetsCursor ? Now : state.Cursor,
             }
         );
     }
 
-    private BatchScheduleState Existing() =>
+    private BatchScheduleState RequireExisting() =>
         State.Spec is null
             ? throw new NotFoundException($"Schedule '{Name}' was not found.")
             : State;
@@ -175,16 +182,17 @@ internal sealed class BatchScheduleGrain(
             Spec = State.Spec!,
             Revision = State.Revision,
             CreatedAt = State.CreatedAt,
-            Next = NextTimes(Previewed),
+            Next = NextTimes(PreviewCount),
             Job = State.Job,
             Pending = State.Starting ?? State.Waiting,
             Firings = State.Firings,
         };
 
     private static bool AreSame(BatchScheduleSpec a, BatchScheduleSpec b) =>
-        a.Batch.Keep.SequenceEqual(b.Batch.Keep) && Bare(a) == Bare(b);
+        a.Batch.Keep.SequenceEqual(b.Batch.Keep)
+        && WithoutAuthorAndColumns(a) == WithoutAuthorAndColumns(b);
 
-    private static BatchScheduleSpec Bare(BatchScheduleSpec spec) =>
+    private static BatchScheduleSpec WithoutAuthorAndColumns(BatchScheduleSpec spec) =>
         spec with
         {
             SetBy = "",

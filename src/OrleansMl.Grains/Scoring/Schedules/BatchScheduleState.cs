@@ -4,12 +4,12 @@ using OrleansMl.Grains.Schedules;
 
 namespace OrleansMl.Grains.Scoring.Schedules;
 
-/// <summary>What a schedule's grain keeps; collections are replaced, never changed.</summary>
+/// <summary>Persistent state of a schedule. Collections are replaced, never mutated.</summary>
 [GenerateSerializer]
 [Alias("oml.BatchScheduleState")]
 internal sealed record BatchScheduleState : IFiringState<BatchScheduleState>
 {
-    /// <summary>Null only where there is no schedule.</summary>
+    /// <summary>Null if the schedule does not exist.</summary>
     [Id(0)]
     public BatchScheduleSpec? Spec { get; init; }
 
@@ -19,15 +19,15 @@ internal sealed record BatchScheduleState : IFiringState<BatchScheduleState>
     [Id(2)]
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>All that was due until then is decided.</summary>
+    /// <summary>All schedule times up to this one have been processed.</summary>
     [Id(3)]
     public DateTimeOffset Cursor { get; init; }
 
-    /// <summary>The firing whose job is to be submitted: written before it is, so that it is submitted whatever dies.</summary>
+    /// <summary>The firing whose job is being submitted. Persisted first, so that the submission survives a silo failure.</summary>
     [Id(4)]
     public ScheduleFiring? Starting { get; init; }
 
-    /// <summary>The firing that waits for the end of <see cref="Job"/>.</summary>
+    /// <summary>The firing that is waiting for <see cref="Job"/> to end.</summary>
     [Id(5)]
     public ScheduleFiring? Waiting { get; init; }
 
