@@ -5,32 +5,33 @@ using OrleansMl.Contracts.Flows;
 namespace OrleansMl.Core.Flows;
 
 /// <summary>
-/// Which steps of a run have ended, and whose turn is next. Does no I/O; all that it knows follows from the document and the ended steps,
-/// so that another silo goes on from these. Not thread-safe.
+/// Tracks the steps of a flow run and decides which are ready to start. Performs no I/O: its state follows from the flow's document
+/// and the ended steps, so another silo can resume the run from them. Not thread-safe.
 /// </summary>
 public sealed class FlowCourse
 {
     private readonly FlowRunDocument _run;
     private readonly FlowPlan _plan;
     private readonly StepValues _values;
-    private readonly KeptResults _kept;
+    private readonly KeptResults _retainedResults;
     private readonly TimeProvider _time;
 
-    /// <summary>Steps by their names in the run.</summary>
+    /// <summary>Steps by name; the items of a <c>for_each</c> step are named <c>step[index]</c>.</summary>
     private readonly Dictionary<string, FlowStep> _steps = [];
 
-    /// <summary>Of steps that are done for a list, how many items it has.</summary>
-    private readonly Dictionary<string, int> _items = [];
+    /// <summary>The number of items of each <c>for_each</c> step.</summary>
+    private readonly Dictionary<string, int> _itemCounts = [];
     private readonly HashSet<string> _started = [];
     private readonly Dictionary<string, int> _tries = [];
 
-    /// <summary>Steps that were skipped behind one that failed or was refused.</summary>
-    private readonly HashSet<string> _cutOff = [];
+    /// <summary>Steps that were skipped because an upstream step failed or was rejected.</summary>
+    private readonly HashSet<string> _skippedAfterFailure = [];
 
-    /// <param name="run">What is run.</param>
+    /// <summary>Creates the state of a new or resumed run.</summary>
+    /// <param name="run">The run's document.</param>
     /// <param name="id">The run's id.</param>
-    /// <param name="plan">The flow.</param>
-    /// <param name="before">Where an earlier attempt had got to; null: nowhere. What failed there is tried again.</param>
+    /// <param name="plan">The flow's plan.</param>
+    /// <param name="before">The state reached by an earlier attempt, or null. Steps that did not succeed there run again.</param>
     /// <param name="time">The clock.</param>
     public FlowCourse(
         FlowRunDocument run,
@@ -42,59 +43,69 @@ public sealed class FlowCourse
     {
         (_run, _plan, _time) = (run, plan, time);
         _values = StepValues.Begin(run, id, plan);
-        _kept = new KeptResults(plan);
+        _retainedResults = new KeptResults(plan);
+
         foreach (var step in before?.Steps ?? [])
         {
             _tries[step.Name] = step.Tries;
-            // A list's result is not written down: it is made of its items' again.
+            // The result of a for_each step is not stored; it is rebuilt from its items' results.
             if (
                 step.Phase is not FlowStepPhase.Succeeded
                 || plan.Document.Steps.GetValueOrDefault(step.Name)?.ForEach is not null
             )
                 continue;
+
             _steps[step.Name] = step;
             if (step.Result is { } result)
                 _values.Add(step.Name, result);
         }
     }
 
-    /// <summary>The run as it is.</summary>
+    /// <summary>The current state of the run.</summary>
     public FlowRun Run =>
         new()
         {
             Flow = _run.Flow,
             Revision = _run.Revision,
             Cause = _run.Cause,
-            Steps = [.. _plan.Steps.SelectMany(step => Rows(step.Name))],
+            Steps = [.. _plan.Steps.SelectMany(step => GetStepWithItems(step.Name))],
         };
 
-    /// <summary>How many steps there are so far.</summary>
-    public int Size => _plan.Steps.Count + _items.Values.Sum();
+    /// <summary>The number of steps, including the items of <c>for_each</c> steps expanded so far.</summary>
+    public int Size => _plan.Steps.Count + _itemCounts.Values.Sum();
 
-    /// <summary>How many steps have ended, and how many there are so far.</summary>
+    /// <summary>The number of ended steps, and the total so far.</summary>
     public (int Ended, int All) Count =>
         (_steps.Values.Count(step => step.Phase >= FlowStepPhase.Succeeded), Size);
 
-    /// <summary>What went wrong; null: nothing.</summary>
-    public string? Failure =>
-        _plan
-            .Steps.SelectMany(step => Rows(step.Name))
-            .FirstOrDefault(step =>
-                step.Phase is FlowStepPhase.Failed or FlowStepPhase.Refused
-                && !_items.ContainsKey(step.Name)
-            )
-            is { } failed
-            ? $"step '{failed.Name}' {(failed.Phase is FlowStepPhase.Failed ? "failed" : "refused")}: {failed.Reason}"
-            : null;
+    /// <summary>Describes the first step that failed or was rejected; null if there is none.</summary>
+    public string? Failure
+    {
+        get
+        {
+            // A for_each step only mirrors its worst item, so report the item.
+            var failed = _plan
+                .Steps.SelectMany(step => GetStepWithItems(step.Name))
+                .FirstOrDefault(step =>
+                    step.Phase is FlowStepPhase.Failed or FlowStepPhase.Refused
+                    && !_itemCounts.ContainsKey(step.Name)
+                );
+            if (failed is null)
+                return null;
 
-    /// <summary>The steps whose turn has come; each is given once.</summary>
+            var outcome = failed.Phase is FlowStepPhase.Failed ? "failed" : "was rejected";
+            return $"step '{failed.Name}' {outcome}: {failed.Reason}";
+        }
+    }
+
+    /// <summary>Returns the steps that are ready to start. Each step is returned only once.</summary>
     public IReadOnlyList<DueStep> Next()
     {
         List<DueStep> due = [];
-        // What is skipped at once may let others go on.
-        for (var before = -1; before != _steps.Count; )
+        // A skipped step ends immediately and may unblock others, so repeat until nothing changes.
+        for (var stepCount = -1; stepCount != _steps.Count; )
         {
-            before = _steps.Count;
+            stepCount = _steps.Count;
             foreach (var step in _plan.Steps)
             {
                 if (
@@ -102,43 +113,44 @@ public sealed class FlowCourse
                     && !HasEnded(step.Name)
                     && step.Needs.All(HasEnded)
                 )
-                    due.AddRange(Begin(step));
+                    due.AddRange(Schedule(step));
             }
         }
         return due;
     }
 
-    /// <summary>Notes that a try of a step begins.</summary>
+    /// <summary>Records the start of a step's attempt.</summary>
     public void Start(FlowStep step)
     {
         ArgumentNullException.ThrowIfNull(step);
         _steps[step.Name] = step;
     }
 
-    /// <summary>Notes a step's end.</summary>
+    /// <summary>Records the end of a step.</summary>
     public void End(FlowStep step)
     {
         ArgumentNullException.ThrowIfNull(step);
         var name = step.Name.Split('[')[0];
-        int? items = name == step.Name ? null : _items[name];
-        _steps[step.Name] = step = _kept.Fit(step, name, items);
+        int? items = name == step.Name ? null : _itemCounts[name];
+        _steps[step.Name] = step = _retainedResults.Fit(step, name, items);
         if (items is not null)
-            EndList(name);
+            EndForEachIfComplete(name);
         else if (step is { Phase: FlowStepPhase.Succeeded, Result: { } result })
             _values.Add(step.Name, result);
     }
 
-    private List<DueStep> Begin(PlannedStep step)
+    private List<DueStep> Schedule(PlannedStep step)
     {
         try
         {
-            if (WhyNot(step) is { } reason)
+            if (GetSkipReason(step) is { } reason)
             {
-                if (step.Needs.Any(IsBroken))
-                    _cutOff.Add(step.Name);
-                End(Ended(step.Name, FlowStepPhase.Skipped) with { Reason = reason });
+                if (step.Needs.Any(FailedAtOrUpstream))
+                    _skippedAfterFailure.Add(step.Name);
+                End(CreateEndedStep(step.Name, FlowStepPhase.Skipped) with { Reason = reason });
                 return [];
             }
+
             _started.Add(step.Name);
             var values =
                 step.Document.With?.Names.Contains("failure") == true
@@ -146,25 +158,27 @@ public sealed class FlowCourse
                     : _values;
             if (step.Document.ForEach is not { } list)
                 return [new DueStep(step.Name, step, values, _tries.GetValueOrDefault(step.Name))];
-            return BeginList(step, list.ToJson(values.Find), values);
+            return ExpandForEach(step, list.ToJson(values.Find), values);
         }
         catch (InvalidInputException error)
         {
-            End(Ended(step.Name, FlowStepPhase.Failed) with { Reason = error.Message });
+            End(CreateEndedStep(step.Name, FlowStepPhase.Failed) with { Reason = error.Message });
             return [];
         }
     }
 
-    private List<DueStep> BeginList(PlannedStep step, JsonElement list, StepValues values)
+    private List<DueStep> ExpandForEach(PlannedStep step, JsonElement list, StepValues values)
     {
         if (list.ValueKind is not JsonValueKind.Array)
             throw new InvalidInputException($"for_each: expected a list, got {list.GetRawText()}.");
+
         var count = list.GetArrayLength();
         if (count + Size > FlowPlan.MostSteps)
             throw new InvalidInputException(
-                $"for_each: a run has at most {FlowPlan.MostSteps} steps, and this list has {count} items."
+                $"for_each: a run can have at most {FlowPlan.MostSteps} steps, but this list has {count} items."
             );
-        _items[step.Name] = count;
+
+        _itemCounts[step.Name] = count;
         List<DueStep> due = [];
         foreach (var (index, item) in list.EnumerateArray().Index())
         {
@@ -179,21 +193,23 @@ public sealed class FlowCourse
                     )
                 );
         }
-        EndList(step.Name);
+
+        EndForEachIfComplete(step.Name);
         return due;
     }
 
-    /// <summary>A list has ended with its last item; its result is a list of theirs.</summary>
-    private void EndList(string name)
+    /// <summary>Ends a <c>for_each</c> step once all its items have ended. Its result is the list of their results.</summary>
+    private void EndForEachIfComplete(string name)
     {
-        var places = Enumerable.Range(0, _items[name]);
-        // The last ones end last.
-        if (!places.Reverse().All(index => HasEnded($"{name}[{index}]")))
+        var indexes = Enumerable.Range(0, _itemCounts[name]);
+        // Check from the end, where an unfinished item is most likely.
+        if (!indexes.Reverse().All(index => HasEnded($"{name}[{index}]")))
             return;
-        var items = places.Select(index => _steps[$"{name}[{index}]"]).ToList();
+
+        var items = indexes.Select(index => _steps[$"{name}[{index}]"]).ToList();
         var result = JsonSerializer.SerializeToElement(items.Select(item => item.Result));
         var worst = items.Select(item => item.Phase).DefaultIfEmpty(FlowStepPhase.Succeeded).Max();
-        _steps[name] = Ended(name, worst) with
+        _steps[name] = CreateEndedStep(name, worst) with
         {
             Reason = items.Find(item => item.Phase == worst)?.Reason,
             WasThere = items.TrueForAll(item => item.WasThere),
@@ -201,30 +217,37 @@ public sealed class FlowCourse
         _values.Add(name, result);
     }
 
-    /// <summary>Why a step isn't done; null: it is.</summary>
-    private string? WhyNot(PlannedStep step)
+    /// <summary>Returns the reason to skip a step, or null if it should run.</summary>
+    private string? GetSkipReason(PlannedStep step)
     {
-        var other = step
+        var unsuccessful = step
             .Needs.Select(name => _steps[name])
             .FirstOrDefault(need => need.Phase is not FlowStepPhase.Succeeded);
+
         switch (step.Document.When)
         {
-            case StepCase.Succeeded when other is not null:
-                return $"'{other.Name}' {(other.Phase is FlowStepPhase.Failed ? "failed" : $"was {other.Phase.ToString().ToLowerInvariant()}")}";
-            case StepCase.Failed when !step.Needs.Any(IsBroken):
-                return "nothing failed before it";
+            case StepCase.Succeeded when unsuccessful is not null:
+                return unsuccessful.Phase switch
+                {
+                    FlowStepPhase.Failed => $"'{unsuccessful.Name}' failed",
+                    FlowStepPhase.Refused => $"'{unsuccessful.Name}' was rejected",
+                    _ =>
+                        $"'{unsuccessful.Name}' was {unsuccessful.Phase.ToString().ToLowerInvariant()}",
+                };
+            case StepCase.Failed when !step.Needs.Any(FailedAtOrUpstream):
+                return "no upstream step failed";
             default:
                 return step.Condition is { } condition && !condition.Holds(_values.Find)
-                    ? $"{step.Document.If} does not hold"
+                    ? $"the condition {step.Document.If} is false"
                     : null;
         }
     }
 
-    private bool IsBroken(string name) =>
+    private bool FailedAtOrUpstream(string name) =>
         _steps[name].Phase is FlowStepPhase.Failed or FlowStepPhase.Refused
-        || _cutOff.Contains(name);
+        || _skippedAfterFailure.Contains(name);
 
-    private FlowStep Ended(string name, FlowStepPhase phase) =>
+    private FlowStep CreateEndedStep(string name, FlowStepPhase phase) =>
         new()
         {
             Name = name,
@@ -235,18 +258,18 @@ public sealed class FlowCourse
     private bool HasEnded(string name) =>
         _steps.GetValueOrDefault(name) is { Phase: >= FlowStepPhase.Succeeded };
 
-    private IEnumerable<FlowStep> Rows(string name)
+    private IEnumerable<FlowStep> GetStepWithItems(string name)
     {
-        yield return Row(name);
-        for (var i = 0; i < _items.GetValueOrDefault(name); i++)
-            yield return Row($"{name}[{i}]");
+        yield return GetStep(name);
+        for (var i = 0; i < _itemCounts.GetValueOrDefault(name); i++)
+            yield return GetStep($"{name}[{i}]");
 
-        FlowStep Row(string one) =>
-            _steps.GetValueOrDefault(one)
+        FlowStep GetStep(string stepName) =>
+            _steps.GetValueOrDefault(stepName)
             ?? new FlowStep
             {
-                Name = one,
-                Tries = _tries.GetValueOrDefault(one),
+                Name = stepName,
+                Tries = _tries.GetValueOrDefault(stepName),
                 Phase = _started.Contains(name) ? FlowStepPhase.Running : FlowStepPhase.Waiting,
             };
     }

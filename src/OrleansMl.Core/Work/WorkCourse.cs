@@ -4,8 +4,8 @@ using OrleansMl.Contracts.Work;
 namespace OrleansMl.Core.Work;
 
 /// <summary>
-/// How a piece of work goes, whatever its kind: its phase, its numbered attempts, and which of them may still write. Each step gives the
-/// next course; none changes one.
+/// The state machine shared by all kinds of task: the phase, the numbered attempts, and which attempt may still write. Immutable:
+/// each transition returns a new state.
 /// </summary>
 public sealed record WorkCourse
 {
@@ -13,68 +13,75 @@ public sealed record WorkCourse
     private const int MaxLogLines = 50;
     private const int MaxLogLineLength = 500;
 
-    // Older attempts keep their outcome and error, but not the worker's lines.
+    // Older attempts keep their outcome and error, but not the worker's log.
     private const int AttemptsWithLog = 3;
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The current phase.</summary>
     public WorkPhase Phase { get; init; }
 
-    /// <summary>The newest attempt's number, which is its fencing token; 0: none began.</summary>
+    /// <summary>The number of the latest attempt, which is also its fencing token; 0 before the first attempt.</summary>
     public int Attempt { get; init; }
 
-    /// <summary>The lease that the newest attempt began under; empty when it has ended.</summary>
+    /// <summary>The lease of the latest attempt; empty once the attempt has ended.</summary>
     public string LeaseId { get; init; } = "";
 
-    /// <summary>Oldest first, the newest few.</summary>
+    /// <summary>The most recent attempts, oldest first.</summary>
     public IReadOnlyList<AttemptSnapshot> Attempts { get; init; } = [];
 
-    /// <summary>Attempts that count against the limit, since the work was submitted or resumed.</summary>
+    /// <summary>The number of failed attempts since the task was submitted or resumed.</summary>
     public int FailedAttempts { get; init; }
 
-    /// <summary>Attempts that went with their silos, since the work was submitted or resumed.</summary>
+    /// <summary>The number of attempts interrupted by a silo failure or hand-over since the task was submitted or resumed.</summary>
     public int LostAttempts { get; init; }
 
-    /// <summary>It was asked to stop.</summary>
+    /// <summary>Whether cancellation was requested.</summary>
     public bool CancelRequested { get; init; }
 
-    /// <summary>Why it failed.</summary>
+    /// <summary>The error message of a failed task.</summary>
     public string? Error { get; init; }
 
-    /// <summary>That error's code.</summary>
+    /// <summary>The error code of a failed task.</summary>
     public string? ErrorCode { get; init; }
 
-    /// <summary>When it was submitted.</summary>
+    /// <summary>When the task was submitted.</summary>
     public DateTimeOffset SubmittedAt { get; init; }
 
-    /// <summary>When its first attempt began.</summary>
+    /// <summary>When the first attempt started.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>When it ended.</summary>
+    /// <summary>When the task ended.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>Whether it has ended.</summary>
+    /// <summary>Whether the task has ended.</summary>
     public bool IsEnded => HasEnded(Phase);
 
-    /// <summary>What an attempt that may write is to do next.</summary>
+    /// <summary>Whether the current attempt should continue or cancel.</summary>
     public AttemptDirective Directive =>
         CancelRequested ? AttemptDirective.Cancel : AttemptDirective.Continue;
 
-    /// <summary>Whether a phase is one of the last.</summary>
+    /// <summary>Returns whether a phase is terminal.</summary>
     public static bool HasEnded(WorkPhase phase) => phase >= WorkPhase.Succeeded;
 
-    /// <summary>What an attempt hears that may not write; null: it may.</summary>
-    public AttemptDirective? Refuse(int attempt) =>
-        attempt != Attempt || SubmittedAt == default ? AttemptDirective.Stale
-        : Phase is WorkPhase.Running ? null
-        : Phase is WorkPhase.Cancelled ? AttemptDirective.Cancel
-        : AttemptDirective.Stale;
+    /// <summary>Checks the fencing token. Returns null if the attempt may write, and otherwise the directive that stops it.</summary>
+    public AttemptDirective? Refuse(int attempt)
+    {
+        if (attempt != Attempt || SubmittedAt == default)
+            return AttemptDirective.Stale;
 
-    /// <summary>The next attempt begins.</summary>
-    /// <param name="slot">Its slot.</param>
-    /// <param name="leaseId">What it begins under.</param>
-    /// <param name="fromStep">The step of the checkpoint that it begins from.</param>
-    /// <param name="limits">How many are kept.</param>
-    /// <param name="now">The time.</param>
+        return Phase switch
+        {
+            WorkPhase.Running => null,
+            WorkPhase.Cancelled => AttemptDirective.Cancel,
+            _ => AttemptDirective.Stale,
+        };
+    }
+
+    /// <summary>Starts the next attempt.</summary>
+    /// <param name="slot">The slot that runs the attempt.</param>
+    /// <param name="leaseId">The attempt's lease.</param>
+    /// <param name="fromStep">The step of the checkpoint from which the attempt resumes.</param>
+    /// <param name="limits">Limits the number of attempts kept in the history.</param>
+    /// <param name="now">The current time.</param>
     public WorkCourse Begin(
         string slot,
         string leaseId,
@@ -84,7 +91,7 @@ public sealed record WorkCourse
     )
     {
         ArgumentNullException.ThrowIfNull(limits);
-        return To(WorkPhase.Running) with
+        return TransitionTo(WorkPhase.Running) with
         {
             Attempt = Attempt + 1,
             LeaseId = leaseId,
@@ -103,21 +110,21 @@ public sealed record WorkCourse
         };
     }
 
-    /// <summary>The attempt did what was asked for.</summary>
-    /// <param name="next">Succeeded, or Registering where something is still to be done with it.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Records that the current attempt succeeded.</summary>
+    /// <param name="next">Succeeded, or Registering if the result still has to be registered.</param>
+    /// <param name="now">The current time.</param>
     public WorkCourse Deliver(WorkPhase next, DateTimeOffset now) =>
-        (HasEnded(next) ? End(next, null, now) : To(next)) with
+        (HasEnded(next) ? End(next, null, now) : TransitionTo(next)) with
         {
             LeaseId = "",
             CancelRequested = false,
-            Attempts = Note(
+            Attempts = RecordOutcome(
                 new AttemptEnd { Attempt = Attempt, Outcome = AttemptOutcome.Succeeded },
                 now
             ),
         };
 
-    /// <summary>The attempt ended without a result: the work waits again, has failed or is cancelled.</summary>
+    /// <summary>Records an attempt that ended without a result. The task is then queued again, failed or cancelled.</summary>
     public WorkCourse Close(AttemptEnd end, WorkLimits limits, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(end);
@@ -126,12 +133,13 @@ public sealed record WorkCourse
             throw new ArgumentOutOfRangeException(
                 nameof(end),
                 end.Outcome,
-                "An attempt that ended without a result neither runs nor succeeded."
+                "An attempt that ended without a result cannot have the outcome Running or Succeeded."
             );
+
         var closed = this with
         {
             LeaseId = "",
-            Attempts = Note(end, now),
+            Attempts = RecordOutcome(end, now),
             FailedAttempts = FailedAttempts + (IsFailure(end.Outcome) ? 1 : 0),
             LostAttempts =
                 LostAttempts
@@ -139,31 +147,25 @@ public sealed record WorkCourse
         };
         if (CancelRequested || end.Outcome is AttemptOutcome.Cancelled)
             return closed.End(WorkPhase.Cancelled, null, now);
-        var failure =
-            end.Outcome is AttemptOutcome.InvalidInput ? end.Error
-            : closed.FailedAttempts >= limits.MaxAttempts
-                ? limits.MaxAttempts == 1 ? end.Error
-                    : $"{closed.FailedAttempts} of {limits.MaxAttempts} attempts failed, the last ({end.Outcome}): {end.Error}"
-            : closed.LostAttempts >= limits.MaxLostAttempts
-                ? $"{closed.LostAttempts} attempts were lost with their silos, the limit, the last ({end.Outcome}): {end.Error}"
-            : null;
-        return failure is null
-            ? closed.To(WorkPhase.Queued)
-            : closed.End(WorkPhase.Failed, Cut(failure, MaxErrorLength), now) with
-            {
-                ErrorCode = end.Code,
-            };
+
+        if (closed.GetFinalError(end, limits) is not { } error)
+            return closed.TransitionTo(WorkPhase.Queued);
+
+        return closed.End(WorkPhase.Failed, Truncate(error, MaxErrorLength), now) with
+        {
+            ErrorCode = end.Code,
+        };
     }
 
-    /// <summary>The work ends.</summary>
+    /// <summary>Ends the task in the given phase.</summary>
     public WorkCourse End(WorkPhase phase, string? error, DateTimeOffset now) =>
-        To(phase) with
+        TransitionTo(phase) with
         {
             Error = error,
             EndedAt = now,
         };
 
-    /// <summary>Somebody wants it to stop: what waits does at once, what runs is asked to; what has ended, or is as good as done, stays.</summary>
+    /// <summary>Cancels a queued task immediately, or requests cancellation of a running one. Has no effect in other phases.</summary>
     public WorkCourse Cancel(DateTimeOffset now) =>
         Phase switch
         {
@@ -172,9 +174,9 @@ public sealed record WorkCourse
             _ => this,
         };
 
-    /// <summary>Failed or cancelled work waits again, with all its attempts.</summary>
+    /// <summary>Queues a failed or cancelled task again and resets its attempt counters.</summary>
     public WorkCourse Resume() =>
-        To(WorkPhase.Queued) with
+        TransitionTo(WorkPhase.Queued) with
         {
             FailedAttempts = 0,
             LostAttempts = 0,
@@ -191,9 +193,28 @@ public sealed record WorkCourse
                 or AttemptOutcome.Hung
                 or AttemptOutcome.OutOfMemory;
 
-    private WorkCourse To(WorkPhase next)
+    /// <summary>Returns the error that fails the task, or null if the task should be retried.</summary>
+    private string? GetFinalError(AttemptEnd end, WorkLimits limits)
     {
-        var may = (Phase, next) switch
+        if (end.Outcome is AttemptOutcome.InvalidInput)
+            return end.Error;
+
+        if (FailedAttempts >= limits.MaxAttempts)
+        {
+            if (limits.MaxAttempts == 1)
+                return end.Error;
+            return $"{FailedAttempts} of {limits.MaxAttempts} attempts failed. Last error ({end.Outcome}): {end.Error}";
+        }
+
+        if (LostAttempts >= limits.MaxLostAttempts)
+            return $"{LostAttempts} attempts were lost because their silos failed or left, which is the limit. Last error ({end.Outcome}): {end.Error}";
+
+        return null;
+    }
+
+    private WorkCourse TransitionTo(WorkPhase next)
+    {
+        var isAllowed = (Phase, next) switch
         {
             (WorkPhase.Queued, WorkPhase.Running or WorkPhase.Cancelled) => true,
             (WorkPhase.Running, WorkPhase.Registering or WorkPhase.Succeeded) => true,
@@ -202,17 +223,21 @@ public sealed record WorkCourse
             (WorkPhase.Failed or WorkPhase.Cancelled, WorkPhase.Queued) => true,
             _ => next is WorkPhase.Failed && !IsEnded,
         };
-        return may
-            ? this with
-            {
-                Phase = next,
-            }
-            : throw new InvalidOperationException($"Work can't go from {Phase} to {next}.");
+        if (!isAllowed)
+            throw new InvalidOperationException(
+                $"A task cannot move from phase {Phase} to {next}."
+            );
+
+        return this with
+        {
+            Phase = next,
+        };
     }
 
-    private List<AttemptSnapshot> Note(AttemptEnd end, DateTimeOffset now)
+    /// <summary>Returns the attempt history with this outcome recorded and the logs of older attempts dropped.</summary>
+    private List<AttemptSnapshot> RecordOutcome(AttemptEnd end, DateTimeOffset now)
     {
-        List<AttemptSnapshot> noted = [];
+        List<AttemptSnapshot> attempts = [];
         for (var i = 0; i < Attempts.Count; i++)
         {
             var attempt = Attempts[i];
@@ -221,21 +246,21 @@ public sealed record WorkCourse
                 {
                     Outcome = end.Outcome,
                     EndedAt = now,
-                    Error = end.Error.Length == 0 ? null : Cut(end.Error, MaxErrorLength),
+                    Error = end.Error.Length == 0 ? null : Truncate(end.Error, MaxErrorLength),
                     LogTail =
                     [
                         .. end
                             .LogTail.TakeLast(MaxLogLines)
-                            .Select(line => Cut(line, MaxLogLineLength)),
+                            .Select(line => Truncate(line, MaxLogLineLength)),
                     ],
                 };
             else if (i < Attempts.Count - AttemptsWithLog && attempt.LogTail.Count > 0)
                 attempt = attempt with { LogTail = [] };
-            noted.Add(attempt);
+            attempts.Add(attempt);
         }
-        return noted;
+        return attempts;
     }
 
-    private static string Cut(string text, int length) =>
+    private static string Truncate(string text, int length) =>
         text.Length <= length ? text : text[..length];
 }

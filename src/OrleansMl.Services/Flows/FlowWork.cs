@@ -11,16 +11,17 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Flows;
 
 /// <summary>
-/// Runs a flow. Each step is a look-up first, then work of its own under an id made of the run's and its name: whoever goes on with the run
-/// finds what was begun. What has ended is written down now and then, not for each step: to look it up again costs next to nothing.
+/// Executes a run of a flow. Each step first looks for a cached result, and otherwise runs as a task whose id is derived from the run
+/// and the step, so a resumed run finds the tasks that were already started. Progress is checkpointed periodically rather than after
+/// every step, because looking up a finished step again is cheap.
 /// </summary>
 public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider time)
     : IWork<FlowRunDocument, FlowRun>
 {
-    /// <summary>Each so many steps make a run wait one period longer before it is written down again, which costs the more the more it has.</summary>
-    private const int StepsAPeriod = 250;
+    /// <summary>The checkpoint interval grows by one period per this many steps, since larger runs cost more to checkpoint.</summary>
+    private const int StepsPerPeriod = 250;
 
-    private static readonly TimeSpan WritePeriod = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan CheckpointPeriod = TimeSpan.FromMilliseconds(250);
 
     /// <inheritdoc/>
     public async Task<FlowRun> RunAsync(
@@ -31,18 +32,20 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         ArgumentNullException.ThrowIfNull(work);
         if (!FlowDocument.TryParse(work.Document.Text, out var plan, out var errors))
             throw DocumentError.Refuse("flow", errors);
-        var before = work.Checkpoint ?? await FindBeforeAsync(work.Document, plan, stop);
-        var course = new FlowCourse(work.Document, work.Id, plan, before, time);
-        // What all steps' calls have; each adds its own id and document.
-        var common = new StepCall(work.Id, "", $"flow/{work.Document.Flow}")
+
+        var previous = work.Checkpoint ?? await LoadReusedStepsAsync(work.Document, plan, stop);
+        var course = new FlowCourse(work.Document, work.Id, plan, previous, time);
+        // Shared by all steps; each step sets its own id and document.
+        var baseCall = new StepCall(work.Id, "", $"flow/{work.Document.Flow}")
         {
             IsFirst = work.Attempt == 1,
             IsJudged = JudgedModels.AreOf(plan),
         };
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        using var turns = new SemaphoreSlim(plan.Document.Parallel);
-        var ends = Channel.CreateUnbounded<FlowStep>();
-        var (running, writtenAt) = (0, time.GetTimestamp());
+
+        using var stepCancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using var concurrency = new SemaphoreSlim(plan.Document.Parallel);
+        var updates = Channel.CreateUnbounded<FlowStep>();
+        var (running, checkpointedAt) = (0, time.GetTimestamp());
         try
         {
             while (true)
@@ -50,69 +53,69 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                 foreach (var due in course.Next())
                 {
                     running++;
-                    course.Start(Running(work.Id, due, due.Tries));
+                    course.Start(CreateRunningStep(work.Id, due, due.Tries));
                     _ = Task.Run(
                         async () =>
                         {
                             try
                             {
-                                ends.Writer.TryWrite(
-                                    await DoAsync(common, due, turns, ends.Writer, over.Token)
+                                updates.Writer.TryWrite(
+                                    await RunStepAsync(
+                                        baseCall,
+                                        due,
+                                        concurrency,
+                                        updates.Writer,
+                                        stepCancellation.Token
+                                    )
                                 );
                             }
                             catch (Exception error)
                             {
-                                // A part of the cluster is away: the next attempt goes on.
-                                ends.Writer.TryComplete(error);
+                                // A transient cluster failure: fail this attempt, and the next one resumes the run.
+                                updates.Writer.TryComplete(error);
                             }
                         },
                         CancellationToken.None
                     );
                 }
+
                 if (running == 0)
                     break;
-                var end = ends.Reader.WaitToReadAsync(stop).AsTask();
-                var period = WritePeriod * (1 + (course.Size / StepsAPeriod));
-                var left = period - time.GetElapsedTime(writtenAt);
+
+                var nextUpdate = updates.Reader.WaitToReadAsync(stop).AsTask();
+                var period = CheckpointPeriod * (1 + (course.Size / StepsPerPeriod));
+                var remaining = period - time.GetElapsedTime(checkpointedAt);
                 if (
-                    left <= TimeSpan.Zero
-                    || await Task.WhenAny(end, Task.Delay(left, time, stop)) != end
+                    remaining <= TimeSpan.Zero
+                    || await Task.WhenAny(nextUpdate, Task.Delay(remaining, time, stop))
+                        != nextUpdate
                 )
                 {
-                    await work.ReportAsync(Progress(course), course.Run);
-                    writtenAt = time.GetTimestamp();
+                    await work.ReportAsync(GetProgress(course), course.Run);
+                    checkpointedAt = time.GetTimestamp();
                 }
-                await end;
-                running -= Note(ends.Reader, course);
+
+                await nextUpdate;
+                running -= ApplyUpdates(updates.Reader, course);
                 stop.ThrowIfCancellationRequested();
             }
         }
         catch (Exception error)
         {
-            await over.CancelAsync();
+            await stepCancellation.CancelAsync();
             if (error is not OperationCanceledException)
                 throw;
-            // A silo that leaves hands over: what was begun goes on. Who cancels a run means its steps, too.
+
+            // Steps keep running when a silo hands the run over. They are only cancelled if the run itself was cancelled.
             if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(work.Id), time))
             {
-                Note(ends.Reader, course);
-                await Task.WhenAll(
-                    course
-                        .Run.Steps.Where(step => step.Phase is FlowStepPhase.Running)
-                        .Select(step =>
-                            steps.CancelAsync(
-                                plan.Document.Steps[step.Name.Split('[')[0]].Do,
-                                IdOf(work.Id, step.Name, step.Tries)
-                            )
-                        )
-                );
-                await grains
-                    .GetGrain<IFlowGrain>(work.Document.Flow)
-                    .EndAsync(work.Id, "the run was cancelled", CancellationToken.None);
+                ApplyUpdates(updates.Reader, course);
+                await CancelRunAsync(work, plan, course);
             }
             throw;
         }
-        await work.ReportAsync(Progress(course), course.Run);
+
+        await work.ReportAsync(GetProgress(course), course.Run);
         var failure = course.Failure;
         var flow = grains.GetGrain<IFlowGrain>(work.Document.Flow);
         await Patience.CallAsync(
@@ -127,69 +130,103 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         return failure is null ? course.Run : throw new InvalidInputException(failure);
     }
 
-    /// <summary>Of a run that begins at a step, what an earlier one had done before it.</summary>
-    private async Task<FlowRun?> FindBeforeAsync(
-        FlowRunDocument run,
+    /// <summary>Cancels the running steps and reports the end of the run to its flow.</summary>
+    private async Task CancelRunAsync(
+        WorkContext<FlowRunDocument, FlowRun> work,
         FlowPlan plan,
-        CancellationToken stop
+        FlowCourse course
     )
     {
-        if (run.Ask is not { From: { } from, Of: { } of })
+        await Task.WhenAll(
+            course
+                .Run.Steps.Where(step => step.Phase is FlowStepPhase.Running)
+                .Select(step =>
+                    steps.CancelAsync(
+                        plan.Document.Steps[step.Name.Split('[')[0]].Do,
+                        GetTaskId(work.Id, step.Name, step.Tries)
+                    )
+                )
+        );
+        await grains
+            .GetGrain<IFlowGrain>(work.Document.Flow)
+            .EndAsync(work.Id, "the run was cancelled", CancellationToken.None);
+    }
+
+    /// <summary>For a run that restarts from a given step, loads the steps that it reuses from the earlier run.</summary>
+    private async Task<FlowRun?> LoadReusedStepsAsync(
+        FlowRunDocument run,
+        FlowPlan plan,
+        CancellationToken cancellationToken
+    )
+    {
+        if (run.Ask is not { From: { } from, Of: { } sourceRunId })
             return null;
-        var anew = plan.From(from);
+
+        var stepsToRerun = plan.From(from);
         var earlier = await Patience.CallAsync(
-            () => grains.GetGrain<IWorkGrain>(of).GetAsync(stop),
+            () => grains.GetGrain<IWorkGrain>(sourceRunId).GetAsync(cancellationToken),
             time,
-            stop
+            cancellationToken
         );
         if ((earlier?.Result ?? earlier?.Reached) is not { } json)
             throw new InvalidInputException(
-                $"run {of} no longer exists, so its steps cannot be reused."
+                $"run {sourceRunId} no longer exists, so its steps cannot be reused."
             );
+
         var done = JsonSerializer.Deserialize<FlowRun>(json, ContractsJson.Options)!;
         return done with
         {
-            Steps = [.. done.Steps.Where(step => !anew.Contains(step.Name.Split('[')[0]))],
+            Steps = [.. done.Steps.Where(step => !stepsToRerun.Contains(step.Name.Split('[')[0]))],
         };
     }
 
-    private async Task<FlowStep> DoAsync(
-        StepCall common,
+    /// <summary>Runs a step with its timeout and retries, and writes each retry to <paramref name="updates"/>.</summary>
+    /// <returns>The ended step, or the step still in phase Running if the run was stopped.</returns>
+    private async Task<FlowStep> RunStepAsync(
+        StepCall baseCall,
         DueStep due,
-        SemaphoreSlim turns,
-        ChannelWriter<FlowStep> tries,
-        CancellationToken stop
+        SemaphoreSlim concurrency,
+        ChannelWriter<FlowStep> updates,
+        CancellationToken cancellationToken
     )
     {
-        var run = common.Id;
-        var step = Running(run, due, due.Tries);
+        var run = baseCall.Id;
+        var step = CreateRunningStep(run, due, due.Tries);
         try
         {
-            await turns.WaitAsync(stop);
+            await concurrency.WaitAsync(cancellationToken);
         }
         catch (OperationCanceledException)
         {
             return step;
         }
+
         try
         {
             step = step with { StartedAt = time.GetUtcNow() };
             while (true)
             {
-                var id = IdOf(run, due.Name, step.Tries);
-                using var late = new CancellationTokenSource(
+                var id = GetTaskId(run, due.Name, step.Tries);
+                using var timeout = new CancellationTokenSource(
                     due.Step.Document.Within ?? Timeout.InfiniteTimeSpan,
                     time
                 );
-                using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+                using var attemptCancellation = CancellationTokenSource.CreateLinkedTokenSource(
+                    cancellationToken,
+                    timeout.Token
+                );
                 try
                 {
-                    var call = common with
+                    var call = baseCall with
                     {
                         Id = id,
                         Document = due.Step.Document.With?.Write(due.Values.Find) ?? "{}",
                     };
-                    var result = await steps.RunAsync(due.Step.Document.Do, call, limit.Token);
+                    var result = await steps.RunAsync(
+                        due.Step.Document.Do,
+                        call,
+                        attemptCancellation.Token
+                    );
                     return step with
                     {
                         Phase = result.Refusal is null
@@ -203,52 +240,54 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                     };
                 }
                 catch (Exception error)
-                    when (!stop.IsCancellationRequested
-                        && (limit.IsCancellationRequested || WorkError.IsFinal(error))
+                    when (!cancellationToken.IsCancellationRequested
+                        && (attemptCancellation.IsCancellationRequested || WorkError.IsFinal(error))
                     )
                 {
-                    var reason = limit.IsCancellationRequested
+                    var reason = attemptCancellation.IsCancellationRequested
                         ? $"the step timed out after {SpanText.Format(due.Step.Document.Within!.Value)}"
                         : error.Message;
-                    if (limit.IsCancellationRequested)
+                    if (attemptCancellation.IsCancellationRequested)
                         await steps.CancelAsync(due.Step.Document.Do, id);
+
                     step = step with { Tries = step.Tries + 1, Reason = reason };
-                    // A run that goes on after the step failed gives it all its tries anew.
+                    // Attempts are numbered across resumes, and each resume grants the full number of retries again.
                     if (step.Tries % (due.Step.Document.Retries + 1) == 0)
                         return step with
                         {
                             Phase = FlowStepPhase.Failed,
                             EndedAt = time.GetUtcNow(),
                         };
-                    step = step with { By = Running(run, due, step.Tries).By };
-                    tries.TryWrite(step);
+
+                    step = step with { By = CreateRunningStep(run, due, step.Tries).By };
+                    updates.TryWrite(step);
                 }
             }
         }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             return step;
         }
         finally
         {
-            turns.Release();
+            concurrency.Release();
         }
     }
 
-    private FlowStep Running(string run, DueStep due, int tries) =>
+    private FlowStep CreateRunningStep(string run, DueStep due, int tries) =>
         new()
         {
             Name = due.Name,
             Phase = FlowStepPhase.Running,
             Tries = tries,
-            By = steps.DoerOf(due.Step.Document.Do, IdOf(run, due.Name, tries)),
+            By = steps.DoerOf(due.Step.Document.Do, GetTaskId(run, due.Name, tries)),
         };
 
-    /// <summary>Notes what steps have told; gives how many of them have ended.</summary>
-    private static int Note(ChannelReader<FlowStep> told, FlowCourse course)
+    /// <summary>Applies the queued step updates and returns how many steps have ended.</summary>
+    private static int ApplyUpdates(ChannelReader<FlowStep> updates, FlowCourse course)
     {
         var ended = 0;
-        while (told.TryRead(out var step))
+        while (updates.TryRead(out var step))
         {
             if (step.Phase is FlowStepPhase.Running)
                 course.Start(step);
@@ -261,7 +300,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         return ended;
     }
 
-    private static WorkProgress Progress(FlowCourse course)
+    private static WorkProgress GetProgress(FlowCourse course)
     {
         var (ended, all) = course.Count;
         return new WorkProgress
@@ -272,6 +311,6 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         };
     }
 
-    private static string IdOf(string run, string step, int tries) =>
+    private static string GetTaskId(string run, string step, int tries) =>
         $"{run}.{step.Replace('[', '.').Replace("]", "", StringComparison.Ordinal)}{(tries == 0 ? "" : $".{tries}")}";
 }

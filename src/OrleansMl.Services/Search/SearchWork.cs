@@ -13,8 +13,8 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Search;
 
 /// <summary>
-/// Tries ways to train, on as many slots as there are, and trains the best: a trial a piece of work, so that none is lost with its silo
-/// and none is done twice. What it has found is durable after each trial; whoever goes on with it thinks of the same trials.
+/// Runs a hyperparameter search on the available slots and trains the best configuration. Each trial is a task of its own, so it
+/// survives a silo failure and never runs twice. The state is checkpointed after each trial; a resumed search samples the same trials.
 /// </summary>
 public sealed partial class SearchWork(
     IGrainFactory grains,
@@ -25,20 +25,20 @@ public sealed partial class SearchWork(
     ILogger<SearchWork> logger
 ) : IWork<SearchDocument, SearchState>, IDerivedWork<SearchDocument, SearchState>
 {
-    /// <summary>Its kind.</summary>
+    /// <summary>The task kind.</summary>
     public const string Kind = "search";
 
-    /// <summary>Of its time, what is kept at least for the training of what it found.</summary>
-    private const double EndShare = 0.15;
+    /// <summary>The smallest fraction of the budget that is reserved for training the final model.</summary>
+    private const double MinFinalTrainingFraction = 0.15;
 
-    /// <summary>And at most.</summary>
-    private const double MostEndShare = 0.45;
+    /// <summary>The largest fraction of the budget that is reserved for training the final model.</summary>
+    private const double MaxFinalTrainingFraction = 0.45;
 
     /// <summary>How long past its budget a search waits for its first score. On a busy machine, a late model is better than none.</summary>
     private static readonly TimeSpan FirstTrialGrace = TimeSpan.FromMinutes(1);
 
-    /// <summary>Timers end after 49 days; a budget may be longer.</summary>
-    private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
+    /// <summary>Caps a single wait, because timers cannot exceed 49 days but a budget can.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromDays(1);
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(
@@ -64,58 +64,66 @@ public sealed partial class SearchWork(
     )
     {
         ArgumentNullException.ThrowIfNull(work);
-        var began = time.GetTimestamp();
-        var ask = work.Document;
-        var state = work.Checkpoint ?? await beginning.FindAsync(ask, work.MadeOf, stop);
-        var before = state.Seconds;
-        var spaces = await beginning.ListSpacesAsync(ask, state, stop);
-        var plan = new SearchPlan(spaces, state.Metrics, ask.Method, ask.Seed, state.Parallel);
-        var trials = new SearchTrials(grains, work.Id, ask, state, spaces, time);
+
+        var startedAt = time.GetTimestamp();
+        var document = work.Document;
+        var state = work.Checkpoint ?? await beginning.FindAsync(document, work.MadeOf, stop);
+        var earlierSeconds = state.Seconds;
+
+        var spaces = await beginning.ListSpacesAsync(document, state, stop);
+        var plan = new SearchPlan(
+            spaces,
+            state.Metrics,
+            document.Method,
+            document.Seed,
+            state.Parallel
+        );
+        var trials = new SearchTrials(grains, work.Id, document, state, spaces, time);
         var running = new Dictionary<int, Task<SearchTrial>>();
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using var trialCancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
+
         try
         {
             while (state.Configuration.Length == 0)
             {
-                state = Start(state);
+                state = StartTrials(state);
                 if (running.Count == 0)
                     break;
-                var left = state.Trials.Any(trial => trial.Folds > 0)
-                    ? ask.Budget - Spent() - EndOf(state)
-                    : ask.Budget + FirstTrialGrace - Spent();
+
+                // Until one trial has a score, the search waits past its budget.
+                var remaining = state.Trials.Any(trial => trial.Folds > 0)
+                    ? document.Budget - Elapsed() - FinalTrainingTime(state)
+                    : document.Budget + FirstTrialGrace - Elapsed();
                 var next = await Task.WhenAny([
                     .. running.Values,
-                    Task.Delay(
-                        left > LongestWait ? LongestWait
-                            : left > TimeSpan.Zero ? left
-                            : TimeSpan.Zero,
-                        time,
-                        over.Token
-                    ),
+                    Task.Delay(ClampWait(remaining), time, trialCancellation.Token),
                 ]);
-                if (next is not Task<SearchTrial> ended)
+                if (next is not Task<SearchTrial> finished)
                 {
                     stop.ThrowIfCancellationRequested();
-                    if (left > LongestWait)
+                    if (remaining > MaxWait)
                         continue;
                     break;
                 }
-                var trial = await ended;
+
+                var trial = await finished;
                 running.Remove(trial.Number);
-                state = Put(state, trial) with { Seconds = Spent().TotalSeconds };
+                state = WithTrial(state, trial) with { Seconds = Elapsed().TotalSeconds };
                 await work.ReportAsync(
                     state.Trials.Count(t => t.IsEnded),
-                    ask.Trials,
+                    document.Trials,
                     "trials",
                     state
                 );
             }
-            // Time is up: what still runs would come too late.
-            await over.CancelAsync();
+
+            // Trials that are still running would finish too late to be used.
+            await trialCancellation.CancelAsync();
             await trials.CancelAsync(running.Keys);
+
             if (state.Configuration.Length == 0)
             {
-                if (Spent() > ask.Budget)
+                if (Elapsed() > document.Budget)
                     state = state with
                     {
                         Notes =
@@ -124,15 +132,24 @@ public sealed partial class SearchWork(
                             "The search exceeded its budget to finish its first trial. Give it a larger budget to compare more models.",
                         ],
                     };
-                state = await end.ChooseAsync(state, ask, spaces, plan, ask.Budget - Spent(), stop);
+
+                state = await end.ChooseAsync(
+                    state,
+                    document,
+                    spaces,
+                    plan,
+                    document.Budget - Elapsed(),
+                    stop
+                );
                 await work.ReportAsync(
                     new WorkProgress { Done = state.Trials.Count, Unit = "trials" },
                     state
                 );
             }
+
             state = await end.TrainAsync(work.Id, state, stop);
-            await past.AddAsync(work.Id, ask, state, plan.Rank(state.Trials), stop);
-            return state with { Seconds = Spent().TotalSeconds };
+            await past.AddAsync(work.Id, document, state, plan.Rank(state.Trials), stop);
+            return state with { Seconds = Elapsed().TotalSeconds };
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -140,49 +157,62 @@ public sealed partial class SearchWork(
             throw;
         }
 
-        TimeSpan Spent() => TimeSpan.FromSeconds(before) + time.GetElapsedTime(began);
+        TimeSpan Elapsed() => TimeSpan.FromSeconds(earlierSeconds) + time.GetElapsedTime(startedAt);
 
-        TimeSpan EndOf(SearchState now) =>
+        // Estimates the final training from the durations of the best trials.
+        TimeSpan FinalTrainingTime(SearchState current) =>
             TimeSpan.FromSeconds(
                 Math.Clamp(
-                    SearchEnd.SecondsOf(plan.Rank(now.Trials).Take(Math.Min(3, ask.Ensemble))),
-                    EndShare * ask.Budget.TotalSeconds,
-                    MostEndShare * ask.Budget.TotalSeconds
+                    SearchEnd.SecondsOf(
+                        plan.Rank(current.Trials).Take(Math.Min(3, document.Ensemble))
+                    ),
+                    MinFinalTrainingFraction * document.Budget.TotalSeconds,
+                    MaxFinalTrainingFraction * document.Budget.TotalSeconds
                 )
             );
 
-        SearchState Start(SearchState now)
+        // Fills the free slots: first with unfinished trials that are not pruned, then with newly sampled ones.
+        SearchState StartTrials(SearchState current)
         {
             foreach (
-                var trial in now.Trials.Where(t => !t.IsEnded && !running.ContainsKey(t.Number))
+                var trial in current.Trials.Where(t => !t.IsEnded && !running.ContainsKey(t.Number))
             )
             {
-                if (running.Count >= now.Parallel)
-                    return now;
-                if (trial.Folds > 0 && plan.GoesOn(trial, now.Trials) is var goes and not true)
+                if (running.Count >= current.Parallel)
+                    return current;
+
+                if (trial.Folds > 0)
                 {
-                    if (goes is false)
-                        now = Put(now, trial with { IsLeft = true });
-                    continue;
+                    // Null means that the decision waits for an earlier trial's score.
+                    var survives = plan.GoesOn(trial, current.Trials);
+                    if (survives is false)
+                        current = WithTrial(current, trial with { IsLeft = true });
+                    if (survives is not true)
+                        continue;
                 }
-                running.Add(trial.Number, trials.RunAsync(trial, over.Token));
+
+                running.Add(trial.Number, trials.RunAsync(trial, trialCancellation.Token));
             }
+
             while (
-                running.Count < now.Parallel
-                && now.Trials.Count < ask.Trials
-                && ask.Budget - Spent() > EndOf(now)
-                && plan.Next(now.Trials) is { } next
+                running.Count < current.Parallel
+                && current.Trials.Count < document.Trials
+                && document.Budget - Elapsed() > FinalTrainingTime(current)
+                && plan.Next(current.Trials) is { } next
             )
             {
-                now = now with { Trials = [.. now.Trials, next] };
-                running.Add(next.Number, trials.RunAsync(next, over.Token));
+                current = current with { Trials = [.. current.Trials, next] };
+                running.Add(next.Number, trials.RunAsync(next, trialCancellation.Token));
                 LogTrial(work.Id, next.Number, next.Space, JsonSerializer.Serialize(next.Values));
             }
-            return now;
+            return current;
         }
     }
 
-    private static SearchState Put(SearchState state, SearchTrial trial) =>
+    private static TimeSpan ClampWait(TimeSpan wait) =>
+        TimeSpan.FromTicks(Math.Clamp(wait.Ticks, 0, MaxWait.Ticks));
+
+    private static SearchState WithTrial(SearchState state, SearchTrial trial) =>
         state with
         {
             Trials = [.. state.Trials.Select(t => t.Number == trial.Number ? trial : t)],

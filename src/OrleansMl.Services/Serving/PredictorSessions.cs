@@ -15,13 +15,13 @@ using OrleansMl.Services.Serving.Routing;
 namespace OrleansMl.Services.Serving;
 
 /// <summary>
-/// This silo's loaded model versions: one session a version, shared by all calls. The first call loads it, on a thread of
-/// its own, and those that come meanwhile wait for the same load. A load that fails is told to all of them, and tried
-/// again by the first call after its delay. Thread-safe.
+/// The model versions loaded on this silo, with one session per version shared by all requests. The first request starts the load
+/// in the background, and concurrent requests wait for the same load. A failed load fails all of them, and is retried by the first
+/// request after a backoff delay. Thread-safe.
 /// </summary>
 internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
 {
-    private static readonly TimeSpan PolicyAge = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PolicyRefreshInterval = TimeSpan.FromSeconds(1);
 
     private readonly ModelLoader _loader;
     private readonly ModelRoutes _routes;
@@ -32,11 +32,11 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     private readonly string _silo;
     private readonly ServingInstruments _instruments;
 
-    // What answers now, found without the gate.
+    // The models that are ready to serve, readable without taking the lock.
     private readonly ConcurrentDictionary<ModelVersionId, LoadedModel> _warm = new();
     private readonly Lock _gate = new();
     private readonly Dictionary<ModelVersionId, SessionEntry> _entries = [];
-    private long _bytes;
+    private long _reservedBytes;
     private long _revision;
 
     public PredictorSessions(
@@ -66,13 +66,13 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             counters,
             time,
             () => _warm.Values,
-            () => Interlocked.Read(ref _bytes)
+            () => Interlocked.Read(ref _reservedBytes)
         );
     }
 
     public bool Available { get; }
 
-    /// <summary>Counts the changes of what is in memory.</summary>
+    /// <summary>Increases whenever a version is loaded or removed.</summary>
     public long Revision => Interlocked.Read(ref _revision);
 
     public async ValueTask<InferenceResponse> PredictAsync(
@@ -81,26 +81,28 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         CancellationToken cancellationToken
     )
     {
-        var model = await EnterForCallAsync(version, cancellationToken);
+        var model = await EnterForRequestAsync(version, cancellationToken);
         try
         {
             var inputs = TensorValidation.Check(version, model.Signature, request);
             var started = _time.GetTimestamp();
-            FollowPolicy(model, started);
-            var answer = await model.Batcher.RunAsync(
+            RefreshPolicyIfStale(model, started);
+
+            var result = await model.Batcher.RunAsync(
                 inputs,
                 request.Outputs ?? [],
                 request.Parameters ?? InferenceParameters.None,
                 cancellationToken
             );
             GrainTelemetry.PredictionSeconds.Record(_time.GetElapsedTime(started).TotalSeconds);
+
             return new InferenceResponse
             {
                 Model = version.Name,
                 Version = version.Version,
                 Id = request.Id,
-                Outputs = answer.Outputs,
-                Memory = answer.Memory,
+                Outputs = result.Outputs,
+                Memory = result.Memory,
             };
         }
         finally
@@ -125,7 +127,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         }
     }
 
-    /// <summary>Loads a version now, also when it failed a moment ago.</summary>
+    /// <summary>Loads a version now, ignoring the backoff delay of an earlier failure.</summary>
     public async Task<ModelResidence> LoadAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
@@ -136,16 +138,17 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             if (_entries.TryGetValue(version, out var entry) && entry.Load is { IsFaulted: true })
                 entry.Load = null;
         }
+
         (await EnterAsync(version, cancellationToken)).Exit();
         lock (_gate)
             return _entries.TryGetValue(version, out var entry)
-                ? Residence(version, entry)
+                ? Describe(version, entry)
                 : throw new UnavailableException(
                     $"Model version {version} was evicted right after loading: the models in use on silo {_silo} exceed its memory budget."
                 );
     }
 
-    /// <summary>Lets a version go; calls under way end first. One that is being loaded is let go when it is there.</summary>
+    /// <summary>Unloads a version once its in-flight requests finish. Waits for a load in progress first.</summary>
     public async Task UnloadAsync(ModelVersionId version)
     {
         Task<LoadedModel>? load;
@@ -153,6 +156,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             load = _entries.GetValueOrDefault(version)?.Load;
         if (load is not null)
             await ((Task)load).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
         LoadedModel? model;
         lock (_gate)
         {
@@ -161,21 +165,22 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         }
         if (model is null)
             return;
+
         model.Release();
         LogUnloaded(version);
     }
 
-    /// <summary>Every version that is there, comes, or failed to come.</summary>
+    /// <summary>Lists every version that is loaded, is loading or failed to load.</summary>
     public IReadOnlyList<ModelResidence> Index()
     {
         lock (_gate)
-            return [.. _entries.Select(pair => Residence(pair.Key, pair.Value))];
+            return [.. _entries.Select(pair => Describe(pair.Key, pair.Value))];
     }
 
-    /// <summary>Versions that answer without a load.</summary>
+    /// <summary>The versions that are loaded and ready to serve.</summary>
     public IReadOnlyList<ModelVersionId> Warm => [.. _warm.Keys];
 
-    /// <summary>Calls that wait.</summary>
+    /// <summary>The number of queued requests across all versions.</summary>
     public int Waiting => _warm.Values.Sum(model => model.Batcher.Waiting);
 
     public void Dispose()
@@ -187,6 +192,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             _entries.Clear();
             _warm.Clear();
         }
+
         foreach (var model in models)
         {
             model.Batcher.Dispose();
@@ -195,8 +201,8 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         _instruments.Dispose();
     }
 
-    // Whose version can't be loaded has failed like any other, though no batcher was there to count it.
-    private async ValueTask<LoadedModel> EnterForCallAsync(
+    // Counts a load failure as a failed request, since no batcher exists yet to record it.
+    private async ValueTask<LoadedModel> EnterForRequestAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
     )
@@ -213,18 +219,20 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         }
     }
 
+    /// <summary>Acquires a reference to the model, loading it if necessary. The caller must call <see cref="LoadedModel.Exit"/>.</summary>
     private ValueTask<LoadedModel> EnterAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
     )
     {
         if (!_warm.TryGetValue(version, out var model) || !model.TryEnter())
-            return new(EnterLoadedAsync(version, cancellationToken));
+            return new(LoadAndEnterAsync(version, cancellationToken));
+
         model.UsedAt = _time.GetTimestamp();
         return new(model);
     }
 
-    private async Task<LoadedModel> EnterLoadedAsync(
+    private async Task<LoadedModel> LoadAndEnterAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
     )
@@ -233,6 +241,8 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             throw new UnavailableException(
                 $"This silo does not serve models (role '{SiloRoles.Serve}'); send requests for {version} to another silo."
             );
+
+        // Repeats if the model is evicted between its load and TryEnter.
         while (true)
         {
             Task<LoadedModel> load;
@@ -241,24 +251,27 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
                 var now = _time.GetUtcNow();
                 if (!_entries.TryGetValue(version, out var entry))
                     _entries[version] = entry = new SessionEntry();
-                if (entry.Model is { } there && there.TryEnter())
-                    return there;
+                if (entry.Model is { } loaded && loaded.TryEnter())
+                    return loaded;
+
                 if (entry.Load is { IsFaulted: true } failed)
                 {
                     if (now < entry.RetryAt)
-                        throw Again(
+                        throw CreateBackoffError(
                             version,
                             failed.Exception!.InnerException!,
                             entry.RetryAt - now
                         );
                     entry.Load = null;
                 }
-                // On the pool, not on the scheduler of the grain that happens to call first.
+
+                // Load on the thread pool, not on the scheduler of whichever grain calls first.
                 load = entry.Load ??= Task.Run(
-                    () => LoadAsync(version, entry),
+                    () => LoadEntryAsync(version, entry),
                     CancellationToken.None
                 );
             }
+
             var model = await load.WaitAsync(cancellationToken);
             if (model.TryEnter())
             {
@@ -268,22 +281,35 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         }
     }
 
-    private static Exception Again(ModelVersionId version, Exception error, TimeSpan rest) =>
-        error is NotFoundException
-            ? new NotFoundException(error.Message)
-            : new UnavailableException(
-                $"Model version {version} could not be loaded: {error.Message} Loading can be retried in {rest.TotalSeconds:0.#} s."
-            )
-            {
-                RetryAfter = rest,
-            };
+    /// <summary>Creates the error for a request that arrives during the backoff delay after a failed load.</summary>
+    private static Exception CreateBackoffError(
+        ModelVersionId version,
+        Exception error,
+        TimeSpan retryAfter
+    )
+    {
+        if (error is NotFoundException)
+            return new NotFoundException(error.Message);
 
-    private async Task<LoadedModel> LoadAsync(ModelVersionId version, SessionEntry entry)
+        return new UnavailableException(
+            $"Model version {version} could not be loaded: {error.Message} Loading can be retried in {retryAfter.TotalSeconds:0.#} s."
+        )
+        {
+            RetryAfter = retryAfter,
+        };
+    }
+
+    private async Task<LoadedModel> LoadEntryAsync(ModelVersionId version, SessionEntry entry)
     {
         try
         {
-            var model = await _loader.LoadAsync(version, CheckFits, bytes => Reserve(entry, bytes));
+            var model = await _loader.LoadAsync(
+                version,
+                ThrowIfOverBudget,
+                bytes => Reserve(entry, bytes)
+            );
             model.UsedAt = _time.GetTimestamp();
+
             long bytes;
             lock (_gate)
             {
@@ -294,6 +320,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
                 _warm[version] = model;
                 _revision++;
             }
+
             GrainTelemetry.Loads.Add(1, GrainTelemetry.Tag("result", "loaded"));
             LogLoaded(version, bytes);
             return model;
@@ -302,19 +329,20 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         {
             lock (_gate)
             {
-                _bytes -= entry.Bytes;
+                _reservedBytes -= entry.Bytes;
                 entry.Bytes = 0;
                 entry.Error = error.Message;
-                // Who never was there is not remembered: anybody can ask for any name. Nor is a silo that went down while it was
-                // asked about the version: that says nothing of the version, and the next call may find another in its place.
+                // Don't remember versions that do not exist, since callers can request any name. Don't remember a silo failure either:
+                // it says nothing about the version, and the next request may reach another silo.
                 if (
                     error is NotFoundException
                     || GoneSilos.Names(error)
                     || _entries.Count > 4 * _options.SessionLimit
                 )
                     _entries.Remove(version);
-                entry.RetryAt = _time.GetUtcNow() + Delay(entry.Failures++);
+                entry.RetryAt = _time.GetUtcNow() + GetRetryDelay(entry.Failures++);
             }
+
             GrainTelemetry.Loads.Add(1, GrainTelemetry.Tag("result", "failed"));
             LogLoadFailed(error, version);
             throw error is NotFoundException or UnavailableException || GoneSilos.Names(error)
@@ -325,7 +353,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         }
     }
 
-    private void CheckFits(long bytes)
+    private void ThrowIfOverBudget(long bytes)
     {
         if (bytes > _options.MaxSessionBytes)
             throw new UnavailableException(
@@ -333,16 +361,16 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             );
     }
 
-    /// <summary>Makes room for a version that is about to be loaded: those used longest ago go until it fits.</summary>
+    /// <summary>Reserves memory for a version that is about to load, evicting the least recently used versions until it fits.</summary>
     private void Reserve(SessionEntry entry, long bytes)
     {
         List<LoadedModel> evicted = [];
         lock (_gate)
         {
             entry.Bytes = bytes;
-            _bytes += bytes;
+            _reservedBytes += bytes;
             while (
-                (_bytes > _options.MaxSessionBytes || _warm.Count >= _options.SessionLimit)
+                (_reservedBytes > _options.MaxSessionBytes || _warm.Count >= _options.SessionLimit)
                 && _warm.Values.MinBy(model => model.UsedAt) is { } oldest
             )
             {
@@ -350,6 +378,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
                 evicted.Add(oldest);
             }
         }
+
         foreach (var old in evicted)
         {
             LogEvicted(old.Version);
@@ -357,23 +386,24 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         }
     }
 
-    /// <summary>Under the gate.</summary>
+    /// <summary>Removes a version. The caller must hold the lock.</summary>
     private void Remove(ModelVersionId version)
     {
         if (_entries.Remove(version, out var entry))
-            _bytes -= entry.Bytes;
-        // Also without an entry, as after a load that outlived its own: who makes room would find the same one again, for ever.
+            _reservedBytes -= entry.Bytes;
+        // Remove the model even if it has no entry, as after a load that outlived its entry. Otherwise eviction would loop forever.
         if (_warm.TryRemove(version, out _))
             _revision++;
     }
 
-    /// <summary>Follows the model's policy, a moment behind: no call waits for it.</summary>
-    private void FollowPolicy(LoadedModel model, long now)
+    /// <summary>Periodically refreshes the batching rules from the serving policy, in the background so that no request waits.</summary>
+    private void RefreshPolicyIfStale(LoadedModel model, long now)
     {
-        if (_time.GetElapsedTime(model.PolicyAt, now) < PolicyAge)
+        if (_time.GetElapsedTime(model.PolicyAt, now) < PolicyRefreshInterval)
             return;
+
         model.PolicyAt = now;
-        // It answers for itself.
+        // Not awaited: the task logs its own errors.
         _ = ApplyPolicyAsync(model);
     }
 
@@ -394,15 +424,17 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         }
     }
 
-    private ModelResidence Residence(ModelVersionId version, SessionEntry entry) =>
+    private ModelResidence Describe(ModelVersionId version, SessionEntry entry) =>
         new()
         {
             Version = version,
             Silo = _silo,
-            State =
-                entry.Model is not null ? ModelResidenceState.Ready
-                : entry.Load is { IsFaulted: true } ? ModelResidenceState.Failed
-                : ModelResidenceState.Loading,
+            State = entry switch
+            {
+                { Model: not null } => ModelResidenceState.Ready,
+                { Load.IsFaulted: true } => ModelResidenceState.Failed,
+                _ => ModelResidenceState.Loading,
+            },
             Reason = entry.Model is null ? entry.Error : "",
             MemoryBytes = entry.Bytes,
             MaxBatchSize = entry.Model?.Batcher.Rules.MaxRows ?? 1,
@@ -413,7 +445,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
                 : null,
         };
 
-    private TimeSpan Delay(int failures)
+    private TimeSpan GetRetryDelay(int failures)
     {
         var factor = Math.Pow(2, Math.Min(failures, 30));
         var delay = _options.RetryDelay * factor;

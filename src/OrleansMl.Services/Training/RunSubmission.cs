@@ -15,16 +15,16 @@ using OrleansMl.Services.Operations;
 namespace OrleansMl.Services.Training;
 
 /// <summary>
-/// From YAML to an accepted run, whoever submits it: read, find the exact dataset version, plan against its schema, submit. Nothing is
-/// accepted that can't be planned.
+/// Turns a YAML configuration into a queued training run: parses it, resolves the dataset version, plans the model against the
+/// dataset's schema and submits the run. A configuration that cannot be planned is rejected before anything is queued.
 /// </summary>
-/// <param name="grains">The cluster.</param>
-/// <param name="derivations">What was trained before.</param>
-/// <param name="starts">Versions that trainings go on from.</param>
-/// <param name="upgrade">What the last release can't read waits for its end.</param>
-/// <param name="time">For the ids of runs that were given none.</param>
-/// <param name="resolver">Finds the rows to train on.</param>
-/// <param name="events">Topics that trainings learn from; null: there are none.</param>
+/// <param name="grains">The grain factory.</param>
+/// <param name="derivations">Finds earlier runs with the same configuration and inputs.</param>
+/// <param name="starts">Resolves the model version named in <c>start_from</c>.</param>
+/// <param name="upgrade">Rejects features that the previous release cannot read while a cluster upgrade is in progress.</param>
+/// <param name="time">The clock, used in generated run ids.</param>
+/// <param name="resolver">Resolves the training data.</param>
+/// <param name="events">The event log for online training, or null if there is none.</param>
 public sealed class RunSubmission(
     IGrainFactory grains,
     Derivations derivations,
@@ -35,17 +35,17 @@ public sealed class RunSubmission(
     IEventLog? events = null
 )
 {
-    /// <summary>Submits a run; the same id and configuration again are the same run.</summary>
+    /// <summary>Submits a run. Repeating the call with the same id and configuration returns the same run.</summary>
     /// <param name="yaml">The configuration.</param>
-    /// <param name="runId">The run's id; null: one is made of its name.</param>
-    /// <param name="by">Who asks.</param>
-    /// <param name="priority">The higher, the sooner.</param>
-    /// <param name="reuse">Whether a run that trained the same before is the answer, in place of another one.</param>
-    /// <param name="requireModel">Throws where the caller may not touch a model.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="InvalidInputException">The configuration is wrong or doesn't fit its dataset; every error has its place.</exception>
-    /// <exception cref="NotFoundException">Its dataset isn't there.</exception>
-    /// <exception cref="ConflictException">The id is another run's, or the configuration needs the end of an upgrade.</exception>
+    /// <param name="runId">The run's id, or null to generate one from the configuration's name.</param>
+    /// <param name="by">The submitter.</param>
+    /// <param name="priority">The queue priority; higher values start first.</param>
+    /// <param name="reuse">Whether to return an earlier run with the same configuration and inputs instead of training again.</param>
+    /// <param name="requireModel">Throws if the caller may not access the named model.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="InvalidInputException">The configuration is invalid or does not match its dataset. Each error includes its location.</exception>
+    /// <exception cref="NotFoundException">The dataset was not found.</exception>
+    /// <exception cref="ConflictException">The id belongs to another run, or the configuration cannot be used until the cluster upgrade is finished.</exception>
     public async Task<TrainingRunSnapshot> SubmitAsync(
         string yaml,
         string? runId,
@@ -56,28 +56,35 @@ public sealed class RunSubmission(
         CancellationToken cancellationToken
     )
     {
-        var config = Read(yaml, requireModel);
-        var grain = grains.GetGrain<ITrainingRunGrain>(runId ?? MakeId(config.Name));
-        // A repeated submission means the version that the first one found, whatever 'latest' has become since.
-        var known = runId is null ? null : await grain.GetAsync(cancellationToken);
+        var config = Parse(yaml, requireModel);
+        var grain = grains.GetGrain<ITrainingRunGrain>(runId ?? GenerateId(config.Name));
+
+        // A retry keeps the dataset version that the first submission resolved, even if 'latest' has moved since.
+        var existing = runId is null ? null : await grain.GetAsync(cancellationToken);
         if (
-            known is not null
-            && (known.Spec.Config == yaml || known.Spec.Config == FirstTraining.Of(config))
+            existing is not null
+            && (existing.Spec.Config == yaml || existing.Spec.Config == FirstTraining.Of(config))
         )
-            return await grain.SubmitAsync(known.Spec, cancellationToken);
-        config = await BeginAsync(config, requireModel, cancellationToken);
-        var (spec, notes) = await PlanAsync(config, cancellationToken);
-        // A topic has other events each time.
-        if (reuse && spec.Topic is null && await FindAsync(spec, cancellationToken) is { } before)
-            return before with
+            return await grain.SubmitAsync(existing.Spec, cancellationToken);
+
+        config = await ResolveOptionalStartAsync(config, requireModel, cancellationToken);
+        var (spec, notes) = await CreateSpecAsync(config, cancellationToken);
+        // Online runs are never reused, because a topic supplies different events each time.
+        if (
+            reuse
+            && spec.Topic is null
+            && await FindReusableRunAsync(spec, cancellationToken) is { } earlier
+        )
+            return earlier with
             {
                 Notes =
                 [
-                    .. before.Notes,
-                    $"Reusing this earlier run, which trained {before.Version} with the same configuration and data.",
+                    .. earlier.Notes,
+                    $"Reusing this earlier run, which trained {earlier.Version} with the same configuration and data.",
                 ],
             };
-        var waits = await FindHindranceAsync(cancellationToken);
+
+        var warnings = await GetCapacityWarningsAsync(cancellationToken);
         var run = await grain.SubmitAsync(
             spec with
             {
@@ -86,11 +93,11 @@ public sealed class RunSubmission(
             },
             cancellationToken
         );
-        // The run has them once it is trained; who submits it wants to know before.
-        return run.Notes.Count == 0 ? run with { Notes = [.. notes, .. waits] } : run;
+        // A run only stores its notes after training, but the submitter needs them now.
+        return run.Notes.Count == 0 ? run with { Notes = [.. notes, .. warnings] } : run;
     }
 
-    private async Task<TrainingRunSnapshot?> FindAsync(
+    private async Task<TrainingRunSnapshot?> FindReusableRunAsync(
         TrainingRunSpec spec,
         CancellationToken cancellationToken
     )
@@ -103,38 +110,40 @@ public sealed class RunSubmission(
                 .. spec.Start is { } start ? [Things.Of(start.Version)] : (string[])[],
             ]
         );
-        return
-            await derivations.FindAsync(hash, cancellationToken)
-                is { By: ['r', 'u', 'n', '/', .. var run] }
-            ? await grains.GetGrain<ITrainingRunGrain>(run).GetAsync(cancellationToken)
-            : null;
+
+        var derivation = await derivations.FindAsync(hash, cancellationToken);
+        if (derivation is not { By: ['r', 'u', 'n', '/', .. var runId] })
+            return null;
+
+        return await grains.GetGrain<ITrainingRunGrain>(runId).GetAsync(cancellationToken);
     }
 
-    /// <summary>Refuses what <see cref="SubmitAsync"/> would refuse now; nothing changes.</summary>
+    /// <summary>Throws if <see cref="SubmitAsync"/> would reject the configuration now. Submits nothing.</summary>
     /// <inheritdoc cref="SubmitAsync"/>
     public Task RequirePlannableAsync(
         string yaml,
         Action<string> requireModel,
         CancellationToken cancellationToken
-    ) => PlanFirstAsync(Read(yaml, requireModel), requireModel, cancellationToken);
+    ) => ResolveAndPlanAsync(Parse(yaml, requireModel), requireModel, cancellationToken);
 
-    /// <summary>Why no run would begin: nothing, as long as a silo trains.</summary>
-    private async Task<IReadOnlyList<string>> FindHindranceAsync(
+    /// <summary>Returns a warning if no silo has a training slot, since the run would then stay queued.</summary>
+    private async Task<IReadOnlyList<string>> GetCapacityWarningsAsync(
         CancellationToken cancellationToken
     )
     {
         var pool = await grains
             .GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key)
             .GetAsync(cancellationToken);
-        return pool.Slots.Count > 0
-            ? []
-            :
-            [
-                "No silo in the cluster can train, so the run stays queued. Install the package orleansml-training on a silo that should train.",
-            ];
+        if (pool.Slots.Count > 0)
+            return [];
+
+        return
+        [
+            "No silo in the cluster can train, so the run stays queued. Install the package orleansml-training on a silo that should train.",
+        ];
     }
 
-    /// <summary>What a submission would do; nothing changes.</summary>
+    /// <summary>Describes what a submission would do, without submitting it.</summary>
     /// <inheritdoc cref="SubmitAsync"/>
     public async Task<RunCheck> CheckAsync(
         string yaml,
@@ -142,25 +151,29 @@ public sealed class RunSubmission(
         CancellationToken cancellationToken
     )
     {
-        var config = await BeginAsync(Read(yaml, requireModel), requireModel, cancellationToken);
+        var config = await ResolveOptionalStartAsync(
+            Parse(yaml, requireModel),
+            requireModel,
+            cancellationToken
+        );
         var (data, plan, _) = await PlanAsync(config, dataDecides: true, cancellationToken);
         var check = TrainingCheck.Of(config, data.AsSource(), plan);
-        var callers = await FindCallersAsync(config.Model, plan, cancellationToken);
-        return check with { Notes = [.. check.Notes, .. callers] };
+        var callerNotes = await GetCallerNotesAsync(config.Model, plan, cancellationToken);
+        return check with { Notes = [.. check.Notes, .. callerNotes] };
     }
 
-    private async Task PlanFirstAsync(
+    private async Task ResolveAndPlanAsync(
         TrainingConfig config,
         Action<string> requireModel,
         CancellationToken cancellationToken
     ) =>
-        await PlanAsync(
-            await BeginAsync(config, requireModel, cancellationToken),
+        await CreateSpecAsync(
+            await ResolveOptionalStartAsync(config, requireModel, cancellationToken),
             cancellationToken
         );
 
-    /// <summary>The configuration as it is now: one that may go on from a version begins with nothing while there is none.</summary>
-    private async Task<TrainingConfig> BeginAsync(
+    /// <summary>Removes the warm-start keys if <c>start_from</c> is optional and its version does not exist yet.</summary>
+    private async Task<TrainingConfig> ResolveOptionalStartAsync(
         TrainingConfig config,
         Action<string> requireModel,
         CancellationToken cancellationToken
@@ -168,27 +181,46 @@ public sealed class RunSubmission(
     {
         if (config.StartFrom is not { IfThere: true } start)
             return config;
+
         var parts = start.Model.Split('@');
-        return
-            await grains
-                .GetGrain<IModelGrain>(parts[0])
-                .ResolveAsync(parts.Length > 1 ? parts[1] : "", cancellationToken)
-                is null
-            ? Read(FirstTraining.Of(config), requireModel)
-            : config;
+        var version = await grains
+            .GetGrain<IModelGrain>(parts[0])
+            .ResolveAsync(parts.Length > 1 ? parts[1] : "", cancellationToken);
+        return version is null ? Parse(FirstTraining.Of(config), requireModel) : config;
     }
 
-    private static TrainingConfig Read(string yaml, Action<string> requireModel)
+    private static TrainingConfig Parse(string yaml, Action<string> requireModel)
     {
         if (!TrainingConfigParser.TryParse(yaml, out var config, out var errors))
-            throw Invalid(errors);
+            throw InvalidConfiguration(errors);
+
         requireModel(config.Model);
         if (config.StartFrom is { } start)
             requireModel(start.Model.Split('@')[0]);
         return config;
     }
 
-    private async Task<(TrainingRunSpec Spec, IReadOnlyList<string> Notes)> PlanAsync(
+    private async Task<(TrainingRunSpec Spec, IReadOnlyList<string> Notes)> CreateSpecAsync(
+        TrainingConfig config,
+        CancellationToken cancellationToken
+    )
+    {
+        var dataDecides = await RequireUpgradedAsync(config, cancellationToken);
+        var (data, plan, start) = await PlanAsync(config, dataDecides, cancellationToken);
+        return (
+            config.ToSpec(data.Rows.Id) with
+            {
+                Data = data.RequirementOf(PlanSignature.Of(plan.Model)),
+                DataDecides = dataDecides,
+                Start = start,
+            },
+            plan.Notes
+        );
+    }
+
+    /// <summary>Rejects configuration keys that silos of an older release could not read during a cluster upgrade.</summary>
+    /// <returns>Whether the cluster supports inferring omitted settings from the data (<see cref="TrainingRunSpec.DataDecides"/>).</returns>
+    private async Task<bool> RequireUpgradedAsync(
         TrainingConfig config,
         CancellationToken cancellationToken
     )
@@ -199,41 +231,37 @@ public sealed class RunSubmission(
                 "Promotion rules that test warnings",
                 cancellationToken
             );
-        var decides = await upgrade.KnowsAsync(IClusterUpgrade.Since010, cancellationToken);
-        if (!decides && config.IsSince010)
+
+        var dataDecides = await upgrade.KnowsAsync(IClusterUpgrade.Since010, cancellationToken);
+        if (!dataDecides && config.IsSince010)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since010,
                 "Configurations with 'input_features: all', 'type: date', 'type: newton' or 'start_from'",
                 cancellationToken
             );
+
         if (config.HasNewSpellings)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
                 "The keys 'optional', 'unfreeze_after', 'hash_buckets' and 'quantile'",
                 cancellationToken
             );
+
         if (config is { Features.Count: > 0, Rows: LearntRows.New })
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
                 "Configurations with both 'features' and 'rows: new'",
                 cancellationToken
             );
+
         if (config.Outputs.Any(output => output is not { Threshold: null, PositiveClass: null }))
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
                 "Configurations with 'threshold' or 'positive_class'",
                 cancellationToken
             );
-        var (data, plan, start) = await PlanAsync(config, decides, cancellationToken);
-        return (
-            config.ToSpec(data.Rows.Id) with
-            {
-                Data = data.RequirementOf(PlanSignature.Of(plan.Model)),
-                DataDecides = decides,
-                Start = start,
-            },
-            plan.Notes
-        );
+
+        return dataDecides;
     }
 
     private async Task<(TrainingData Data, TrainingPlan Plan, TrainingStart? Start)> PlanAsync(
@@ -243,9 +271,10 @@ public sealed class RunSubmission(
     )
     {
         var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
-        // Throws where there is no such topic or place in it.
+        // Called only to validate: it throws if the topic or the position does not exist.
         if (config.Online is { } online && events is not null)
             await events.ResolveAsync(online.Topic, online.From, cancellationToken);
+
         TrainingStart? start = null;
         ModelStart? from = null;
         if (config.StartFrom is { } version)
@@ -253,20 +282,20 @@ public sealed class RunSubmission(
             (start, var network) = await starts.FindAsync(version.Model, cancellationToken);
             from = new ModelStart($"{start.Version}", network, start.Dataset);
         }
-        return TrainingPlanner.TryPlan(
+
+        var isPlanned = TrainingPlanner.TryPlan(
             config,
             data.AsSource(),
             out var plan,
             out var errors,
             dataDecides: dataDecides,
             start: from
-        )
-            ? (data, plan!, start)
-            : throw Invalid(errors);
+        );
+        return isPlanned ? (data, plan!, start) : throw InvalidConfiguration(errors);
     }
 
-    /// <summary>What the new version would mean for those who call the model.</summary>
-    private async Task<IReadOnlyList<string>> FindCallersAsync(
+    /// <summary>Describes how the new version would affect existing callers of the model.</summary>
+    private async Task<IReadOnlyList<string>> GetCallerNotesAsync(
         string name,
         TrainingPlan plan,
         CancellationToken cancellationToken
@@ -275,6 +304,7 @@ public sealed class RunSubmission(
         var grain = grains.GetGrain<IModelGrain>(name);
         if (await grain.GetAsync(cancellationToken) is not { } model)
             return [];
+
         Dictionary<int, ModelSignature> signatures = [];
         foreach (var version in ModelSuccession.Concerned(model, PromotionPolicy.ChampionAlias))
         {
@@ -282,6 +312,7 @@ public sealed class RunSubmission(
                 return [];
             signatures[version] = record.Signature;
         }
+
         return ModelSuccession
             .Decide(
                 model,
@@ -293,7 +324,7 @@ public sealed class RunSubmission(
             .Notes;
     }
 
-    private string MakeId(string name)
+    private string GenerateId(string name)
     {
         var suffix = $"-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..6]}";
         var prefix = new string([
@@ -307,6 +338,7 @@ public sealed class RunSubmission(
         return (prefix.Length > 0 ? prefix : "run") + suffix;
     }
 
-    private static InvalidInputException Invalid(IReadOnlyList<DocumentError> errors) =>
-        DocumentError.Refuse("training configuration", errors);
+    private static InvalidInputException InvalidConfiguration(
+        IReadOnlyList<DocumentError> errors
+    ) => DocumentError.Refuse("training configuration", errors);
 }

@@ -13,7 +13,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Silo.Training;
 
-/// <summary>Trains one way that a search tries, up to its next rung, on a slot that trains. The same again finds what came of it.</summary>
+/// <summary>Trains one trial of a hyperparameter search up to its next rung, on a training slot. An identical trial reuses the stored result.</summary>
 internal sealed class TrialWork(
     SupervisorServices supervision,
     TrialSlots slots,
@@ -21,7 +21,7 @@ internal sealed class TrialWork(
     IInferenceEngine engine
 ) : IWork<TrialDocument, TrialResult>, IDerivedWork<TrialDocument, TrialResult>
 {
-    /// <summary>They run on cpus alone, on compute slots or beside them.</summary>
+    /// <summary>Trials always run on the CPU, either on a compute slot or on spare cores.</summary>
     private const string Device = "cpu:0";
 
     private readonly SupervisorServices _services = slots.Share(supervision);
@@ -49,24 +49,27 @@ internal sealed class TrialWork(
         CancellationToken stop
     )
     {
-        var ask = work.Document;
+        var document = work.Document;
         var dataset =
             await grains
-                .GetGrain<IDatasetGrain>(ask.Dataset.Name)
-                .GetVersionAsync(ask.Dataset.Version, stop)
-            ?? throw new NotFoundException($"Dataset version {ask.Dataset} was not found.");
-        using var kill = CancellationTokenSource.CreateLinkedTokenSource(stop);
+                .GetGrain<IDatasetGrain>(document.Dataset.Name)
+                .GetVersionAsync(document.Dataset.Version, stop)
+            ?? throw new NotFoundException($"Dataset version {document.Dataset} was not found.");
+
+        using var workerCancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var scratch = _services.Directories.CreateScratch(work.Id, work.Attempt);
         try
         {
-            using var files = new AttemptFiles(id => _services.Local.AcquireAsync(id, kill.Token));
+            using var files = new AttemptFiles(id =>
+                _services.Local.AcquireAsync(id, workerCancellation.Token)
+            );
             var job = await files.PrepareAsync(
                 new TrainingRunSpec
                 {
-                    Config = ask.Config,
+                    Config = document.Config,
                     Name = work.Id,
                     Model = work.Id,
-                    Dataset = ask.Dataset,
+                    Dataset = document.Dataset,
                     Accelerator = "cpu",
                     DataDecides = true,
                 },
@@ -75,23 +78,25 @@ internal sealed class TrialWork(
                 Device,
                 _services
             );
-            var checkpoint = work.Checkpoint?.Checkpoint ?? ask.Checkpoint;
+
+            var checkpoint = work.Checkpoint?.Checkpoint ?? document.Checkpoint;
             job = job with
             {
                 ResumeFrom = checkpoint is null ? null : await files.FetchAsync(checkpoint.Value),
-                Pauses = [ask.Until],
-                JudgesOnly = !ask.Measures,
+                Pauses = [document.Until],
+                JudgesOnly = !document.Measures,
                 IsTrial = true,
             };
+
             AttemptVerdict? verdict = null;
             return await WorkerCall.RunAsync(
                 _services,
                 work.Slots[0],
                 job,
-                kill,
-                refused => verdict = refused,
+                workerCancellation,
+                received => verdict = received,
                 (channel, process, watch) =>
-                    FollowAsync(work, channel, process, watch, () => verdict),
+                    ReadWorkerMessagesAsync(work, channel, process, watch, () => verdict),
                 givesWay: true
             );
         }
@@ -101,15 +106,16 @@ internal sealed class TrialWork(
         }
     }
 
-    private async Task<TrialResult> FollowAsync(
+    /// <summary>Handles the worker's messages until the trial completes or fails.</summary>
+    private async Task<TrialResult> ReadWorkerMessagesAsync(
         WorkContext<TrialDocument, TrialResult> work,
         WorkerChannel channel,
         WorkerProcess process,
         WorkerWatch watch,
-        Func<AttemptVerdict?> verdict
+        Func<AttemptVerdict?> getVerdict
     )
     {
-        var began = _services.Time.GetTimestamp();
+        var startedAt = _services.Time.GetTimestamp();
         ArtifactId? checkpoint = null;
         try
         {
@@ -122,7 +128,7 @@ internal sealed class TrialWork(
                         await work.ReportAsync(progress.Step, progress.TotalSteps, "steps");
                         break;
                     case WorkerCheckpoint written:
-                        checkpoint = await StoreAsync(work, "checkpoint", written.Path);
+                        checkpoint = await MoveToStoreAsync(work, "checkpoint", written.Path);
                         await work.ReportAsync(
                             written.Step,
                             null,
@@ -131,9 +137,9 @@ internal sealed class TrialWork(
                         );
                         break;
                     case WorkerCompleted { Outcome: var outcome }:
-                        return await EndAsync(work, outcome, checkpoint) with
+                        return await CreateResultAsync(work, outcome, checkpoint) with
                         {
-                            Seconds = _services.Time.GetElapsedTime(began).TotalSeconds,
+                            Seconds = _services.Time.GetElapsedTime(startedAt).TotalSeconds,
                         };
                     case WorkerFailed { Kind: WorkerFailureKind.InvalidInput } failed:
                         throw new InvalidInputException(failed.Message);
@@ -142,19 +148,25 @@ internal sealed class TrialWork(
                 }
             }
         }
-        catch (IOException) when (verdict() is not null)
+        catch (IOException) when (getVerdict() is not null)
         {
-            // The worker was killed: the verdict says why.
+            // The supervisor killed the worker; the verdict below gives the reason.
         }
-        throw verdict() is { Outcome: AttemptOutcome.OutOfMemory } full
-            ? new InvalidInputException(full.Error)
-            : new InvalidOperationException(
-                verdict()?.Error
-                    ?? $"The worker process exited before training finished. {string.Join(' ', process.LogTail.TakeLast(3))}"
-            );
+
+        if (getVerdict() is { Outcome: AttemptOutcome.OutOfMemory } outOfMemory)
+        {
+            // Reported as invalid input so that the trial is not retried.
+            throw new InvalidInputException(outOfMemory.Error);
+        }
+
+        throw new InvalidOperationException(
+            getVerdict()?.Error
+                ?? $"The worker process exited before training finished. {string.Join(' ', process.LogTail.TakeLast(3))}"
+        );
     }
 
-    private async Task<TrialResult> EndAsync(
+    /// <summary>Builds the trial's result. If the worker exported a model, verifies it and measures its size and latency.</summary>
+    private async Task<TrialResult> CreateResultAsync(
         WorkContext<TrialDocument, TrialResult> work,
         TrainingOutcome outcome,
         ArtifactId? checkpoint
@@ -169,10 +181,12 @@ internal sealed class TrialWork(
         if (outcome.HeldOutPath.Length > 0)
             result = result with
             {
-                HeldOut = await StoreAsync(work, "held-out", outcome.HeldOutPath),
+                HeldOut = await MoveToStoreAsync(work, "held-out", outcome.HeldOutPath),
             };
+
         if (outcome.OnnxPath.Length == 0)
             return result;
+
         await _services.ModelCheck.VerifyAsync(outcome, CancellationToken.None);
         return result with
         {
@@ -181,7 +195,7 @@ internal sealed class TrialWork(
         };
     }
 
-    private static async Task<ArtifactId> StoreAsync(
+    private static async Task<ArtifactId> MoveToStoreAsync(
         WorkContext<TrialDocument, TrialResult> work,
         string name,
         string path

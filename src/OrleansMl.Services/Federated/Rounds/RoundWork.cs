@@ -5,7 +5,7 @@ using OrleansMl.Services.Federated.Starting;
 
 namespace OrleansMl.Services.Federated.Rounds;
 
-/// <summary>Runs jobs' long work beside their grains and tells them how it went. Thread-safe.</summary>
+/// <summary>Runs the long tasks of federated jobs (model preparation and aggregation) outside their grains and reports the outcome. Thread-safe.</summary>
 internal sealed partial class RoundWork(
     IGrainFactory grains,
     ModelPreparation preparation,
@@ -18,33 +18,33 @@ internal sealed partial class RoundWork(
     private bool _stopped;
 
     public void Prepare(PreparationSpec ask) =>
-        Begin(
+        Start(
             ask.Job,
             0,
-            async (job, stop) =>
+            async (job, cancellationToken) =>
             {
-                var model = await preparation.PrepareAsync(ask, stop);
-                await job.PreparedAsync(model, stop);
+                var model = await preparation.PrepareAsync(ask, cancellationToken);
+                await job.PreparedAsync(model, cancellationToken);
             }
         );
 
     public void Combine(CombineRound ask) =>
-        Begin(
+        Start(
             ask.Round.Job,
             ask.Round.Round,
-            async (job, stop) =>
+            async (job, cancellationToken) =>
             {
-                var result = await ending.CombineAsync(ask, stop);
-                await job.CombinedAsync(ask.Round.Round, result, stop);
+                var result = await ending.CombineAsync(ask, cancellationToken);
+                await job.CombinedAsync(ask.Round.Round, result, cancellationToken);
             }
         );
 
     public void Abandon(string job)
     {
         lock (_gate)
-            foreach (var (key, stop) in _running)
+            foreach (var (key, cancellation) in _running)
                 if (key.Job == job)
-                    stop.Cancel();
+                    cancellation.Cancel();
     }
 
     public void Dispose()
@@ -52,39 +52,41 @@ internal sealed partial class RoundWork(
         lock (_gate)
         {
             _stopped = true;
-            foreach (var stop in _running.Values)
-                stop.Cancel();
+            foreach (var cancellation in _running.Values)
+                cancellation.Cancel();
         }
     }
 
-    private void Begin(string job, int round, Func<IFederatedRounds, CancellationToken, Task> work)
+    /// <summary>Starts a task in the background, unless one is already running for the same job and round.</summary>
+    private void Start(string job, int round, Func<IFederatedRounds, CancellationToken, Task> work)
     {
-        var stop = new CancellationTokenSource();
+        var cancellation = new CancellationTokenSource();
         lock (_gate)
         {
-            if (_stopped || !_running.TryAdd((job, round), stop))
+            if (_stopped || !_running.TryAdd((job, round), cancellation))
             {
-                stop.Dispose();
+                cancellation.Dispose();
                 return;
             }
         }
-        // Off the grain's own scheduler, from which this is called.
-        _ = Task.Run(() => RunAsync(job, round, work, stop), CancellationToken.None);
+
+        // Leave the scheduler of the calling grain.
+        _ = Task.Run(() => RunAsync(job, round, work, cancellation), CancellationToken.None);
     }
 
     private async Task RunAsync(
         string job,
         int round,
         Func<IFederatedRounds, CancellationToken, Task> work,
-        CancellationTokenSource stop
+        CancellationTokenSource cancellation
     )
     {
         var rounds = grains.GetGrain<IFederatedRounds>(job);
         try
         {
-            await work(rounds, stop.Token);
+            await work(rounds, cancellation.Token);
         }
-        catch (Exception error) when (stop.IsCancellationRequested)
+        catch (Exception error) when (cancellation.IsCancellationRequested)
         {
             LogAbandoned(error.GetType().Name, job, round);
         }
@@ -92,21 +94,22 @@ internal sealed partial class RoundWork(
         {
             var mayRetry = MayRetry(error);
             LogFailed(error, job, round, mayRetry);
+
+            // The round's updates are already acknowledged, so a full disk must stall the round rather than fail it.
             if (DiskSpace.IsFull(error))
-                // However long that lasts, the round's updates were acknowledged: it must not fail for it.
                 await rounds.HeldUpAsync(round, error.Message);
             else
-                await TellFailureAsync(rounds, job, round, error.Message, mayRetry);
+                await ReportFailureAsync(rounds, job, round, error.Message, mayRetry);
         }
         finally
         {
             lock (_gate)
                 _running.Remove((job, round));
-            stop.Dispose();
+            cancellation.Dispose();
         }
     }
 
-    private async Task TellFailureAsync(
+    private async Task ReportFailureAsync(
         IFederatedRounds rounds,
         string job,
         int round,
@@ -118,14 +121,14 @@ internal sealed partial class RoundWork(
         {
             await rounds.RoundWorkFailedAsync(round, error, mayRetry, CancellationToken.None);
         }
-        catch (Exception lost)
+        catch (Exception reportError)
         {
-            // The job asks again, and hears of it then.
-            LogUntold(lost, job, round);
+            // The job polls, so it will find out about the failure later.
+            LogReportFailed(reportError, job, round);
         }
     }
 
-    /// <summary>Whether the same work may go well next time: what is wrong with the ask or the numbers stays wrong.</summary>
+    /// <summary>Returns whether a retry could succeed. Invalid requests and invalid data would fail again.</summary>
     private static bool MayRetry(Exception error) =>
         error is ObjectDisposedException
         || error
@@ -153,5 +156,5 @@ internal sealed partial class RoundWork(
         LogLevel.Warning,
         "'{Job}' could not be notified that the task for round {Round} failed; the job will poll again"
     )]
-    private partial void LogUntold(Exception error, string job, int round);
+    private partial void LogReportFailed(Exception error, string job, int round);
 }

@@ -8,8 +8,8 @@ using OrleansMl.Services.Federated.Updates;
 namespace OrleansMl.Services.Federated.Selection;
 
 /// <summary>
-/// Decides on this silo alone which devices get work: a check-in costs a look into the book that the cluster last sent, and no call,
-/// write or lock. Thread-safe.
+/// Selects devices for federated rounds locally on this silo. A check-in only reads the latest snapshot of open rounds, with no
+/// remote call, storage write or lock. Thread-safe.
 /// </summary>
 public sealed class DeviceSelector : IOfferSink
 {
@@ -23,28 +23,28 @@ public sealed class DeviceSelector : IOfferSink
     private readonly TimeProvider _time;
     private readonly ITrafficRandom _random;
     private readonly double _idleSeconds;
-    private readonly double _leastSeconds;
+    private readonly double _minRetrySeconds;
     private readonly WaitingDevices _waiting;
-    private readonly Lock _applying = new();
+    private readonly Lock _applyLock = new();
     private SelectorBook _book = SelectorBook.Empty;
     private TaskCompletionSource _shortage = new(
         TaskCreationOptions.RunContinuationsAsynchronously
     );
 
-    /// <summary>Makes one that knows of no round yet.</summary>
+    /// <summary>Creates a selector with no known rounds.</summary>
     public DeviceSelector(TimeProvider time, ITrafficRandom random, IOptions<DeviceOptions> options)
     {
         ArgumentNullException.ThrowIfNull(options);
         _time = time;
         _random = random;
         _idleSeconds = options.Value.IdleSeconds;
-        // Who comes back when told to is never too fast.
-        _leastSeconds =
+        // Never suggest a retry so early that the device would exceed the check-in rate limit.
+        _minRetrySeconds =
             options.Value.CheckInsPerSecond > 0 ? 1 / options.Value.CheckInsPerSecond : 0;
-        _waiting = new WaitingDevices(ask => CheckIn(ask), time, options.Value.MaxWaiting);
+        _waiting = new WaitingDevices(request => CheckIn(request), time, options.Value.MaxWaiting);
     }
 
-    /// <summary>Devices that wait for work.</summary>
+    /// <summary>The number of devices waiting for a task.</summary>
     public int Waiting => _waiting.Count;
 
     private SelectorBook Book => Volatile.Read(ref _book);
@@ -53,7 +53,7 @@ public sealed class DeviceSelector : IOfferSink
     public void Apply(OfferBook book)
     {
         ArgumentNullException.ThrowIfNull(book);
-        lock (_applying)
+        lock (_applyLock)
         {
             if (book.Revision < Book.Revision)
                 return;
@@ -65,12 +65,13 @@ public sealed class DeviceSelector : IOfferSink
     /// <inheritdoc/>
     public IReadOnlyList<RoundAdmissions> Report()
     {
-        // First: a shortage from here on ends the next wait.
+        // Reset the signal before reading the counts, so that a shortage from now on ends the next wait.
         if (Volatile.Read(ref _shortage).Task.IsCompleted)
             Volatile.Write(
                 ref _shortage,
                 new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
             );
+
         return
         [
             .. Book.Open.Select(round => new RoundAdmissions
@@ -87,64 +88,69 @@ public sealed class DeviceSelector : IOfferSink
     public Task WaitForShortageAsync(CancellationToken cancellationToken) =>
         Volatile.Read(ref _shortage).Task.WaitAsync(cancellationToken);
 
-    /// <summary>Gives a device work, or says when to ask again. A device that has a task and sent no update gets the same again.</summary>
-    public SelectorAnswer CheckIn(in DeviceRequest ask)
+    /// <summary>Assigns the device a task or tells it when to retry. A device that has a task but sent no update gets the same task again.</summary>
+    public SelectorAnswer CheckIn(in DeviceRequest request)
     {
         var book = Book;
         OpenRound? best = null;
         var isEligible = false;
         var isFinished = false;
         var isOffered = false;
+
         for (var i = 0; i < book.Open.Count; i++)
         {
             var round = book.Open[i];
-            if (ask.Job is not null && ask.Job != round.Plan.Job)
+            if (request.Job is not null && request.Job != round.Plan.Job)
                 continue;
+
             isOffered = true;
             best ??= round;
-            if (!round.IsEligible(ask))
+            if (!round.IsEligible(request))
                 continue;
-            if (round.AcceptedOf(ask.Device.Number) is not null)
+            if (round.AcceptedOf(request.Device.Number) is not null)
             {
                 isFinished = true;
                 continue;
             }
-            // Who may help several jobs helps the one that lacks most.
+
+            // A device that is eligible for several jobs goes to the round that is least full.
             if (!isEligible || round.Fullness < best.Fullness)
                 best = round;
             isEligible = true;
         }
+
         if (!isOffered)
-            return Idle(book, ask.Job);
+            return RetryWhenIdle(book, request.Job);
         if (!isEligible)
-            return ComeBack(best!, isFinished ? Finished : NotEligible);
-        if (best!.TryAdmit(ask.Device.Number, out var isShortage))
+            return RetryAtNextRound(best!, isFinished ? Finished : NotEligible);
+
+        if (best!.TryAdmit(request.Device.Number, out var isShortage))
             return new SelectorAnswer(best.Plan, 0, "");
         if (isShortage)
             Volatile.Read(ref _shortage).TrySetResult();
-        return ComeBack(best, Full);
+        return RetryAtNextRound(best, Full);
     }
 
-    /// <summary>As <see cref="CheckIn"/>, and where there is no work waits for some, unless as many devices wait as may.</summary>
-    /// <param name="ask">The device.</param>
-    /// <param name="longest">How long it waits.</param>
-    /// <param name="cancellationToken">The device went away.</param>
+    /// <summary>Checks in like <see cref="CheckIn"/>, but waits for a task if none is available, unless too many devices are already waiting.</summary>
+    /// <param name="request">The device's check-in request.</param>
+    /// <param name="timeout">The maximum time to wait.</param>
+    /// <param name="cancellationToken">Cancelled when the device disconnects.</param>
     public ValueTask<SelectorAnswer> WaitAsync(
-        DeviceRequest ask,
-        TimeSpan longest,
+        DeviceRequest request,
+        TimeSpan timeout,
         CancellationToken cancellationToken
     )
     {
-        var answer = CheckIn(ask);
-        return answer.IsAccepted || longest <= TimeSpan.Zero
+        var answer = CheckIn(request);
+        return answer.IsAccepted || timeout <= TimeSpan.Zero
             ? new(answer)
-            : new(_waiting.WaitAsync(ask, longest, cancellationToken));
+            : new(_waiting.WaitAsync(request, timeout, cancellationToken));
     }
 
-    /// <summary>A round that this silo knows, open or closed lately.</summary>
+    /// <summary>Finds an open or recently closed round; null if this silo does not know it.</summary>
     public RoundPlan? Find(string job, int round) => Book.Find(job, round)?.Plan;
 
-    /// <summary>How a task stands.</summary>
+    /// <summary>Determines whether a task's round still accepts its update.</summary>
     public TaskStanding Judge(in TaskClaims task)
     {
         var book = Book;
@@ -153,77 +159,84 @@ public sealed class DeviceSelector : IOfferSink
             var offer = open.Offer;
             if (task.Round > open.Plan.Round)
                 return TaskStanding.Unknown;
-            return task.Round >= offer.Oldest || task.Round == open.Plan.Round ? TaskStanding.Open
-                : offer.Oldest < open.Plan.Round ? TaskStanding.Outdated
-                : TaskStanding.Closed;
+            if (task.Round >= offer.Oldest || task.Round == open.Plan.Round)
+                return TaskStanding.Open;
+            return offer.Oldest < open.Plan.Round ? TaskStanding.Outdated : TaskStanding.Closed;
         }
-        // Buffered rounds follow each other at once: the next one may take it.
-        return
+
+        // A closed buffered round counts as unknown: the next round opens immediately and may accept the update.
+        var isClosed =
             SelectorBook.Newest(book.Closed, task.Job) is { } closed
             && task.Round <= closed.Plan.Round
-            && closed.Offer.Oldest >= closed.Plan.Round
-            ? TaskStanding.Closed
-            : TaskStanding.Unknown;
+            && closed.Offer.Oldest >= closed.Plan.Round;
+        return isClosed ? TaskStanding.Closed : TaskStanding.Unknown;
     }
 
-    /// <summary>How long a device whose work of a task didn't count stays away: until the job's next round opens.</summary>
+    /// <summary>Returns how long a device whose update was not accepted should wait: until the job's next round opens.</summary>
     public TimeSpan WaitAfter(in TaskClaims task)
     {
         var book = Book;
         var open = SelectorBook.Newest(book.Open, task.Job);
-        var answer =
-            open is null ? Idle(book, task.Job)
-            : open.Plan.Round > task.Round ? new SelectorAnswer(null, _leastSeconds, "")
-            : ComeBack(open, "");
-        return TimeSpan.FromSeconds(answer.RetryAfterSeconds);
+        if (open is null)
+            return TimeSpan.FromSeconds(RetryWhenIdle(book, task.Job).RetryAfterSeconds);
+        if (open.Plan.Round > task.Round)
+            return TimeSpan.FromSeconds(_minRetrySeconds);
+        return TimeSpan.FromSeconds(RetryAtNextRound(open, "").RetryAfterSeconds);
     }
 
-    /// <summary>Notes that a device's update counts: it gets no other task of this round here.</summary>
+    /// <summary>Records an accepted update, so that this silo gives the device no further task in the round.</summary>
     public void Finish(in TaskClaims task, AcceptedUpdate update)
     {
         ArgumentNullException.ThrowIfNull(update);
         Book.Find(task.Job, task.Round)?.Finish(task.Device, update);
     }
 
-    /// <summary>What of a task was accepted by way of this silo; null: nothing, as far as it knows.</summary>
+    /// <summary>Returns the update accepted for a task through this silo; null if this silo knows of none.</summary>
     public AcceptedUpdate? AcceptedOf(in TaskClaims task) =>
         Book.Find(task.Job, task.Round)?.AcceptedOf(task.Device);
 
-    private SelectorAnswer ComeBack(OpenRound round, string reason)
+    private SelectorAnswer RetryAtNextRound(OpenRound round, string reason)
     {
         var (offer, plan) = (round.Offer, round.Plan);
         var now = _time.GetUtcNow();
-        var since = (now - (round.ClosedAt ?? plan.OpenedAt)).TotalSeconds;
-        // The next opening is due when the usual time is over. What has no usual time, or is late, may last as long again as it did.
-        var usual = round.ClosedAt is null ? offer.PeriodSeconds : 0;
+        var elapsedSeconds = (now - (round.ClosedAt ?? plan.OpenedAt)).TotalSeconds;
+
+        // The next round is expected after the usual period. If there is no usual period or the round is overdue, assume that the
+        // delay so far will repeat.
+        var expectedSeconds = round.ClosedAt is null ? offer.PeriodSeconds : 0;
         var seconds = Pacing.ComeBackSeconds(
             offer.Population,
             plan.Target,
             offer.PeriodSeconds > 0
                 ? offer.PeriodSeconds
                 : (plan.Deadline - plan.OpenedAt).TotalSeconds,
-            Math.Abs(usual - since),
+            Math.Abs(expectedSeconds - elapsedSeconds),
             _random.NextUnit()
         );
-        return new SelectorAnswer(null, Math.Max(_leastSeconds, seconds), reason);
+        return new SelectorAnswer(null, Math.Max(_minRetrySeconds, seconds), reason);
     }
 
-    // Between two rounds there is no offer for a moment: devices are asked back sooner than when there is no job, and ever later.
-    private SelectorAnswer Idle(SelectorBook book, string? job)
+    // Briefly, no round is open between two rounds. Devices then retry sooner than if there were no job, with a growing delay.
+    private SelectorAnswer RetryWhenIdle(SelectorBook book, string? job)
     {
-        var last =
-            job is not null ? SelectorBook.Newest(book.Closed, job)
-            : book.Closed.Count > 0 ? book.Closed[0]
-            : null;
+        OpenRound? last = null;
+        if (job is not null)
+            last = SelectorBook.Newest(book.Closed, job);
+        else if (book.Closed.Count > 0)
+            last = book.Closed[0];
+
         var reason = job is null ? NoRound : NoSuchRound;
-        var idle = Pacing.IdleSeconds(_idleSeconds, _random.NextUnit());
+        var idleSeconds = Pacing.IdleSeconds(_idleSeconds, _random.NextUnit());
         if (last is null)
-            return new SelectorAnswer(null, idle, reason);
-        var soon = ComeBack(last, reason);
-        // A crowd stays spread out, whether the job goes on or not.
-        return
-            soon.RetryAfterSeconds < idle || Pacing.IsCrowd(last.Offer.Population, last.Plan.Target)
-            ? soon
-            : new SelectorAnswer(null, idle, reason);
+            return new SelectorAnswer(null, idleSeconds, reason);
+
+        var nextRound = RetryAtNextRound(last, reason);
+        // Keep a large population's check-ins spread out, whether or not the job continues.
+        if (
+            nextRound.RetryAfterSeconds < idleSeconds
+            || Pacing.IsCrowd(last.Offer.Population, last.Plan.Target)
+        )
+            return nextRound;
+        return new SelectorAnswer(null, idleSeconds, reason);
     }
 }

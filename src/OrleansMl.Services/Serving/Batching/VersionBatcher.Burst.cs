@@ -2,27 +2,29 @@ using OrleansMl.Core.Serving.Batching;
 
 namespace OrleansMl.Services.Serving.Batching;
 
-/// <content>Calls that came to one thread at once: run together there, without another thread and without a queue.</content>
+/// <content>Runs a burst (the requests that one thread read at the same time) as a batch on that thread, without queueing.</content>
 internal sealed partial class VersionBatcher
 {
-    /// <summary>Runs the calls of a burst, on the thread that read them; those who asked go on here with their answers.</summary>
+    /// <summary>Runs the requests of a burst on the thread that read them. Their continuations also run on this thread.</summary>
     public void Run(List<BatchedCall> calls)
     {
-        if (!TryHold(calls, out var holdsInstance))
+        if (!TryReserveBurstRun(calls, out var holdsInstance))
         {
             foreach (var call in calls)
-                Leave(call);
+                EnqueueOrFail(call);
             return;
         }
+
         var batch = new List<BatchedCall>(calls.Count);
-        List<BatchedCall>? late = null;
+        List<BatchedCall>? expired = null;
         for (var first = 0; first < calls.Count; )
         {
             batch.Clear();
             var now = _time.GetTimestamp();
             var group = calls[first].Group;
             var rows = 0;
-            // Mostly all are of one shape; another begins the next batch.
+
+            // Usually all requests have the same shape. A different shape starts the next batch.
             for (; first < calls.Count; first++)
             {
                 var call = calls[first];
@@ -35,7 +37,7 @@ internal sealed partial class VersionBatcher
                     continue;
                 if (call.Deadline <= now)
                 {
-                    (late ??= []).Add(call);
+                    (expired ??= []).Add(call);
                     continue;
                 }
                 group = call.Group;
@@ -44,13 +46,15 @@ internal sealed partial class VersionBatcher
             }
             if (batch.Count == 0)
                 continue;
+
             lock (_gate)
             {
                 if (holdsInstance)
                     _running--;
                 holdsInstance = false;
-                Begin(now, rows);
+                BeginRun(now, rows);
             }
+
             try
             {
                 Execute(batch, first == calls.Count ? BatchClosing.Idle : BatchClosing.Full);
@@ -58,51 +62,54 @@ internal sealed partial class VersionBatcher
             finally
             {
                 _threads.AddInline(_time.GetTimestamp() - now);
-                End(rows);
+                EndRun(rows);
             }
         }
-        // Nobody was left to run for.
+
+        // Every request was cancelled or expired, so release the reserved instance.
         if (holdsInstance)
-            End(0);
-        if (late is not null)
-            FailLate(late);
+            EndRun(0);
+        if (expired is not null)
+            FailExpired(expired);
     }
 
-    // Quick ones keep the thread from its sockets no longer than one by one, and are over before another had woken up. Others join on a
-    // devoted thread: it reads a batch, runs it and answers it, and no other thread takes turns with it on its core.
-    private bool IsForBurst(int rows, bool isDevoted)
+    // Fast requests always join: as a batch they block the thread's sockets no longer than one by one, and finish before another thread
+    // could wake up. Slower ones only join on a dedicated thread, which reads, runs and responds without a context switch.
+    private bool ShouldJoinBurst(int rows, bool isDedicated)
     {
         if (!_hasRows || _session.InlineVolume is null)
             return false;
         lock (_gate)
         {
             if (_stopped)
-                throw Stopping();
+                throw CreateStoppingError();
+
             var cost = _costs.Of(rows);
             return cost > 0
-                && cost < (isDevoted ? _longestHeld : _handOff)
+                && cost < (isDedicated ? _maxDedicatedInlineTicks : _handOffTicks)
                 && Rules.DelayTicks == 0
                 && rows < Rules.MaxRows;
         }
     }
 
-    // A longer run takes its instance here, in one step with finding it free.
-    private bool TryHold(List<BatchedCall> calls, out bool holdsInstance)
+    // Returns whether the burst may run on this thread. A slower run reserves its instance under the same lock that finds it free.
+    private bool TryReserveBurstRun(List<BatchedCall> calls, out bool holdsInstance)
     {
         holdsInstance = false;
         lock (_gate)
         {
-            if (calls.TrueForAll(call => _costs.Of(call.Rows) < _handOff))
+            if (calls.TrueForAll(call => _costs.Of(call.Rows) < _handOffTicks))
                 return true;
+
             var rows = calls.Sum(call => call.Rows);
             var cost = _costs.AtLeast(rows);
             var now = _time.GetTimestamp();
-            // Threads that run bursts would leave those who wait no room: after a long run's time it is their turn.
+            // Bursts must not starve queued requests: once the queue has waited as long as the inline limit, it goes first.
             holdsInstance =
-                (_queue.Count == 0 || now - _turnAt < _longestHeld)
+                (_queue.Count == 0 || now - _queueServedAt < _maxDedicatedInlineTicks)
                 && _running < Rules.Instances
                 && rows <= Rules.MaxRows
-                && cost < _longestHeld
+                && cost < _maxDedicatedInlineTicks
                 && calls.TrueForAll(call =>
                     now + cost <= call.Deadline && call.Group.Equals(calls[0].Group)
                 );
@@ -112,8 +119,8 @@ internal sealed partial class VersionBatcher
         }
     }
 
-    /// <summary>Leaves a call of a burst to the inference threads.</summary>
-    private void Leave(BatchedCall call)
+    /// <summary>Hands a request of a burst over to the inference threads.</summary>
+    private void EnqueueOrFail(BatchedCall call)
     {
         try
         {
@@ -126,21 +133,22 @@ internal sealed partial class VersionBatcher
         }
     }
 
-    private Task<BatchAnswer> JoinAsync(
+    private Task<BatchAnswer> JoinBurstAsync(
         RequestBurst burst,
         BatchedCall call,
         CancellationToken cancellationToken
     )
     {
-        BurstBatch? mine = null;
+        BurstBatch? ownBatch = null;
         foreach (var work in burst.Work)
         {
             if (work is BurstBatch batch && batch.Batcher == this)
-                mine = batch;
+                ownBatch = batch;
         }
-        if (mine is null)
-            burst.Add(mine = new BurstBatch(this));
-        mine.Calls.Add(call);
-        return AwaitAsync(call, cancellationToken);
+        if (ownBatch is null)
+            burst.Add(ownBatch = new BurstBatch(this));
+
+        ownBatch.Calls.Add(call);
+        return WaitForResultAsync(call, cancellationToken);
     }
 }

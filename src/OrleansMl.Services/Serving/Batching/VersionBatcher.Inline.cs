@@ -3,28 +3,34 @@ using OrleansMl.Core.Serving.Batching;
 
 namespace OrleansMl.Services.Serving.Batching;
 
-/// <content>A call that is run at once on the thread that brought it.</content>
+/// <content>Runs a request immediately on the caller's thread.</content>
 internal sealed partial class VersionBatcher
 {
-    private bool TryBeginInline(int rows, long volume, bool isDevoted)
+    private bool TryBeginInline(int rows, long volume, bool isDedicated)
     {
         lock (_gate)
         {
             if (_stopped)
-                throw Stopping();
-            if (_session.InlineVolume is not { } known || Rules.DelayTicks > 0)
+                throw CreateStoppingError();
+            if (_session.InlineVolume is not { } maxVolume || Rules.DelayTicks > 0)
                 return false;
-            // A devoted thread leaves the other instances to others of its kind; any other only runs what runs alone.
-            var (longest, most) = isDevoted ? (_longestHeld, Rules.Instances) : (_inline, 1);
-            // What was measured, as far as it was; else what the model took to load, which knows single rows alone.
+
+            // Dedicated threads may use all instances between them. Any other thread only runs inline when nothing else is running.
+            var (maxTicks, maxRunning) = isDedicated
+                ? (_maxDedicatedInlineTicks, Rules.Instances)
+                : (_maxInlineTicks, 1);
+
+            // Use the measured cost if there is one; otherwise the estimate from loading, which only measured single rows.
             var cost = _costs.Of(rows);
-            if (cost > 0 ? cost > longest : volume > known)
+            if (cost > 0 ? cost > maxTicks : volume > maxVolume)
                 return false;
-            // One that is over before another thread has woken up gains nothing by company: it runs whoever else does.
-            var isQuick = cost > 0 && cost < _handOff;
-            // Who comes first after a batch is not alone for long: the others of that batch are about to come back.
-            if (!isQuick && (_queue.Count > 0 || _running >= most || _crowded))
+
+            // A run that is faster than a hand-off gains nothing from batching, so it runs inline regardless of other requests.
+            var isQuick = cost > 0 && cost < _handOffTicks;
+            // After a batch, its other callers are about to send their next requests, so the first to arrive is queued to batch with them.
+            if (!isQuick && (_queue.Count > 0 || _running >= maxRunning || _lastRunWasBatched))
                 return false;
+
             _running++;
             _runningRows += rows;
             return true;
@@ -41,14 +47,15 @@ internal sealed partial class VersionBatcher
         try
         {
             var memory = new TensorMemory();
-            var answer = new BatchAnswer(_session.Run(inputs, outputs, memory), memory);
+            var result = new BatchAnswer(_session.Run(inputs, outputs, memory), memory);
             var ended = _time.GetTimestamp();
             var spent = ended - arrived;
-            Ran(1, rows, BatchClosing.Idle, 0, spent, 0);
+
+            RecordRun(1, rows, BatchClosing.Idle, 0, spent, 0);
             Counters.Answered(0, spent);
             _threads.AddInline(spent);
             BatchTraces.Write(BatchTraces.Caller, _version, 1, arrived, arrived, ended, _time);
-            return answer;
+            return result;
         }
         catch
         {
@@ -57,7 +64,7 @@ internal sealed partial class VersionBatcher
         }
         finally
         {
-            End(rows);
+            EndRun(rows);
         }
     }
 }

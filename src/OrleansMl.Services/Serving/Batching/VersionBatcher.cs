@@ -8,42 +8,43 @@ using OrleansMl.Core.Serving.Statistics;
 namespace OrleansMl.Services.Serving.Batching;
 
 /// <summary>
-/// The calls of a version on this silo: run at once on their own thread when the version is idle and known to be quick, else queued for
-/// the inference threads, which run together what waits. Thread-safe.
+/// Executes the requests to one model version on this silo. If the version is idle and known to be fast, a request runs inline on
+/// the caller's thread. Otherwise it is queued for the inference threads, which run queued requests as one batch. Thread-safe.
 /// </summary>
 internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
 {
-    // A hand-off to another thread costs about this; who is quicker is not worth one.
-    private static readonly TimeSpan HandOff = TimeSpan.FromMicroseconds(50);
+    // The approximate cost of handing a request to another thread. Faster runs are not worth handing off.
+    private static readonly TimeSpan HandOffCost = TimeSpan.FromMicroseconds(50);
 
-    // Longer than this a run holds up the thread that the silo's own work waits for.
-    private static readonly TimeSpan LongestInline = TimeSpan.FromMicroseconds(500);
+    // A longer inline run would block a thread that the silo needs for its own work.
+    private static readonly TimeSpan MaxInlineTime = TimeSpan.FromMicroseconds(500);
 
-    // And one that reads requests of this version alone. Another's that comes to it all the same waits for that long at most.
-    private static readonly TimeSpan LongestHeld = TimeSpan.FromMilliseconds(4);
+    // The inline limit for a dedicated thread, which has recently read requests for this version only. It bounds the delay of any
+    // other request that arrives on that thread.
+    private static readonly TimeSpan MaxDedicatedInlineTime = TimeSpan.FromMilliseconds(4);
 
-    private static int _batchers;
+    private static int _lastId;
 
-    // Shorter runs are not shared out: waking another thread takes a good part of that.
-    private static readonly TimeSpan WorthSharing = TimeSpan.FromMicroseconds(250);
+    // Shorter runs are not split across instances, because waking another thread would use up much of the gain.
+    private static readonly TimeSpan MinSplitTime = TimeSpan.FromMicroseconds(250);
 
-    // The clock's timers are no finer, and a shorter time would fire at once, again and again.
-    private static readonly TimeSpan LeastTimer = TimeSpan.FromMilliseconds(1);
+    // The timer resolution. A shorter delay would fire immediately and spin.
+    private static readonly TimeSpan MinTimerDelay = TimeSpan.FromMilliseconds(1);
 
-    // Timers refuse more than 49 days, which a grain's caller may give as timeout. One that fires too early is set again.
-    private static readonly TimeSpan MostTimer = TimeSpan.FromDays(1);
+    // Timers cannot exceed 49 days, but a request's timeout can. A timer that fires early is set again.
+    private static readonly TimeSpan MaxTimerDelay = TimeSpan.FromDays(1);
 
-    // A number, so that threads keep nothing of a version that is gone.
-    private readonly int _number = Interlocked.Increment(ref _batchers);
+    // Request threads remember this id instead of a reference, so that they do not keep an unloaded version alive.
+    private readonly int _id = Interlocked.Increment(ref _lastId);
     private readonly ModelVersionId _version;
     private readonly IInferenceSession _session;
     private readonly InferenceThreads _threads;
     private readonly TimeProvider _time;
     private readonly bool _hasRows;
-    private readonly long _handOff;
-    private readonly long _inline;
-    private readonly long _longestHeld;
-    private readonly long _worthSharing;
+    private readonly long _handOffTicks;
+    private readonly long _maxInlineTicks;
+    private readonly long _maxDedicatedInlineTicks;
+    private readonly long _minSplitTicks;
     private readonly FairShareSeat<IInferenceWork> _seat;
     private readonly Lock _gate = new();
     private readonly BatchQueue<BatchedCall> _queue = new();
@@ -52,11 +53,11 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
     private ITimer? _timer;
     private long _timerAt = long.MaxValue;
     private long _freeAt;
-    private long _turnAt;
+    private long _queueServedAt;
     private long _lastTicks;
     private int _running;
     private long _runningRows;
-    private bool _crowded;
+    private bool _lastRunWasBatched;
     private bool _stopped;
 
     public VersionBatcher(
@@ -74,10 +75,14 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         Counters = counters;
         _threads = threads;
         _time = time;
-        _handOff = (long)(HandOff.TotalSeconds * time.TimestampFrequency);
-        _inline = (long)(LongestInline.TotalSeconds * time.TimestampFrequency);
-        _longestHeld = (long)(LongestHeld.TotalSeconds * time.TimestampFrequency);
-        _worthSharing = (long)(WorthSharing.TotalSeconds * time.TimestampFrequency);
+
+        _handOffTicks = (long)(HandOffCost.TotalSeconds * time.TimestampFrequency);
+        _maxInlineTicks = (long)(MaxInlineTime.TotalSeconds * time.TimestampFrequency);
+        _maxDedicatedInlineTicks = (long)(
+            MaxDedicatedInlineTime.TotalSeconds * time.TimestampFrequency
+        );
+        _minSplitTicks = (long)(MinSplitTime.TotalSeconds * time.TimestampFrequency);
+
         _hasRows =
             session.Signature.Inputs is [{ Optional: false }, ..] inputs
             && inputs.All(input => input.Optional || input.Shape is [< 0, ..]);
@@ -96,9 +101,9 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         set => Volatile.Write(ref _rules, value);
     }
 
-    /// <summary>Runs a call whose inputs are checked and in the signature's order.</summary>
+    /// <summary>Runs a request whose inputs are already validated and in signature order.</summary>
     /// <exception cref="OverloadedException">The queue is full.</exception>
-    /// <exception cref="UnavailableException">It can't be answered in time, or was not.</exception>
+    /// <exception cref="UnavailableException">The request timed out, or cannot finish within its timeout.</exception>
     public ValueTask<BatchAnswer> RunAsync(
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<string> outputs,
@@ -109,15 +114,17 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         cancellationToken.ThrowIfCancellationRequested();
         var arrived = _time.GetTimestamp();
         var rows = _hasRows ? (int)Math.Clamp(inputs[0].Shape[0], 1, int.MaxValue) : 1;
-        var isDevoted = RequestThread.Current?.IsDevotedTo(_number) ?? false;
+        var isDedicated = RequestThread.Current?.IsDevotedTo(_id) ?? false;
+
         var burst = RequestBurst.Current;
-        if (burst is not null && !IsForBurst(rows, isDevoted))
+        if (burst is not null && !ShouldJoinBurst(rows, isDedicated))
             burst = null;
         if (
             burst is null
-            && TryBeginInline(rows, InferenceVolume.Of(_session.Signature, inputs), isDevoted)
+            && TryBeginInline(rows, InferenceVolume.Of(_session.Signature, inputs), isDedicated)
         )
             return new(RunInline(inputs, outputs, rows, arrived));
+
         var call = new BatchedCall(
             inputs,
             outputs,
@@ -131,7 +138,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         return new(
             burst is null
                 ? EnqueueAsync(call, cancellationToken)
-                : JoinAsync(burst, call, cancellationToken)
+                : JoinBurstAsync(burst, call, cancellationToken)
         );
     }
 
@@ -139,56 +146,60 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
     public void Run()
     {
         List<BatchedCall> batch = [];
-        List<BatchedCall> late = [];
+        List<BatchedCall> expired = [];
         BatchClosing closing;
         lock (_gate)
         {
             var now = _time.GetTimestamp();
-            if (!HasRoom() || _queue.CloseAt(Rules, _costs, out var ended) > now)
+            if (!CanStartRun() || _queue.CloseAt(Rules, _costs, out var ended) > now)
             {
-                // The rules may have changed since this turn was given: there may be no timer yet for who waits for company now.
-                Wake(now);
+                // The rules may have changed since this run was scheduled, so requests that now wait for a fuller batch may need a timer.
+                Schedule(now);
                 return;
             }
-            var most = BatchPacing.Part(_queue.Rows, _running, Rules, _costs, _worthSharing);
-            closing = _queue.Take(now, most, batch, late);
-            if (closing == BatchClosing.Idle && ended is { } why)
-                closing = why;
-            else if (closing == BatchClosing.Full && most < Rules.MaxRows)
+
+            var maxRows = BatchPacing.Part(_queue.Rows, _running, Rules, _costs, _minSplitTicks);
+            closing = _queue.Take(now, maxRows, batch, expired);
+            if (closing == BatchClosing.Idle && ended is { } reason)
+                closing = reason;
+            else if (closing == BatchClosing.Full && maxRows < Rules.MaxRows)
                 closing = BatchClosing.Parted;
+
             if (batch.Count > 0)
             {
-                Begin(now, batch.Sum(call => call.Rows));
-                _turnAt = now;
-                _crowded = batch.Count > 1;
+                BeginRun(now, batch.Sum(call => call.Rows));
+                _queueServedAt = now;
+                _lastRunWasBatched = batch.Count > 1;
             }
-            Wake(now);
+            Schedule(now);
         }
-        FailLate(late);
+
+        FailExpired(expired);
         if (batch.Count == 0)
             return;
+
         try
         {
             Execute(batch, closing);
         }
         finally
         {
-            End(batch.Sum(call => call.Rows));
+            EndRun(batch.Sum(call => call.Rows));
         }
     }
 
-    /// <summary>Refuses whoever waits and whoever comes.</summary>
+    /// <summary>Fails all queued requests and rejects new ones.</summary>
     public void Dispose()
     {
-        List<BatchedCall> left = [];
+        List<BatchedCall> queued = [];
         lock (_gate)
         {
             _stopped = true;
-            _queue.Clear(left);
+            _queue.Clear(queued);
             _timer?.Dispose();
         }
-        foreach (var call in left)
-            Fail(call, Stopping());
+        foreach (var call in queued)
+            Fail(call, CreateStoppingError());
     }
 
     private async Task<BatchAnswer> EnqueueAsync(
@@ -205,7 +216,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
             Counters.Failed(_time.GetTimestamp() - call.ArrivedAt);
             throw;
         }
-        return await AwaitAsync(call, cancellationToken);
+        return await WaitForResultAsync(call, cancellationToken);
     }
 
     private void AddToQueue(BatchedCall call)
@@ -214,13 +225,13 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         {
             Admit(call);
             if (_queue.Count == 0)
-                _turnAt = call.ArrivedAt;
+                _queueServedAt = call.ArrivedAt;
             _queue.Add(call);
-            Wake(call.ArrivedAt);
+            Schedule(call.ArrivedAt);
         }
     }
 
-    private async Task<BatchAnswer> AwaitAsync(
+    private async Task<BatchAnswer> WaitForResultAsync(
         BatchedCall call,
         CancellationToken cancellationToken
     )
@@ -236,45 +247,47 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         }
     }
 
+    // Throws if the batcher is stopped, the queue is full or the request would miss its deadline. The caller must hold the lock.
     private void Admit(BatchedCall call)
     {
         if (_stopped)
-            throw Stopping();
+            throw CreateStoppingError();
         if (_queue.Count >= Rules.QueueLimit)
             throw new OverloadedException(
                 $"{Rules.QueueLimit} requests are already queued for model version {_version} on this silo; try again later."
             )
             {
-                RetryAfter = Drain(call),
+                RetryAfter = EstimateDrainTime(call),
             };
-        // An idle version takes anybody: were its costs ever measured too high, nothing else would measure them anew.
+
+        // An idle version admits every request. Otherwise an overestimated cost would never be measured again.
         if (call.Deadline == long.MaxValue || (_queue.Count == 0 && _running < Rules.Instances))
             return;
-        var (calls, rows) = _queue.Ahead(call.Priority);
-        var end = BatchAdmission.EarliestEnd(
-            call.ArrivedAt,
-            call.Rows,
-            calls,
-            rows,
-            _running < Rules.Instances ? call.ArrivedAt : _freeAt,
-            Rules,
-            _costs
-        );
+
+        var end = EstimateEnd(call, out var calls);
         if (end > call.Deadline)
             throw new UnavailableException(
                 $"Model version {_version} cannot respond within the request's timeout of {Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms: {calls} requests are queued ahead of it, and the response would take at least {Milliseconds(end - call.ArrivedAt):0.###} ms."
             )
             {
-                RetryAfter = Drain(call),
+                RetryAfter = EstimateDrainTime(call),
                 IsTimeout = true,
             };
     }
 
-    // Under the gate: until what waits has been run, as far as the costs are known.
-    private TimeSpan Drain(BatchedCall call)
+    // Estimates from the measured costs how long the queue takes to reach and run this request. The caller must hold the lock.
+    private TimeSpan EstimateDrainTime(BatchedCall call)
+    {
+        var end = EstimateEnd(call, out _);
+        return TimeSpan.FromMilliseconds(Milliseconds(end - call.ArrivedAt));
+    }
+
+    // The caller must hold the lock.
+    private long EstimateEnd(BatchedCall call, out int callsAhead)
     {
         var (calls, rows) = _queue.Ahead(call.Priority);
-        var end = BatchAdmission.EarliestEnd(
+        callsAhead = calls;
+        return BatchAdmission.EarliestEnd(
             call.ArrivedAt,
             call.Rows,
             calls,
@@ -283,16 +296,16 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
             Rules,
             _costs
         );
-        return TimeSpan.FromMilliseconds(Milliseconds(end - call.ArrivedAt));
     }
 
-    /// <summary>Under the gate: asks for a thread if a batch can begin, and for the clock if one is to be closed or a call is late later on.</summary>
-    private void Wake(long now)
+    /// <summary>Requests an inference thread if a batch can start, and sets the timer for the next batch close or deadline. The caller must hold the lock.</summary>
+    private void Schedule(long now)
     {
         if (_queue.Count == 0)
             return;
+
         var closeAt = long.MaxValue;
-        if (HasRoom())
+        if (CanStartRun())
         {
             closeAt = _queue.CloseAt(Rules, _costs, out _);
             if (closeAt <= now)
@@ -301,19 +314,17 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
                 closeAt = long.MaxValue;
             }
         }
-        Arm(now, Math.Min(closeAt, _queue.NextDeadline));
+        SetTimer(now, Math.Min(closeAt, _queue.NextDeadline));
     }
 
-    private void Arm(long now, long at)
+    private void SetTimer(long now, long at)
     {
         if (at == long.MaxValue || at >= _timerAt || _stopped)
             return;
+
         _timerAt = at;
         var due = _time.GetElapsedTime(now, at);
-        due =
-            due < LeastTimer ? LeastTimer
-            : due > MostTimer ? MostTimer
-            : due;
+        due = TimeSpan.FromTicks(Math.Clamp(due.Ticks, MinTimerDelay.Ticks, MaxTimerDelay.Ticks));
         if (_timer is null)
             _timer = _time.CreateTimer(
                 static batcher => ((VersionBatcher)batcher!).OnTimer(),
@@ -327,19 +338,19 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
 
     private void OnTimer()
     {
-        List<BatchedCall> late = [];
+        List<BatchedCall> expired = [];
         lock (_gate)
         {
             var now = _time.GetTimestamp();
             _timerAt = long.MaxValue;
-            _queue.Expire(now, late);
-            Wake(now);
+            _queue.Expire(now, expired);
+            Schedule(now);
         }
-        FailLate(late);
+        FailExpired(expired);
     }
 
-    // Under the gate. Whoever has a deadline is not kept waiting for company.
-    private bool HasRoom() =>
+    // The caller must hold the lock. A request with a deadline never waits for a fuller batch.
+    private bool CanStartRun() =>
         _running < Rules.Instances
         && (
             _running == 0
@@ -347,128 +358,27 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
             || BatchPacing.Pays(_queue.Rows, _runningRows, Rules, _costs)
         );
 
-    private void Begin(long now, int rows)
+    private void BeginRun(long now, int rows)
     {
         _running++;
         _runningRows += rows;
         var ends = now + _costs.AtLeast(rows);
-        // The earliest end of those under way; known for sure only while the last to begin is the first to end.
+        // An estimate of when the first running batch ends; exact only if the last to start is the first to end.
         _freeAt = _running == 1 ? ends : Math.Min(_freeAt, ends);
     }
 
-    private void End(int rows)
+    private void EndRun(int rows)
     {
         lock (_gate)
         {
             _running--;
             _runningRows -= rows;
-            Wake(_time.GetTimestamp());
+            Schedule(_time.GetTimestamp());
         }
-    }
-
-    private void Ran(int calls, int rows, BatchClosing closing, long input, long infer, long output)
-    {
-        Volatile.Write(ref _lastTicks, input + infer + output);
-        lock (_gate)
-            _costs.Record(rows, input + infer + output);
-        Counters.Ran(calls, rows, closing, input, infer, output);
-    }
-
-    private void Execute(List<BatchedCall> batch, BatchClosing closing)
-    {
-        try
-        {
-            if (batch.Count == 1)
-                ExecuteAlone(batch[0], closing);
-            else
-                ExecuteTogether(batch, closing);
-        }
-        catch (Exception error)
-            when (batch.Count > 1 && error is InvalidInputException or InvalidDataException)
-        {
-            // One call's values are refused, and only that one is to know; or the owner took the rows for independent, and they are not even
-            // as many as the calls'.
-            foreach (var call in batch)
-                Execute([call], closing);
-        }
-        catch (Exception error)
-        {
-            foreach (var call in batch)
-                Fail(call, error);
-        }
-    }
-
-    private void ExecuteAlone(BatchedCall call, BatchClosing closing)
-    {
-        var began = _time.GetTimestamp();
-        var memory = new TensorMemory();
-        var outputs = _session.Run(call.Inputs, call.Outputs, memory);
-        var ended = _time.GetTimestamp();
-        Ran(1, call.Rows, closing, 0, ended - began, 0);
-        Answer(call, new BatchAnswer(outputs, memory), 1, began, ended);
-    }
-
-    private void ExecuteTogether(List<BatchedCall> batch, BatchClosing closing)
-    {
-        var began = _time.GetTimestamp();
-        int[] rows = [.. batch.Select(call => call.Rows)];
-        var all = rows.Sum();
-        var block = new TensorMemory();
-        var memory = new TensorMemory();
-        InferenceTensor[][] split;
-        long gathered,
-            ran;
-        try
-        {
-            var inputs = TensorBatches.Gather([.. batch.Select(call => call.Inputs)], all, block);
-            gathered = _time.GetTimestamp();
-            var outputs = _session.Run(inputs, batch[0].Outputs, memory);
-            ran = _time.GetTimestamp();
-            split = TensorBatches.Split(outputs, rows);
-        }
-        finally
-        {
-            block.Release();
-        }
-        var ended = _time.GetTimestamp();
-        Ran(batch.Count, all, closing, gathered - began, ran - gathered, ended - ran);
-        // Each caller has a part of the one block of outputs and releases it for himself.
-        memory.Hold(batch.Count - 1);
-        for (var i = 0; i < batch.Count; i++)
-            Answer(batch[i], new BatchAnswer(split[i], memory), batch.Count, began, ended);
-    }
-
-    private void Answer(BatchedCall call, BatchAnswer answer, int calls, long began, long ended)
-    {
-        var queued = began - call.ArrivedAt;
-        Counters.Answered(queued, ended - call.ArrivedAt);
-        ServingInstruments.QueueSeconds.Record(Milliseconds(queued) / 1000);
-        BatchTraces.Write(call.Trace, _version, calls, call.ArrivedAt, began, ended, _time);
-        call.Answer(answer);
-    }
-
-    private void FailLate(List<BatchedCall> late)
-    {
-        foreach (var call in late)
-            Fail(
-                call,
-                new UnavailableException(
-                    $"The request timed out after {Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms in the queue of model version {_version}."
-                )
-                {
-                    IsTimeout = true,
-                }
-            );
-    }
-
-    private void Fail(BatchedCall call, Exception error)
-    {
-        Counters.Failed(_time.GetTimestamp() - call.ArrivedAt);
-        call.Fail(error);
     }
 
     private double Milliseconds(long ticks) => ticks * 1e3 / _time.TimestampFrequency;
 
-    private static UnavailableException Stopping() =>
+    private static UnavailableException CreateStoppingError() =>
         new("This silo is stopping; use another silo.");
 }

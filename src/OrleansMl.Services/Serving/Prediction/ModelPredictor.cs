@@ -13,8 +13,8 @@ using OrleansMl.Services.Serving.Traffic;
 namespace OrleansMl.Services.Serving.Prediction;
 
 /// <summary>
-/// The one way from a call to an answer, for every way in: HTTP, gRPC, jobs, events, pipelines. First the route, from an
-/// immutable snapshot; then the version's run. Thread-safe.
+/// The single prediction path for all entry points: HTTP, gRPC, jobs, events and pipelines. It routes the request to a version
+/// using an immutable snapshot, then runs that version. Thread-safe.
 /// </summary>
 public sealed class ModelPredictor(
     ModelRoutes routes,
@@ -30,8 +30,8 @@ public sealed class ModelPredictor(
 {
     private readonly IInferenceObserver[] _observers = [.. observers];
 
-    /// <summary>Chooses the version that answers a call.</summary>
-    /// <exception cref="Contracts.NotFoundException">No such model or version.</exception>
+    /// <summary>Selects the model version that serves a request.</summary>
+    /// <exception cref="Contracts.NotFoundException">The model or version was not found.</exception>
     public async ValueTask<InferenceRoute> RouteAsync(
         InferenceCall call,
         CancellationToken cancellationToken
@@ -43,28 +43,31 @@ public sealed class ModelPredictor(
         return traffic.Route(call, snapshot);
     }
 
-    /// <summary>Runs the chosen version.</summary>
-    /// <exception cref="Contracts.InvalidInputException">A tensor is wrong.</exception>
-    /// <exception cref="Contracts.OverloadedException">Too many calls wait for the version.</exception>
-    /// <exception cref="Contracts.UnavailableException">The version can't answer now.</exception>
+    /// <summary>Runs the routed version, first looking up any features that the request omits.</summary>
+    /// <exception cref="Contracts.InvalidInputException">An input tensor is invalid.</exception>
+    /// <exception cref="Contracts.OverloadedException">The version's request queue is full.</exception>
+    /// <exception cref="Contracts.UnavailableException">The version is temporarily unavailable.</exception>
     public ValueTask<InferenceResponse> PredictAsync(
         InferenceRoute route,
         InferenceRequest request,
         CancellationToken cancellationToken
-    ) =>
-        PredictionTraces.IsOn ? TraceAsync(route, request, cancellationToken)
-        : features is null || signatures!.HasNoFeatures(route.Version)
-            ? AnswerAsync(route, request, cancellationToken)
-        : CompleteAsync(route, request, cancellationToken);
+    )
+    {
+        if (PredictionTraces.IsOn)
+            return PredictWithTracingAsync(route, request, cancellationToken);
+        if (features is null || signatures!.HasNoFeatures(route.Version))
+            return PredictCoreAsync(route, request, cancellationToken);
+        return PredictWithFeaturesAsync(route, request, cancellationToken);
+    }
 
-    /// <summary>Routes and runs.</summary>
+    /// <summary>Routes the request and runs the selected version.</summary>
     public async ValueTask<InferenceResponse> PredictAsync(
         InferenceCall call,
         InferenceRequest request,
         CancellationToken cancellationToken
     ) => await PredictAsync(await RouteAsync(call, cancellationToken), request, cancellationToken);
 
-    /// <summary>Runs the chosen version, without a look into the cache.</summary>
+    /// <summary>Runs the routed version, bypassing the response cache.</summary>
     internal ValueTask<InferenceResponse> RunAsync(
         InferenceRoute route,
         InferenceRequest request,
@@ -72,9 +75,9 @@ public sealed class ModelPredictor(
     ) =>
         route.Prediction.IsNone
             ? predictor.PredictAsync(route.Version, request, cancellationToken)
-            : PredictGovernedAsync(route, request, cancellationToken);
+            : PredictWithTrafficPolicyAsync(route, request, cancellationToken);
 
-    private async ValueTask<InferenceResponse> TraceAsync(
+    private async ValueTask<InferenceResponse> PredictWithTracingAsync(
         InferenceRoute route,
         InferenceRequest request,
         CancellationToken cancellationToken
@@ -83,7 +86,7 @@ public sealed class ModelPredictor(
         using var span = PredictionTraces.Begin(route);
         try
         {
-            return await CompleteAsync(route, request, cancellationToken);
+            return await PredictWithFeaturesAsync(route, request, cancellationToken);
         }
         catch (Exception error)
         {
@@ -93,61 +96,69 @@ public sealed class ModelPredictor(
         }
     }
 
-    /// <summary>Answers once the features that the caller left out are there.</summary>
-    private async ValueTask<InferenceResponse> CompleteAsync(
+    /// <summary>Looks up the features that the caller omitted, then makes the prediction.</summary>
+    private async ValueTask<InferenceResponse> PredictWithFeaturesAsync(
         InferenceRoute route,
         InferenceRequest request,
         CancellationToken cancellationToken
     )
     {
         if (features is null || signatures!.HasNoFeatures(route.Version))
-            return await AnswerAsync(route, request, cancellationToken);
+            return await PredictCoreAsync(route, request, cancellationToken);
+
         // Fetching the signature records whether the version has features.
         await signatures.GetAsync(route.Version, cancellationToken);
         if (signatures.HasNoFeatures(route.Version))
-            return await AnswerAsync(route, request, cancellationToken);
-        var (whole, snapshot, summary) = await features.Value.CompleteAsync(
+            return await PredictCoreAsync(route, request, cancellationToken);
+
+        var (completedRequest, snapshot, summary) = await features.Value.CompleteAsync(
             route.Version,
             request,
             route.Call.IsJoined,
             cancellationToken
         );
-        var response = await AnswerAsync(route, whole, cancellationToken);
-        return snapshot is null
-            ? response
-            : response with
-            {
-                FeatureSnapshot = snapshot,
-                Features = summary,
-            };
+        var response = await PredictCoreAsync(route, completedRequest, cancellationToken);
+        if (snapshot is null)
+            return response;
+
+        return response with
+        {
+            FeatureSnapshot = snapshot,
+            Features = summary,
+        };
     }
 
-    private async ValueTask<InferenceResponse> AnswerAsync(
+    private async ValueTask<InferenceResponse> PredictCoreAsync(
         InferenceRoute route,
         InferenceRequest request,
         CancellationToken cancellationToken
     )
     {
         if (route.Snapshot.Serving.Policy.Sequences is not null && route.IsSequence(request))
-            return await StepAsync(route, request, cancellationToken);
-        // An explained answer is computed: its explanation costs a thousand times as much.
-        var response =
+            return await PredictSequenceAsync(route, request, cancellationToken);
+
+        // Requests for an explanation bypass the cache: the explanation costs far more than the prediction anyway.
+        InferenceResponse response;
+        if (
             route.Snapshot.Cache is { } caching
             && cache is not null
             && request.Parameters.Explain is null
-                ? await cache.AnswerAsync(caching, route, request, this, cancellationToken)
-            : route.Prediction.IsNone
-                ? await predictor.PredictAsync(route.Version, request, cancellationToken)
-            : await PredictGovernedAsync(route, request, cancellationToken);
+        )
+            response = await cache.AnswerAsync(caching, route, request, this, cancellationToken);
+        else
+            response = await RunAsync(route, request, cancellationToken);
+
         foreach (var observer in _observers)
             observer.Answered(route, request, response);
+
         return request.Parameters.Explain is { } explain
             ? await ExplainAsync(route, request, response, explain, cancellationToken)
             : response;
     }
 
-    // Neither counted by the model's traffic nor shadowed: a later call has no choice of version, and a shadow has no state.
-    private async ValueTask<InferenceResponse> StepAsync(
+    // Sequence requests are neither counted in traffic statistics nor shadowed: a sequence is pinned to one version, and a shadow
+    // would not have its state.
+    private async ValueTask<InferenceResponse> PredictSequenceAsync(
         InferenceRoute route,
         InferenceRequest request,
         CancellationToken cancellationToken
@@ -155,14 +166,15 @@ public sealed class ModelPredictor(
     {
         if (sequences is null)
             throw new UnavailableException("This server does not support sequences.");
+
         var response = await sequences.StepAsync(route, request, cancellationToken);
-        var answered = route with
+        var servedRoute = route with
         {
             Version = new ModelVersionId(route.Version.Name, response.Version),
             Prediction = default,
         };
         foreach (var observer in _observers)
-            observer.Answered(answered, request, response);
+            observer.Answered(servedRoute, request, response);
         return response;
     }
 
@@ -180,6 +192,7 @@ public sealed class ModelPredictor(
                 throw new InvalidInputException(
                     "explain: this server does not support explanations."
                 );
+
             var explanation = await explainer.ExplainAsync(
                 route,
                 request,
@@ -195,7 +208,8 @@ public sealed class ModelPredictor(
         }
     }
 
-    private async ValueTask<InferenceResponse> PredictGovernedAsync(
+    /// <summary>Runs the version and records the outcome for the model's traffic policy.</summary>
+    private async ValueTask<InferenceResponse> PredictWithTrafficPolicyAsync(
         InferenceRoute route,
         InferenceRequest request,
         CancellationToken cancellationToken

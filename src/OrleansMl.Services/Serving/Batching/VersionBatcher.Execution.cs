@@ -1,0 +1,138 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving;
+using OrleansMl.Core.Serving.Batching;
+using OrleansMl.Core.Serving.Statistics;
+
+namespace OrleansMl.Services.Serving.Batching;
+
+/// <content>Runs a batch on the model session, records its cost and completes its requests.</content>
+internal sealed partial class VersionBatcher
+{
+    private void RecordRun(
+        int calls,
+        int rows,
+        BatchClosing closing,
+        long input,
+        long infer,
+        long output
+    )
+    {
+        Volatile.Write(ref _lastTicks, input + infer + output);
+        lock (_gate)
+            _costs.Record(rows, input + infer + output);
+        Counters.Ran(calls, rows, closing, input, infer, output);
+    }
+
+    private void Execute(List<BatchedCall> batch, BatchClosing closing)
+    {
+        try
+        {
+            if (batch.Count == 1)
+                ExecuteSingle(batch[0], closing);
+            else
+                ExecuteBatch(batch, closing);
+        }
+        catch (Exception error)
+            when (batch.Count > 1 && error is InvalidInputException or InvalidDataException)
+        {
+            // Retry each request separately. Either one request has invalid values, and only that one should fail, or the model's
+            // rows were wrongly declared independent, and its output has a different number of rows than the batch.
+            foreach (var call in batch)
+                Execute([call], closing);
+        }
+        catch (Exception error)
+        {
+            foreach (var call in batch)
+                Fail(call, error);
+        }
+    }
+
+    private void ExecuteSingle(BatchedCall call, BatchClosing closing)
+    {
+        var startedAt = _time.GetTimestamp();
+        var memory = new TensorMemory();
+        var outputs = _session.Run(call.Inputs, call.Outputs, memory);
+        var ended = _time.GetTimestamp();
+        RecordRun(1, call.Rows, closing, 0, ended - startedAt, 0);
+        Complete(call, new BatchAnswer(outputs, memory), 1, startedAt, ended);
+    }
+
+    private void ExecuteBatch(List<BatchedCall> batch, BatchClosing closing)
+    {
+        var startedAt = _time.GetTimestamp();
+        int[] rows = [.. batch.Select(call => call.Rows)];
+        var totalRows = rows.Sum();
+        var inputMemory = new TensorMemory();
+        var memory = new TensorMemory();
+        InferenceTensor[][] split;
+        long gatheredAt,
+            inferredAt;
+        try
+        {
+            var inputs = TensorBatches.Gather(
+                [.. batch.Select(call => call.Inputs)],
+                totalRows,
+                inputMemory
+            );
+            gatheredAt = _time.GetTimestamp();
+            var outputs = _session.Run(inputs, batch[0].Outputs, memory);
+            inferredAt = _time.GetTimestamp();
+            split = TensorBatches.Split(outputs, rows);
+        }
+        finally
+        {
+            inputMemory.Release();
+        }
+
+        var ended = _time.GetTimestamp();
+        RecordRun(
+            batch.Count,
+            totalRows,
+            closing,
+            gatheredAt - startedAt,
+            inferredAt - gatheredAt,
+            ended - inferredAt
+        );
+
+        // The callers share one output buffer, and each releases its own reference.
+        memory.Hold(batch.Count - 1);
+        for (var i = 0; i < batch.Count; i++)
+            Complete(batch[i], new BatchAnswer(split[i], memory), batch.Count, startedAt, ended);
+    }
+
+    private void Complete(
+        BatchedCall call,
+        BatchAnswer answer,
+        int calls,
+        long startedAt,
+        long ended
+    )
+    {
+        var queued = startedAt - call.ArrivedAt;
+        Counters.Answered(queued, ended - call.ArrivedAt);
+        ServingInstruments.QueueSeconds.Record(Milliseconds(queued) / 1000);
+        BatchTraces.Write(call.Trace, _version, calls, call.ArrivedAt, startedAt, ended, _time);
+        call.Answer(answer);
+    }
+
+    private void FailExpired(List<BatchedCall> expired)
+    {
+        foreach (var call in expired)
+            Fail(
+                call,
+                new UnavailableException(
+                    $"The request timed out after {Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms in the queue of model version {_version}."
+                )
+                {
+                    IsTimeout = true,
+                }
+            );
+    }
+
+    private void Fail(BatchedCall call, Exception error)
+    {
+        Counters.Failed(_time.GetTimestamp() - call.ArrivedAt);
+        call.Fail(error);
+    }
+}
