@@ -104,7 +104,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         var loader = new TableLoader(_reader, (long)(memory * _options.DatasetMemoryShare));
         Directory.CreateDirectory(job.ScratchDirectory);
-        var course = new CourseRecorder(observer);
+        var course = new EpochLossRecorder(observer);
         var copies = new HoldoutCopies(plan);
         using ITrainingAttempt trainer =
             plan.Online is not null

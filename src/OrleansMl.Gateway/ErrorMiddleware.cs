@@ -74,7 +74,7 @@ internal sealed partial class ErrorMiddleware(
 
     private async Task AnswerAsync(HttpContext context, Exception exception)
     {
-        var answer = ErrorAnswer.Of(
+        var answer = ErrorResult.Of(
             exception,
             options.Value.RetryAfterBusySeconds,
             options.Value.RetryAfterUnavailableSeconds
@@ -131,7 +131,7 @@ internal sealed partial class ErrorMiddleware(
     internal static string TraceId(HttpContext context) =>
         Activity.Current?.TraceId.ToString() ?? context.TraceIdentifier;
 
-    private ErrorAnswer DescribeEmpty(HttpContext context)
+    private ErrorResult DescribeEmpty(HttpContext context)
     {
         var (request, status) = (context.Request, context.Response.StatusCode);
         var (code, message) = status switch
@@ -162,14 +162,14 @@ internal sealed partial class ErrorMiddleware(
             ),
             _ => (ErrorCodes.InvalidRequest, $"The request was rejected with status {status}."),
         };
-        return new ErrorAnswer(
+        return new ErrorResult(
             status,
             new ApiError { Error = message, Code = code },
             status is 429 or 503 ? options.Value.RetryAfterUnavailableSeconds : null
         );
     }
 
-    private async Task WriteAsync(HttpContext context, ErrorAnswer answer)
+    private async Task WriteAsync(HttpContext context, ErrorResult answer)
     {
         var response = context.Response;
         if (GrpcErrors.IsCall(context.Request))
@@ -181,7 +181,7 @@ internal sealed partial class ErrorMiddleware(
         if (context.GetEndpoint()?.Metadata.GetMetadata<IErrorPage>() is { } page)
         {
             await page.WriteAsync(context, answer);
-            await RefusedBody.PassOverAsync(context, time);
+            await UnreadBodyDrain.PassOverAsync(context, time);
             return;
         }
         if (answer.RetryAfterSeconds is { } seconds)
@@ -194,7 +194,7 @@ internal sealed partial class ErrorMiddleware(
         response.ContentLength = body.Length;
         if (!HttpMethods.IsHead(context.Request.Method))
             await response.Body.WriteAsync(body, context.RequestAborted);
-        await RefusedBody.PassOverAsync(context, time);
+        await UnreadBodyDrain.PassOverAsync(context, time);
     }
 
     [LoggerMessage(LogLevel.Debug, "{Method} {Path}: the caller disconnected.")]

@@ -78,7 +78,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<ExportSlots>();
         services.AddSingleton<DatasetImports>();
         services.AddFlowStep<ImportStep>();
-        services.AddSingleton<ImportAnswer>();
+        services.AddSingleton<ImportResponder>();
         services.AddSingleton<ModelImports>();
         services.AddSingleton<ModelReviews>();
         services.TryAddSingleton<Derivations>();

@@ -86,7 +86,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<ScoringSubmission>();
         services.TryAddSingleton<FederatedSubmission>();
         services.TryAddSingleton<Derivations>();
-        services.TryAddSingleton<EarlierWork>();
+        services.TryAddSingleton<WorkResultCache>();
         services.TryAddSingleton<DataValidation>();
         services.TryAddSingleton<DatasetRevisions>();
         services.TryAddSingleton<VersionBlocking>();
@@ -156,8 +156,8 @@ public static class GrainsSiloBuilderExtensions
 
         services.AddCheckedOptions<ScheduleOptions>(ScheduleOptions.Section);
         services.AddSingleton<FiringServices>();
-        services.AddSingleton<INotices, NoticeBoards>();
-        services.AddSingleton<FlowCauses>();
+        services.AddSingleton<IFlowNotifier, FlowNotifier>();
+        services.AddSingleton<FlowTriggerSources>();
         services.AddCheckedOptions<FlowOptions>(FlowOptions.Section);
         services.AddFlowSteps();
         services.AddSingleton<ScheduledBatches>();
@@ -209,7 +209,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<PayloadLog>();
         services.AddSingleton<PredictionLog>();
         services.AddSingleton<QualityJoin>();
-        services.AddSingleton<QualityWatch>();
+        services.AddSingleton<QualityMonitor>();
         services.AddSingleton<AlertNotices>();
         services.AddSingleton<CallWatcher>();
         services.AddSingleton<IInferenceObserver>(p => p.GetRequiredService<CallWatcher>());

@@ -104,7 +104,7 @@ internal static class SiloHost
         // After the silo: these start when it is up and stop before it leaves.
         services.AddSiloHealth();
         if (configuration.Storage.Database.Provider == DatabaseProvider.PostgreSql)
-            services.AddHostedService<AliveMarks>();
+            services.AddHostedService<MembershipHeartbeat>();
         services.AddWorkerSupervision(configuration, data);
         services.AddOrleansMlEvents();
         var nats = new NatsOptions();

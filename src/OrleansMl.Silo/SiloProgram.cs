@@ -104,7 +104,7 @@ internal static partial class SiloProgram
         );
         try
         {
-            ServiceManager.TellReady(Environment.GetEnvironmentVariable(ServiceManager.Variable));
+            ServiceManager.NotifyReady(Environment.GetEnvironmentVariable(ServiceManager.Variable));
         }
         catch (SocketException e)
         {

@@ -180,7 +180,7 @@ internal sealed partial class EpollConnection
             // The reason for which this side ended it comes first: the rest followed from it.
             await _received.CompleteAsync(Reason ?? error).ConfigureAwait(false);
             ThreadPool.UnsafeQueueUserWorkItem(
-                static connection => connection.TellClosed(),
+                static connection => connection.SignalClosed(),
                 this,
                 preferLocal: false
             );
@@ -275,7 +275,7 @@ internal sealed partial class EpollConnection
         );
     }
 
-    private void TellClosed()
+    private void SignalClosed()
     {
         try
         {

@@ -138,7 +138,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
     {
         var events = stackalloc byte[MaxEvents * (Offset + sizeof(ulong))];
         var burst = new RequestBurst();
-        var patience = new LoopPatience();
+        var patience = new LoopSpinTime();
         Enter();
         while (Volatile.Read(ref _stopped) == 0)
         {
@@ -155,12 +155,12 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
                 burst.Begin();
                 Sends.Hold();
             }
-            TellAll(events, count);
+            DispatchAll(events, count);
             if (count > 1)
             {
                 // Others came while these were read, and go along: one look costs less than a run of their own.
                 if (burst.Work.Count > 0)
-                    TellAll(events, NativeSockets.WaitEpoll(_epoll, events, MaxEvents, 0));
+                    DispatchAll(events, NativeSockets.WaitEpoll(_epoll, events, MaxEvents, 0));
                 End(burst);
             }
             Answer();
@@ -171,18 +171,18 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
         _wake.Dispose();
     }
 
-    private void TellAll(byte* events, int count)
+    private void DispatchAll(byte* events, int count)
     {
         var size = Offset + sizeof(ulong);
         for (var i = 0; i < count; i++)
-            Tell(
+            Dispatch(
                 Unsafe.ReadUnaligned<ulong>(events + i * size + Offset),
                 Unsafe.ReadUnaligned<uint>(events + i * size)
             );
     }
 
     // Looks again for a moment before it sleeps: to wake a thread on an idle core takes as long as a small model's whole request.
-    private int Wait(byte* events, ref LoopPatience patience)
+    private int Wait(byte* events, ref LoopSpinTime patience)
     {
         if (patience.Begin(Stopwatch.GetTimestamp()))
         {
@@ -222,7 +222,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
         Sends.Release();
     }
 
-    private void Tell(ulong token, uint events)
+    private void Dispatch(ulong token, uint events)
     {
         if (token == WakeUp)
             return;

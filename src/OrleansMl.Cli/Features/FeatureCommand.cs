@@ -10,7 +10,7 @@ internal static class FeatureCommand
 {
     private const string Example = "carriers";
 
-    private static readonly CommandsOfOne One = new("oml feature", Name, Example);
+    private static readonly SingleResourceCommands One = new("oml feature", Name, Example);
 
     public static Command Build() =>
         new Command(

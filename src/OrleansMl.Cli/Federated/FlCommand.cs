@@ -8,7 +8,7 @@ namespace OrleansMl.Cli.Federated;
 /// <summary><c>oml fl</c>.</summary>
 internal static class FlCommand
 {
-    private static readonly CommandsOfOne One = new("oml fl", Job, "fashion-phones");
+    private static readonly SingleResourceCommands One = new("oml fl", Job, "fashion-phones");
 
     public static Command Build() =>
         new Command("fl", "Federated jobs: training on devices.")

@@ -32,7 +32,7 @@ internal static class FlFollower
                 await session.FollowAsync(
                     ChangesAsync(session, job, cancellationToken),
                     eachChange,
-                    TellAsync,
+                    PrintAsync,
                     Draw
                 )
             )!;
@@ -48,7 +48,7 @@ internal static class FlFollower
             return ExitCodes.Interrupted;
         }
 
-        async Task TellAsync(FederatedJobSnapshot change)
+        async Task PrintAsync(FederatedJobSnapshot change)
         {
             while (change.LastRound is { } newest && newest.Round > told)
             {

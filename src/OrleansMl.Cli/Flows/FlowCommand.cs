@@ -19,7 +19,7 @@ internal static class FlowCommand
 {
     private const string Example = "nightly";
 
-    private static readonly CommandsOfOne One = new("oml flow", Name, Example);
+    private static readonly SingleResourceCommands One = new("oml flow", Name, Example);
 
     public static Command Build() =>
         new Command("flow", "Manage workflows that run on a schedule, on new data or on alerts.")
@@ -122,7 +122,7 @@ internal static class FlowCommand
                 session.Stopping
             );
             var dataset = SourceOf(done.Spec);
-            var document = FlowOfConfiguration.Write(done.Spec.Config, done.Spec.Model, dataset);
+            var document = TrainingFlowGenerator.Write(done.Spec.Config, done.Spec.Model, dataset);
             if (session.Get(print))
             {
                 session.Line(document);

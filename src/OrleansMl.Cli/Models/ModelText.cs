@@ -62,7 +62,7 @@ internal static class ModelText
         if (version.Unbatched is { Length: > 0 } unbatched)
             session.Line($"requests are not batched: {unbatched}{OwnersWord(version.Signature)}");
         RunText.Evaluations(session, version.Evaluations);
-        RunText.Effect(session, version.Evaluations);
+        RunText.ShowBeforeAndAfter(session, version.Evaluations);
         RunText.Notes(session, version.Notes);
         RunText.Warnings(session, version.Warnings);
         RunText.Promotion(session, version.Promotion);
@@ -87,7 +87,7 @@ internal static class ModelText
     }
 
     private static string OwnersWord(ModelSignature signature) =>
-        BatchShapes.Obstacle(signature) is null
+        BatchShapes.FindBatchingObstacle(signature) is null
             ? ". If each row's prediction depends only on that row, set batching.assumeIndependentRows in the model's serving policy"
             : "";
 

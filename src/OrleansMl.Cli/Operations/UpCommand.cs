@@ -130,7 +130,7 @@ internal static class UpCommand
             if (!await IsReadyAsync(session, url, ended))
             {
                 if (plan.Detach)
-                    await TellErrorsAsync(session, log, logged);
+                    await PrintErrorsAsync(session, log, logged);
                 // Of a silo that refused to start nothing is left but what was said.
                 var isGone = isNew && silo.ExitCode == ExitCodes.BadInput && TryRemove(log);
                 session.Note(
@@ -203,7 +203,7 @@ internal static class UpCommand
     }
 
     // What the silo says is wrong, out of what it has written since it was started.
-    private static async Task TellErrorsAsync(CliSession session, string log, long from)
+    private static async Task PrintErrorsAsync(CliSession session, string log, long from)
     {
         if (!File.Exists(log))
             return;

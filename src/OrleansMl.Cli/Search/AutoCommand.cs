@@ -122,12 +122,17 @@ internal static class AutoCommand
             if (session.Get(save) is { } file)
                 await File.WriteAllTextAsync(file, state.Configuration, session.Stopping);
             if (!session.Json)
-                Tell(session, state, version.ToString(), session.Get(save));
+                PrintResult(session, state, version.ToString(), session.Get(save));
             return ExitCodes.Done;
         });
     }
 
-    private static void Tell(CliSession session, SearchState state, string version, string? saved)
+    private static void PrintResult(
+        CliSession session,
+        SearchState state,
+        string version,
+        string? saved
+    )
     {
         if (saved is null)
         {
@@ -151,7 +156,7 @@ internal static class AutoCommand
     }
 
     private static long SecondsOf(string budget) =>
-        SpanText.SecondsOf(budget) is not { } seconds
+        DurationText.SecondsOf(budget) is not { } seconds
             ? throw new InvalidInputException(
                 $"--budget: expected a duration such as 90s, 15m or 12h, got '{budget}'."
             )

@@ -11,7 +11,7 @@ internal static class SearchCommand
 {
     private const string Kind = "search";
 
-    private static readonly CommandsOfOne One = new(
+    private static readonly SingleResourceCommands One = new(
         "oml search",
         command => command.Argument<string>("SEARCH", "The search's id."),
         "SEARCH"

@@ -15,7 +15,7 @@ internal sealed class EvaluationReport
 
     private readonly ModelVersionId _version;
     private readonly IEvaluationSource _source;
-    private readonly EvaluationTally _tally;
+    private readonly EvaluationAccumulator _tally;
     private readonly double _seconds;
     private readonly IReadOnlyDictionary<string, double> _metrics;
     private readonly Dictionary<string, double> _reported = [];
@@ -26,7 +26,7 @@ internal sealed class EvaluationReport
     private EvaluationReport(
         ModelVersionId version,
         IEvaluationSource source,
-        EvaluationTally tally,
+        EvaluationAccumulator tally,
         double seconds,
         Evaluation? reported,
         string prefix
@@ -65,7 +65,7 @@ internal sealed class EvaluationReport
         // The version is pinned: an alias that moves meanwhile must not mix two models' answers.
         var client = session.Client.Model(version.Id.Name, $"{version.Id.Version}");
         var began = session.Environment.TimeProvider.GetTimestamp();
-        var tally = new EvaluationTally(
+        var tally = new EvaluationAccumulator(
             output,
             TrainedOutputs.Find(version, output.Output.Name),
             new ExampleKeys(version.Evaluations.ElementAtOrDefault(0))
@@ -187,7 +187,7 @@ internal sealed class EvaluationReport
             );
     }
 
-    private static void ShowConfusion(CliSession session, ConfusionTally confusion) =>
+    private static void ShowConfusion(CliSession session, ConfusionCounter confusion) =>
         session.Table(
             ["true \\ predicted", .. confusion.Labels, "recall"],
             confusion.Labels.Select(

@@ -8,7 +8,11 @@ namespace OrleansMl.Cli.Serving;
 /// <summary><c>oml job</c>.</summary>
 internal static class JobCommand
 {
-    private static readonly CommandsOfOne One = new("oml job", Id, "01jd3k8v9x2m4n6p8q0r1s2t3v");
+    private static readonly SingleResourceCommands One = new(
+        "oml job",
+        Id,
+        "01jd3k8v9x2m4n6p8q0r1s2t3v"
+    );
 
     public static Command Build() =>
         new Command(

@@ -8,7 +8,7 @@ internal static class ScheduleCommand
 {
     private const string Example = "nightly";
 
-    private static readonly CommandsOfOne One = new("oml schedule", Name, Example);
+    private static readonly SingleResourceCommands One = new("oml schedule", Name, Example);
 
     public static Command Build() =>
         new Command("schedule", "Score datasets on a cron schedule.")
@@ -92,7 +92,7 @@ internal static class ScheduleCommand
             ("schedule", s => s.Name),
             ("cron", s => s.Cron),
             ("time zone", s => s.TimeZone),
-            ("scoring job", s => ScheduleText.Ask(s.Batch)),
+            ("scoring job", s => ScheduleText.DescribeRequest(s.Batch)),
             ("next", s => s.Paused ? "paused" : TextFormat.Time(s.Next)),
             ("last", s => s.LastFiring is null ? "" : ScheduleText.Firing(s.LastFiring))
         );

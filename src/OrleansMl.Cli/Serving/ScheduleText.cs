@@ -16,7 +16,7 @@ internal static class ScheduleText
             $"schedule {schedule.Name}, revision {schedule.Revision}: {spec.Cron} in {spec.TimeZone}{(spec.Paused ? ", paused" : "")}"
         );
         session.Line(
-            $"{Ask(spec.Batch)}; overlap {Word($"{spec.Overlap}")}, misfire {Word($"{spec.Misfire}")} after {spec.MisfireAfter.TotalSeconds:0} s"
+            $"{DescribeRequest(spec.Batch)}; overlap {Word($"{spec.Overlap}")}, misfire {Word($"{spec.Misfire}")} after {spec.MisfireAfter.TotalSeconds:0} s"
         );
         if (schedule.Next.Count > 0)
             session.Line($"next {string.Join(", ", schedule.Next.Select(t => Local(t, spec)))}");
@@ -40,7 +40,9 @@ internal static class ScheduleText
 
     public static void Show(CliSession session, SchedulePreview preview)
     {
-        session.Line($"{preview.Spec.Cron} in {preview.Spec.TimeZone}: {Ask(preview.Spec.Batch)}");
+        session.Line(
+            $"{preview.Spec.Cron} in {preview.Spec.TimeZone}: {DescribeRequest(preview.Spec.Batch)}"
+        );
         foreach (var time in preview.Next)
             session.Line($"{Local(time, preview.Spec)}  {TextFormat.Time(time)}");
     }
@@ -50,7 +52,7 @@ internal static class ScheduleText
         + (firing.Job is null ? "" : $", job {firing.Job}")
         + (firing.Error is null ? "" : $": {firing.Error}");
 
-    public static string Ask(BatchAsk ask) =>
+    public static string DescribeRequest(BatchAsk ask) =>
         $"{ask.Model}{(ask.Reference.Length == 0 ? "" : $"@{ask.Reference}")} on {ask.Dataset}@{ask.DatasetVersion?.ToString(CultureInfo.InvariantCulture) ?? "latest"}"
         + (ask.Output is null ? "" : $" into {ask.Output}");
 

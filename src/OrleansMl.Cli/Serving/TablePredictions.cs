@@ -20,11 +20,11 @@ internal static class TablePredictions
         await using var file = File.OpenRead(path);
         var head = new byte[HeadBytes];
         var length = await file.ReadAtLeastAsync(head, HeadBytes, false, cancellationToken);
-        return AreExamples(Encoding.UTF8.GetString(head, 0, length));
+        return IsJson(Encoding.UTF8.GetString(head, 0, length));
     }
 
     /// <summary>Whether a text begins as examples in JSON do, or is JSON altogether: then it can be told what is wrong with it.</summary>
-    public static bool AreExamples(string text)
+    public static bool IsJson(string text)
     {
         var json = text.AsSpan().Trim("\uFEFF \t\r\n");
         if (json.IsEmpty || json[0] is '[' or '{')
@@ -63,7 +63,7 @@ internal static class TablePredictions
             session.Note(sentence);
         if (answers.Features is { } features)
             session.Note($"{features}");
-        var tally = new CsvTally();
+        var tally = new PredictionCsvCounter();
         if (output is null)
         {
             await CopyAsync(answers.Content, session.Environment.Out, tally, session.Stopping);
@@ -117,7 +117,7 @@ internal static class TablePredictions
     private static async Task CopyAsync(
         Stream from,
         TextWriter to,
-        CsvTally tally,
+        PredictionCsvCounter tally,
         CancellationToken cancellationToken
     )
     {

@@ -20,7 +20,7 @@ internal static class RunFollower
     )
     {
         var lines = new RunLines(session.Environment.TimeProvider);
-        var figures = new RunFigures();
+        var figures = new RunProgressSummary();
         try
         {
             var last = await session.FollowAsync(
@@ -49,7 +49,7 @@ internal static class RunFollower
         }
     }
 
-    private static void Draw(ProgressTask task, TrainingEvent e, RunFigures figures)
+    private static void Draw(ProgressTask task, TrainingEvent e, RunProgressSummary figures)
     {
         figures.Add(e);
         if (e.Run.Progress is { TotalSteps: > 0 } progress)

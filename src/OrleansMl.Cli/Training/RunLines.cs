@@ -7,7 +7,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
-    private readonly RunFigures _figures = new();
+    private readonly RunProgressSummary _figures = new();
     private (TrainingRunPhase Phase, int Attempt, int? Position)? _state;
     private readonly List<string> _held = [];
     private long _written;

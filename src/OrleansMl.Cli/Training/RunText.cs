@@ -45,7 +45,7 @@ internal static class RunText
                 ("error", a => a.Error ?? "")
             );
         Evaluations(session, run.Evaluations);
-        Effect(session, run.Evaluations);
+        ShowBeforeAndAfter(session, run.Evaluations);
         Notes(session, run.Notes);
         Warnings(session, run.Warnings);
         Promotion(session, run.Promotion);
@@ -55,7 +55,7 @@ internal static class RunText
         EvaluationText.Show(session, evaluations);
 
     /// <summary>What a training that went on from a version did, on the rows of before and on the new ones, and to each class.</summary>
-    public static void Effect(CliSession session, IReadOnlyList<Evaluation> evaluations)
+    public static void ShowBeforeAndAfter(CliSession session, IReadOnlyList<Evaluation> evaluations)
     {
         var parts = evaluations.SelectMany(ModelHistories.OldAndNew).ToList();
         if (parts.Count > 0)

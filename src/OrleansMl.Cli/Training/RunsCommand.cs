@@ -7,7 +7,11 @@ namespace OrleansMl.Cli.Training;
 /// <summary><c>oml runs</c>.</summary>
 internal static class RunsCommand
 {
-    private static readonly CommandsOfOne One = new("oml runs", Run, "01jd3k8v9x2m4n6p8q0r1s2t3v");
+    private static readonly SingleResourceCommands One = new(
+        "oml runs",
+        Run,
+        "01jd3k8v9x2m4n6p8q0r1s2t3v"
+    );
 
     public static Command Build() =>
         new Command("runs", "List, show, watch, cancel, resume and compare runs.")

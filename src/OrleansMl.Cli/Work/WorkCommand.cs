@@ -8,7 +8,7 @@ namespace OrleansMl.Cli.Work;
 /// <summary><c>oml work</c>.</summary>
 internal static class WorkCommand
 {
-    private static readonly CommandsOfOne One = new(
+    private static readonly SingleResourceCommands One = new(
         "oml work",
         Id,
         "import-3f9a1c0d5e7b2a4c6d8e0f12"

@@ -11,7 +11,7 @@ internal static class WorkText
         + (work.QueuePosition is { } position ? $", number {position} in the queue" : "")
         + (work.Progress is { } progress ? $", {Progress(progress)}" : "")
         + (
-            work.CancelRequested && !WorkCourse.HasEnded(work.Phase)
+            work.CancelRequested && !WorkStateMachine.HasEnded(work.Phase)
                 ? ", cancellation requested"
                 : ""
         )

@@ -32,7 +32,7 @@ internal sealed class FederatedReader(
             await grains.GetGrain<IFederatedJobGrain>(name).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Federated job '{name}' was not found.");
         var model = job.Spec.Model.RegisterAs;
-        return viewer.Models.Permit(model) ? job : throw viewer.RefuseModel(model);
+        return viewer.Models.Permit(model) ? job : throw viewer.DenyModel(model);
     }
 
     /// <summary>Its rounds that are over, after one that is known already: the newest, as many as are drawn.</summary>

@@ -71,7 +71,7 @@ internal sealed class ModelReader(
     {
         QueryReading.Name(model, "model");
         if (!viewer.Models.Permit(model))
-            throw viewer.RefuseModel(model);
+            throw viewer.DenyModel(model);
         return await grains.GetGrain<IModelGrain>(model).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
     }
@@ -95,7 +95,7 @@ internal sealed class ModelReader(
         HistoryReading.ReadAsync(grains, model, HistoryReading.Usual, cancellationToken);
 
     /// <summary>The model and what it does.</summary>
-    public async Task<ModelFigures> ReadAsync(
+    public async Task<ModelMetricsSample> ReadAsync(
         Caller viewer,
         string name,
         CancellationToken cancellationToken
@@ -111,7 +111,7 @@ internal sealed class ModelReader(
         var alerts = serving.Policy.Watch is null
             ? null
             : grains.GetGrain<IModelWatchGrain>(name).GetAlertsAsync(cancellationToken);
-        return new ModelFigures(
+        return new ModelMetricsSample(
             model,
             serving,
             await counted,

@@ -8,7 +8,7 @@ namespace OrleansMl.Console.Operations;
 /// <summary>Errors of the console's routes: to the sign-in where that helps, else a page that says what is wrong.</summary>
 internal sealed class ConsoleErrorPage : IErrorPage
 {
-    public Task WriteAsync(HttpContext context, ErrorAnswer answer)
+    public Task WriteAsync(HttpContext context, ErrorResult answer)
     {
         if (answer.RetryAfterSeconds is { } seconds)
             context.Response.Headers.RetryAfter = seconds.ToString();

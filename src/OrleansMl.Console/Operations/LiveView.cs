@@ -155,7 +155,7 @@ public abstract partial class LiveView : ComponentBase, IDisposable
     /// <summary>Shows what went wrong: refusals close the view, anything else leaves it behind.</summary>
     private protected void Fail(Exception error)
     {
-        var answer = ErrorAnswer.Of(error);
+        var answer = ErrorResult.Of(error);
         if (answer.IsInternal)
             LogFailed(Logger, error, GetType().Name);
         Become(

@@ -47,9 +47,7 @@ internal sealed class RunReader(
         var run =
             await grains.GetGrain<ITrainingRunGrain>(id).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Training run '{id}' was not found.");
-        return viewer.Models.Permit(run.Spec.Model)
-            ? run
-            : throw viewer.RefuseModel(run.Spec.Model);
+        return viewer.Models.Permit(run.Spec.Model) ? run : throw viewer.DenyModel(run.Spec.Model);
     }
 
     /// <summary>Its stored points, thinned to what is drawn.</summary>

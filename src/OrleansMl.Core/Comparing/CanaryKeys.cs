@@ -20,7 +20,7 @@ public sealed record CanaryKeys
 
     /// <summary>How long a step lasts.</summary>
     [Key("Minimum duration of each step.", Unset = "10m")]
-    [Form(typeof(SpanRule))]
+    [Form(typeof(DurationRule))]
     public TimeSpan Hold { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>How many calls a step has.</summary>
@@ -33,7 +33,7 @@ public sealed record CanaryKeys
         "How long each step waits for the minimum number of requests. After that, it is evaluated on the requests received so far, even if there are none.",
         Unset = "1d; if the model receives no requests at all, the whole canary ends after 144 times the hold duration, at most 1d"
     )]
-    [Form(typeof(SpanRule))]
+    [Form(typeof(DurationRule))]
     public TimeSpan? MaxWait { get; init; }
 
     /// <summary>Returns after how long without any request to the model the remaining steps are skipped; null if <see cref="MaxWait"/> says how long to wait.</summary>

@@ -86,19 +86,19 @@ internal sealed record ComparedOutput(
         );
 
     /// <summary>An answer beside the truth; null where the row doesn't tell it, or the answer is no finite number.</summary>
-    public JudgedAnswer? Judge(PredictedValue answer, ColumnBatch truths, int row)
+    public ScoredPrediction? Judge(PredictedValue answer, ColumnBatch truths, int row)
     {
         if (answer.Label is not null)
             return CategoryText.Of(Truth, truths, row) is { } label
                 ? JudgeClass(answer, Spell(label, answer))
                 : null;
         var truth = NumberOf(truths, row);
-        if (QualityTally.Of(answer, null, truth) is not { } tally)
+        if (QualityCounters.Of(answer, null, truth) is not { } tally)
             return null;
         var above = truth - answer.Number;
-        return new JudgedAnswer(tally, above * (above > 0 ? Share : Share - 1))
+        return new ScoredPrediction(tally, above * (above > 0 ? Share : Share - 1))
         {
-            Baseline = Baseline is null ? null : QualityTally.Of(Baseline, null, truth),
+            Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, null, truth),
         };
     }
 
@@ -110,10 +110,10 @@ internal sealed record ComparedOutput(
         return values.Missing?[row] == true ? null : values.Integers?[row];
     }
 
-    private JudgedAnswer JudgeClass(PredictedValue answer, string truth) =>
-        new(QualityTally.Of(answer, truth, null)!)
+    private ScoredPrediction JudgeClass(PredictedValue answer, string truth) =>
+        new(QualityCounters.Of(answer, truth, null)!)
         {
-            Baseline = Baseline is null ? null : QualityTally.Of(Baseline, truth, null),
+            Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, truth, null),
             Outcome = ClassOutcome.Of(answer, truth, PositiveClass),
         };
 

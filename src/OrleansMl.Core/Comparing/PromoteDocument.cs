@@ -16,7 +16,7 @@ public sealed record PromoteDocument : EvaluateDocument
         "Required comparison result. better: significantly better overall and on every slice; not_worse: better overall and worse on no slice; any: no comparison."
     )]
     [Words("better", "not_worse", "any")]
-    public PromotionDemand If { get; init; }
+    public PromotionRequirement If { get; init; }
 
     /// <summary>Promotion rules; null if there are none.</summary>
     [Key(

@@ -11,9 +11,9 @@ public static class Promotions
     private static readonly string[] Headlines = ["logLoss", "rocAuc", "prAuc"];
 
     /// <summary>Whether it does, and why, with the figures.</summary>
-    public static (bool Deserves, string Reason) Judge(
+    public static (bool Deserves, string Reason) Decide(
         ModelComparison comparison,
-        PromotionDemand demand
+        PromotionRequirement demand
     )
     {
         ArgumentNullException.ThrowIfNull(comparison);
@@ -32,9 +32,12 @@ public static class Promotions
             : (false, $"{comparison.Model} does not beat {other}: {Describe(failed)}");
     }
 
-    private static List<SliceScore> Failed(IReadOnlyList<SliceScore> slices, PromotionDemand demand)
+    private static List<SliceScore> Failed(
+        IReadOnlyList<SliceScore> slices,
+        PromotionRequirement demand
+    )
     {
-        if (demand is not PromotionDemand.NotWorse)
+        if (demand is not PromotionRequirement.NotWorse)
             return [.. slices.Where(slice => !slice.IsBetter)];
         var wholes = slices.DistinctBy(slice => slice.Output).ToList();
         return

@@ -17,7 +17,7 @@ public sealed record DocumentError(int Line, int Column, string Path, string Mes
             : $"line {Line}, column {Column}: {Path}: {Message}";
 
     /// <summary>Refuses a document: the message has every error, a line each.</summary>
-    internal static InvalidInputException RefuseAll(
+    internal static InvalidInputException ToExceptionListingAll(
         string what,
         IReadOnlyList<DocumentError> errors
     ) =>
@@ -28,7 +28,10 @@ public sealed record DocumentError(int Line, int Column, string Path, string Mes
     /// <summary>Refuses a document: the message has the first error, the details have each with its place.</summary>
     /// <param name="what">The document, for example <c>training configuration</c>.</param>
     /// <param name="errors">At least one.</param>
-    public static InvalidInputException Refuse(string what, IReadOnlyList<DocumentError> errors)
+    public static InvalidInputException ToException(
+        string what,
+        IReadOnlyList<DocumentError> errors
+    )
     {
         ArgumentNullException.ThrowIfNull(errors);
         return new(

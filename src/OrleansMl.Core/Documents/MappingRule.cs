@@ -112,7 +112,7 @@ internal sealed class MappingRule : ValueRule
     )
     {
         var result = Activator.CreateInstance(_type)!;
-        if (result is IPlaced placed)
+        if (result is IHasDocumentPath placed)
             placed.Path = path;
         foreach (var key in keys.Where(key => key.As is not null))
             key.Set(result, Made(Activator.CreateInstance(key.As!)!));
@@ -163,7 +163,8 @@ internal sealed class MappingRule : ValueRule
             : DocumentKey.Nothing;
     }
 
-    private static object Made(object result) => result is IMakes keys ? keys.Make() : result;
+    private static object Made(object result) =>
+        result is IConvertibleSection keys ? keys.Make() : result;
 
     private string Unknown(string name, IReadOnlyList<DocumentKey> keys)
     {

@@ -8,7 +8,7 @@ namespace OrleansMl.Core.Documents;
 /// <param name="most">The most.</param>
 internal sealed class ShortListRule(Type type, int least, int most) : ValueRule
 {
-    private readonly ListRule _list = new(new ShortRule(type), least, most);
+    private readonly ListRule _list = new(new ShorthandMappingRule(type), least, most);
 
     public override string Expected => _list.Expected;
 

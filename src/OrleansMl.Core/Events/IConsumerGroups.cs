@@ -99,7 +99,7 @@ public interface IConsumerGroups
     /// <returns>How many.</returns>
     Task<long> RetryDeadAsync(
         GroupId group,
-        IReadOnlyList<EventPlace> letters,
+        IReadOnlyList<EventPosition> letters,
         CancellationToken cancellationToken
     );
 
@@ -107,7 +107,7 @@ public interface IConsumerGroups
     /// <returns>How many.</returns>
     Task<long> DiscardDeadAsync(
         GroupId group,
-        IReadOnlyList<EventPlace> letters,
+        IReadOnlyList<EventPosition> letters,
         CancellationToken cancellationToken
     );
 }

@@ -37,7 +37,7 @@ public sealed record FeatureDocument
         Name = "aggregation",
         Alias = "take"
     )]
-    public FeatureTake Take { get; init; }
+    public FeatureAggregation Take { get; init; }
 
     /// <summary>The length of the window.</summary>
     [Key(
@@ -46,7 +46,7 @@ public sealed record FeatureDocument
         Alias = "over",
         Unset = "all earlier rows"
     )]
-    [Form(typeof(SpanRule))]
+    [Form(typeof(DurationRule))]
     public TimeSpan? Over { get; init; }
 
     /// <summary>The distance between the end of the window and the time of the read.</summary>
@@ -54,6 +54,6 @@ public sealed record FeatureDocument
         "The delay between the end of the window and the lookup time, for labels that arrive late.",
         Unset = "the view's gap"
     )]
-    [Form(typeof(SpanRule))]
+    [Form(typeof(DurationRule))]
     public TimeSpan? Gap { get; init; }
 }

@@ -27,7 +27,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
     /// <summary>The number of written events that a correction replaces.</summary>
     public long Corrected => _revisions.Corrected;
 
-    /// <summary>See <see cref="FeatureFileFacts.SameTime"/>.</summary>
+    /// <summary>See <see cref="FeatureFileMetadata.SameTime"/>.</summary>
     public long SameTime => _revisions.SameTime;
 
     /// <summary>A key's hash, the same everywhere and for ever.</summary>

@@ -29,7 +29,7 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
     /// <returns>Whether the key had a valid event, and the time of the newest.</returns>
     public (FeatureStatus Status, long Time) Read<TSink>(
         FeatureBlock events,
-        FeatureMoment moment,
+        FeatureReadTime moment,
         ReadOnlySpan<int> asked,
         ref TSink sink,
         KeyTimelines? timelines = null
@@ -49,7 +49,7 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
 
             if (newest.Status is not FeatureStatus.Known)
                 WriteEmpty(feature, i, ref sink);
-            else if (feature.Take is not FeatureTake.Last)
+            else if (feature.Take is not FeatureAggregation.Last)
                 WriteAggregate(events, feature, moment, timelines, i, ref sink);
             else if (moment.At - gap - newest.Time >= feature.Over)
                 sink.Missing(i);
@@ -77,7 +77,7 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
 
     private (FeatureStatus Status, int Index, long Time) FindNewest(
         in FeatureBlock events,
-        FeatureMoment moment,
+        FeatureReadTime moment,
         long gap,
         KeyTimelines? timelines
     )
@@ -96,13 +96,13 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
     /// <summary>Finds the newest event before <paramref name="end"/> that is old enough and current; -1: there is none.</summary>
     private static int FindLastInWindow(
         in FeatureBlock events,
-        FeatureMoment moment,
+        FeatureReadTime moment,
         long gap,
         int end,
         KeyTimelines? timelines
     )
     {
-        var window = new Window(FeatureTake.Last, 0, default, null, gap, moment.IsExclusive);
+        var window = new Window(FeatureAggregation.Last, 0, default, null, gap, moment.IsExclusive);
         end = Math.Min(end, events.HappenedBy(moment.At - window.MinimumAge));
 
         // Nearly always the first event that is tried; corrected and late events are skipped.
@@ -126,7 +126,7 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
     private static void WriteAggregate<TSink>(
         in FeatureBlock events,
         PlannedFeature feature,
-        FeatureMoment moment,
+        FeatureReadTime moment,
         KeyTimelines? timelines,
         int place,
         ref TSink sink
@@ -148,13 +148,13 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
         var number = BitConverter.Int64BitsToDouble(result);
         switch (feature.Take)
         {
-            case FeatureTake.Count or FeatureTake.Distinct:
+            case FeatureAggregation.Count or FeatureAggregation.Distinct:
                 sink.Integer(place, result);
                 break;
-            case FeatureTake.Sum or FeatureTake.Mean when !double.IsNaN(number):
+            case FeatureAggregation.Sum or FeatureAggregation.Mean when !double.IsNaN(number):
                 sink.Number(place, number);
                 break;
-            case FeatureTake.Min or FeatureTake.Max when result >= 0:
+            case FeatureAggregation.Min or FeatureAggregation.Max when result >= 0:
                 WriteValue(events, (int)result, feature, place, ref sink);
                 break;
             default:
@@ -166,7 +166,7 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
     private static void WriteEmpty<TSink>(PlannedFeature feature, int place, ref TSink sink)
         where TSink : IFeatureSink
     {
-        if (feature.Take is FeatureTake.Count or FeatureTake.Distinct)
+        if (feature.Take is FeatureAggregation.Count or FeatureAggregation.Distinct)
             sink.Integer(place, 0);
         else
             sink.Missing(place);

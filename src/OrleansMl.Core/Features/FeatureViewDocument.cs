@@ -55,7 +55,11 @@ public sealed record FeatureViewDocument
         "A source view; this view's features are computed from its features on demand.",
         Unset = "none"
     )]
-    [Text(FeatureAsk.Reference, FeatureAsk.ReferenceLength, FeatureAsk.ReferencePattern)]
+    [Text(
+        FeatureSelection.Reference,
+        FeatureSelection.ReferenceLength,
+        FeatureSelection.ReferencePattern
+    )]
     public string? View { get; init; }
 
     /// <summary>A model.</summary>
@@ -107,7 +111,7 @@ public sealed record FeatureViewDocument
         Alias = "valid",
         Unset = "they never expire"
     )]
-    [Form(typeof(SpanRule))]
+    [Form(typeof(DurationRule))]
     public TimeSpan? Valid { get; init; }
 
     /// <summary>The gap of features that set none.</summary>
@@ -115,7 +119,7 @@ public sealed record FeatureViewDocument
         "How old an event must be before features use it, such as 30d for labels that arrive late.",
         Unset = "none"
     )]
-    [Form(typeof(SpanRule))]
+    [Form(typeof(DurationRule))]
     public TimeSpan? Gap { get; init; }
 
     /// <summary>Which rows count.</summary>
@@ -133,7 +137,7 @@ public sealed record FeatureViewDocument
 
     /// <summary>When nothing new is a reason to look.</summary>
     [Key("How long the view can go without new data before it is stale.", Unset = "never stale")]
-    [Form(typeof(SpanRule))]
+    [Form(typeof(DurationRule))]
     public TimeSpan? StaleAfter { get; init; }
 
     /// <summary>Where the values come from, for people.</summary>
@@ -190,7 +194,7 @@ public sealed record FeatureViewDocument
     public static FeatureViewDocument Parse(string text) =>
         TryParse(text, out var document, out var errors)
             ? document
-            : throw DocumentError.Refuse("feature view", errors);
+            : throw DocumentError.ToException("feature view", errors);
 
     private static void Check(FeatureViewDocument view, DocumentReading reading)
     {

@@ -21,7 +21,7 @@ public static class FeatureViewNotes
         FeatureViewPlan plan,
         DatasetManifest table,
         SkippedRows skipped,
-        FeatureFileFacts file
+        FeatureFileMetadata file
     )
     {
         ArgumentNullException.ThrowIfNull(plan);
@@ -62,7 +62,8 @@ public static class FeatureViewNotes
     }
 
     private static bool HasLookups(FeatureViewPlan plan) =>
-        plan.Time is null && plan.Reader.Features.Any(feature => feature.Take is FeatureTake.Last);
+        plan.Time is null
+        && plan.Reader.Features.Any(feature => feature.Take is FeatureAggregation.Last);
 
     private static FeatureViewNote Corrected(EventIdentity identity, long count)
     {

@@ -103,7 +103,7 @@ public sealed record FeatureViewPlan
         foreach (var feature in features)
         {
             // How many rows there are needs no column.
-            var counts = feature.Take is FeatureTake.Count && feature.Value == feature.Name;
+            var counts = feature.Take is FeatureAggregation.Count && feature.Value == feature.Name;
             var value =
                 counts && !schema.Any(column => column.Name == feature.Name)
                     ? new RowExpression(feature.Name, neverMissing.Name, neverMissing.Kind)
@@ -176,7 +176,7 @@ public sealed record FeatureViewPlan
                 ? throw FeatureColumns.Missing(table, schema, feature.Value)
                 : new RowExpression(feature.Name, feature.Value, FeatureTypes.KindOf(feature));
         // SQL reads a vector as a JSON array, which is stored like any other text.
-        if (column.Kind is ColumnKind.Vector && feature.Take is FeatureTake.Last)
+        if (column.Kind is ColumnKind.Vector && feature.Take is FeatureAggregation.Last)
             return new RowExpression(feature.Name, column.Name, ColumnKind.Text);
         return FeatureColumns.Holds(column.Kind)
             ? new RowExpression(feature.Name, column.Name, column.Kind)
@@ -188,20 +188,23 @@ public sealed record FeatureViewPlan
     private static PlannedFeature FeatureOf(FeatureDocument feature, ColumnKind of, int place)
     {
         if (
-            feature.Take is FeatureTake.Sum or FeatureTake.Mean
+            feature.Take is FeatureAggregation.Sum or FeatureAggregation.Mean
             && of is not (ColumnKind.Number or ColumnKind.Integer or ColumnKind.Boolean)
         )
             throw new InvalidInputException(
                 $"features: '{feature.Name}' cannot compute the {feature.Take.ToString().ToLowerInvariant()} of {FeatureColumns.Describe(of)}; expected numbers."
             );
-        if (feature.Take is FeatureTake.Min or FeatureTake.Max && of is ColumnKind.Text)
+        if (
+            feature.Take is FeatureAggregation.Min or FeatureAggregation.Max
+            && of is ColumnKind.Text
+        )
             throw new InvalidInputException(
                 $"features: '{feature.Name}' cannot compute the {feature.Take.ToString().ToLowerInvariant()} of strings; expected numbers or dates."
             );
         var kind = feature.Take switch
         {
-            FeatureTake.Count or FeatureTake.Distinct => ColumnKind.Integer,
-            FeatureTake.Sum or FeatureTake.Mean => ColumnKind.Number,
+            FeatureAggregation.Count or FeatureAggregation.Distinct => ColumnKind.Integer,
+            FeatureAggregation.Sum or FeatureAggregation.Mean => ColumnKind.Number,
             _ => of,
         };
         return new PlannedFeature(

@@ -4,7 +4,7 @@ namespace OrleansMl.Core.Features;
 public interface IFeatureFile
 {
     /// <summary>How much it holds.</summary>
-    FeatureFileFacts Facts { get; }
+    FeatureFileMetadata Facts { get; }
 
     /// <summary>How its events lie.</summary>
     FeatureLayout Layout { get; }

@@ -12,8 +12,8 @@ public interface IFeatureFileWriter : IDisposable
     string FilePath { get; }
 
     /// <summary>What the file says of itself; null: it is not written yet.</summary>
-    FeatureFileFacts? Facts { get; }
+    FeatureFileMetadata? Facts { get; }
 
     /// <summary>Writes the file, once.</summary>
-    FeatureFileFacts Write(CancellationToken stop);
+    FeatureFileMetadata Write(CancellationToken stop);
 }

@@ -50,7 +50,9 @@ public static class OwnEvents
     // An extract of the view's table, such as its labeled rows, has another name but the aggregated column.
     private static bool AggregatesColumnsOf(HashSet<string> rowColumns, FeatureViewPlan plan)
     {
-        foreach (var feature in plan.Reader.Features.Where(f => f.Take is not FeatureTake.Last))
+        foreach (
+            var feature in plan.Reader.Features.Where(f => f.Take is not FeatureAggregation.Last)
+        )
         {
             var read = ColumnMentions
                 .In(plan.Values[feature.Value].Sql, plan.Columns)

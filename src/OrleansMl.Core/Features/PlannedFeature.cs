@@ -15,7 +15,7 @@ public sealed record PlannedFeature(
     ColumnKind Kind,
     int Value,
     ColumnKind Of,
-    FeatureTake Take = FeatureTake.Last,
+    FeatureAggregation Take = FeatureAggregation.Last,
     long? Over = null,
     long Gap = 0
 );

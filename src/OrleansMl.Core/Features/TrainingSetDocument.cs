@@ -25,8 +25,8 @@ public sealed record TrainingSetDocument
 
     /// <summary>The values.</summary>
     [Key("The features to join to the rows.")]
-    [Form(typeof(ShortListRule), typeof(FeatureAsk), 1, MaxViews)]
-    public required IReadOnlyList<FeatureAsk> Features { get; init; }
+    [Form(typeof(ShortListRule), typeof(FeatureSelection), 1, MaxViews)]
+    public required IReadOnlyList<FeatureSelection> Features { get; init; }
 
     /// <summary>What is made.</summary>
     [Key("The dataset that receives the joined rows as its next version.")]

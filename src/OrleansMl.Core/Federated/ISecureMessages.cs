@@ -4,8 +4,8 @@ namespace OrleansMl.Core.Federated;
 public interface ISecureMessages
 {
     /// <summary>Writes a message, once for its leaf, step and device; durable when this returns. The leaf must be open in the <see cref="IUpdateLedger"/>.</summary>
-    /// <returns><see cref="LedgerAnswer.Closed"/> when the step is closed.</returns>
-    Task<LedgerAnswer> AddAsync(SecureMessage message, CancellationToken cancellationToken);
+    /// <returns><see cref="LedgerResult.Closed"/> when the step is closed.</returns>
+    Task<LedgerResult> AddAsync(SecureMessage message, CancellationToken cancellationToken);
 
     /// <summary>Closes a step and those before it: no message is added to them after this returned. Repeating is harmless.</summary>
     Task CloseStepAsync(

@@ -14,7 +14,7 @@ public interface IUpdateLedger
     /// <param name="update">The update.</param>
     /// <param name="alone">Whether it gets a transaction of its own.</param>
     /// <param name="cancellationToken">Ends the wait; the update may have been written.</param>
-    Task<LedgerAnswer> AddAsync(
+    Task<LedgerResult> AddAsync(
         UpdateEntry update,
         bool alone,
         CancellationToken cancellationToken

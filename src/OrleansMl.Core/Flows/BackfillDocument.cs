@@ -13,7 +13,7 @@ public sealed record BackfillDocument
     public required FlowRunDocument Run { get; init; }
 
     /// <summary>The runs' ids with what they are for.</summary>
-    public required IReadOnlyList<BackfillCause> Causes { get; init; }
+    public required IReadOnlyList<BackfillTrigger> Causes { get; init; }
 
     /// <summary>Runs at a time.</summary>
     public required int Parallel { get; init; }

@@ -58,6 +58,6 @@ public sealed record StepDocument
 
     /// <summary>How long one try may take.</summary>
     [Key("Timeout for each attempt.", Unset = "no timeout")]
-    [Form(typeof(SpanRule))]
+    [Form(typeof(DurationRule))]
     public TimeSpan? Within { get; init; }
 }

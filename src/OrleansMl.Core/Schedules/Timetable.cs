@@ -34,12 +34,12 @@ public record Timetable
 
     /// <summary>No firing is due before.</summary>
     [Key("Earliest firing time; UTC unless an offset is given.", Unset = "no limit")]
-    [Form(typeof(MomentRule))]
+    [Form(typeof(TimestampRule))]
     public DateTimeOffset? From { get; init; }
 
     /// <summary>No firing is due after.</summary>
     [Key("Latest firing time; UTC unless an offset is given.", Unset = "no limit")]
-    [Form(typeof(MomentRule))]
+    [Form(typeof(TimestampRule))]
     public DateTimeOffset? Until { get; init; }
 
     /// <summary>That of a schedule of batch jobs.</summary>

@@ -66,8 +66,8 @@ public sealed record SearchDocument
         "Feature views that are joined to the rows point-in-time, if there is no training configuration.",
         Unset = "none"
     )]
-    [Form(typeof(ShortListRule), typeof(FeatureAsk), 1, TrainingSetDocument.MaxViews)]
-    public IReadOnlyList<FeatureAsk> Features { get; init; } = [];
+    [Form(typeof(ShortListRule), typeof(FeatureSelection), 1, TrainingSetDocument.MaxViews)]
+    public IReadOnlyList<FeatureSelection> Features { get; init; } = [];
 
     /// <summary>The decision threshold, without a configuration.</summary>
     [Key(
@@ -95,7 +95,7 @@ public sealed record SearchDocument
 
     /// <summary>How long it may take, its last training included.</summary>
     [Key("Total time budget, including the final training.", Unset = "5m")]
-    [Form(typeof(SpanRule))]
+    [Form(typeof(DurationRule))]
     public TimeSpan Budget { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>The most trials.</summary>

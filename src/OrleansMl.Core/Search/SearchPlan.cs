@@ -79,7 +79,7 @@ internal sealed class SearchPlan(
 
     /// <summary>Whether a trial that answered the first part goes on: it is among the best third of those up to it.</summary>
     /// <returns>Null: an earlier one hasn't got there.</returns>
-    public bool? GoesOn(SearchTrial trial, IReadOnlyList<SearchTrial> trials)
+    public bool? SurvivesPruning(SearchTrial trial, IReadOnlyList<SearchTrial> trials)
     {
         var before = trials.Take(trial.Number).ToList();
         if (before.Any(other => other.Folds == 0 && other.Error is null))

@@ -75,7 +75,7 @@ internal sealed class SharedKeys
         return keys.Count == 0 ? "all" : $"{{ {string.Join(", ", keys)} }}";
     }
 
-    private static string Write(FeatureAsk features)
+    private static string Write(FeatureSelection features)
     {
         List<string> keys = [$"view: {SearchFolds.Quote(features.View)}"];
         if (features.Columns.Count > 0)

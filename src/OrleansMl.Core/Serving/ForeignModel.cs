@@ -10,6 +10,6 @@ namespace OrleansMl.Core.Serving;
 public sealed record ForeignModel(
     string Path,
     ModelSignature Signature,
-    ModelFileFacts Facts,
+    ModelFileMetadata Facts,
     string? Refusal
 );

@@ -48,15 +48,15 @@ public sealed record ModelProbe(
     /// <returns>Null: the model refused them all.</returns>
     public static ModelProbe? Find(
         IInferenceSession session,
-        ModelFileFacts facts,
+        ModelFileMetadata facts,
         out InvalidInputException? refusal
     )
     {
         ArgumentNullException.ThrowIfNull(session);
-        var known = new TrialValues(facts, seed: 1);
+        var known = new ProbeValues(facts, seed: 1);
         refusal = null;
         var inputs = session.Signature.Inputs.Where(input => !input.Optional).ToList();
-        var shapes = new TrialShapes(session.Signature);
+        var shapes = new ProbeShapes(session.Signature);
         var tried = new HashSet<string>();
         foreach (var rank in inputs.Exists(input => input.AnyRank) ? Ranks : [0])
         {
@@ -89,14 +89,14 @@ public sealed record ModelProbe(
     private static IEnumerable<List<InferenceTensor>> Calls(
         List<TensorSignature> inputs,
         List<long[]> sizes,
-        TrialValues known,
+        ProbeValues known,
         int rows
     )
     {
         var zeros = inputs.Zip(sizes, BlankTensor.Of).ToList();
         yield return zeros;
-        yield return zeros.ConvertAll(TrialValues.Ones);
-        foreach (var kind in (TrialKind[])[TrialKind.Rows, TrialKind.Known])
+        yield return zeros.ConvertAll(ProbeValues.Ones);
+        foreach (var kind in (ProbeKind[])[ProbeKind.Rows, ProbeKind.Known])
             yield return
             [
                 .. inputs.Zip(sizes, (input, size) => known.Of(input, size, kind, 1, rows)),

@@ -238,7 +238,7 @@ public static class TensorValidation
     // Trained here they do; another tool's model says so by a common name.
     private static bool HaveSameRows(TensorSignature a, TensorSignature b) =>
         a.Dimensions is null
-        || (TrialShapes.NameOf(a, 0) is { Length: > 0 } name && name == TrialShapes.NameOf(b, 0));
+        || (ProbeShapes.NameOf(a, 0) is { Length: > 0 } name && name == ProbeShapes.NameOf(b, 0));
 
     private static void CheckOutputs(
         ModelVersionId model,

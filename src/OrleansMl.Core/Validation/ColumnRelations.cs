@@ -28,7 +28,7 @@ internal sealed class ColumnRelations(
         Math.Min(rows.Rows, before.Rows) < LeastRows
             ? []
             : Parts(places)
-                .SelectMany(part => Compare(part, Chance.Alarm / places.Count))
+                .SelectMany(part => Compare(part, TwoSampleTests.Alarm / places.Count))
                 .Take(MostNamed);
 
     private IEnumerable<List<ColumnAspects>> Parts(IReadOnlyList<int> places)
@@ -60,17 +60,19 @@ internal sealed class ColumnRelations(
                     LostRelation.Find(one.Column, one.Said[..one.Column.Told], before.Rows, alarm)
                 )
                 .MaxBy(one => one?.Loss);
-            var stray = all.SelectMany(one => StrayGaps.Find(one.Column, one.Said, before.Rows))
+            var stray = all.SelectMany(one =>
+                    UnexpectedMissingValues.Find(one.Column, one.Said, before.Rows)
+                )
                 .MinBy(one => one.ByChance);
             if (lost is not null)
             {
                 part.Remove(lost.Column);
-                yield return Tell(lost, part.MaxBy(other => Lost(lost.Column, other))!);
+                yield return ToAnomaly(lost, part.MaxBy(other => Lost(lost.Column, other))!);
             }
             else if (stray?.ByChance < alarm)
             {
                 part.Remove(stray.Column);
-                yield return Tell(stray);
+                yield return ToAnomaly(stray);
             }
             else
                 yield break;
@@ -89,7 +91,7 @@ internal sealed class ColumnRelations(
             select was * (was - now)
         ).Max();
 
-    private DataAnomaly Tell(StrayGaps stray)
+    private DataAnomaly ToAnomaly(UnexpectedMissingValues stray)
     {
         var name = columns[stray.Column.Column].Column.Name;
         return new DataAnomaly
@@ -110,7 +112,7 @@ internal sealed class ColumnRelations(
         };
     }
 
-    private DataAnomaly Tell(LostRelation lost, ColumnAspects other)
+    private DataAnomaly ToAnomaly(LostRelation lost, ColumnAspects other)
     {
         var name = columns[lost.Column.Column].Column.Name;
         var cause = lost.Moved switch

@@ -145,7 +145,10 @@ internal sealed class DriftSeverity(
             .Where(bin =>
                 here.Bins[bin] == 0 && Array.TrueForAll(periods, period => period.Contains(bin))
             )
-            .Where(bin => Chance.Of(there.Bins[bin], there.Count, 0, here.Count) < Chance.Alarm)
+            .Where(bin =>
+                TwoSampleTests.Of(there.Bins[bin], there.Count, 0, here.Count)
+                < TwoSampleTests.Alarm
+            )
             .ToList();
 
         var lost = (double)gone.Sum(bin => there.Bins[bin]) / there.Count;

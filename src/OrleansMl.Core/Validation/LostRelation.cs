@@ -46,13 +46,13 @@ internal sealed record LostRelation(
             if (
                 now.Products(moved).Average()
                     > Math.Max(now.Correlation + LeastLoss, before.Correlation / 2)
-                && Chance.OfLess(Lead(now, moved), Lead(before, moved)) < alarm
+                && TwoSampleTests.OfLess(Lead(now, moved), Lead(before, moved)) < alarm
             )
                 return lost with { Moved = moved };
         }
         var both = new Agreement(column.Values.Take(column.Told), said, ..);
         var influences = both.Influences(both.Correlation);
-        return Chance.OfLess(influences[rowsBefore..], influences[..rowsBefore]) < alarm
+        return TwoSampleTests.OfLess(influences[rowsBefore..], influences[..rowsBefore]) < alarm
             ? lost
             : null;
     }

@@ -17,9 +17,10 @@ internal static class Repetitions
         // Equal rows before come two at a time, and so tell half as much as their number.
         if (
             known > LeastRatio * usual * rows.Rows
-            && Chance.Of(known, rows.Rows, shared / 2, before.Repeated.Rows / 2) < Chance.Alarm
+            && TwoSampleTests.Of(known, rows.Rows, shared / 2, before.Repeated.Rows / 2)
+                < TwoSampleTests.Alarm
         )
-            return Tell((double)known / rows.Rows, "are already in the dataset", rows.Known);
+            return Anomaly((double)known / rows.Rows, "are already in the dataset", rows.Known);
         foreach (
             var (here, there) in new[]
             {
@@ -29,7 +30,7 @@ internal static class Repetitions
         )
         {
             var size = Math.Min(here.Rows, there.Rows);
-            var chance = Chance.OfPairs(
+            var chance = TwoSampleTests.OfPairs(
                 (long)here.RepeatedOf(here.Rows),
                 here.Rows,
                 (long)there.RepeatedOf(there.Rows),
@@ -37,7 +38,7 @@ internal static class Repetitions
             );
             if (
                 here.RepeatedOf(size) < LeastRatio * there.RepeatedOf(size)
-                || chance > Chance.Alarm / 2
+                || chance > TwoSampleTests.Alarm / 2
             )
                 continue;
             usual = there.RepeatedOf(size) / Math.Max(1, size);
@@ -48,18 +49,18 @@ internal static class Repetitions
         return
             before.Threes.Shared == 0
             && rows.Threes.Shared > LeastShare * rows.Threes.Rows
-            && byChance < Chance.Alarm
+            && byChance < TwoSampleTests.Alarm
             ? Again()
             : null;
 
         DataAnomaly Again() =>
-            Tell(
+            Anomaly(
                 rows.Repeated.RepeatedOf(rows.Repeated.Rows) / rows.Repeated.Rows,
                 "are duplicates of other new rows",
                 rows.Again
             );
 
-        DataAnomaly Tell(double share, string what, RowExamples some) =>
+        DataAnomaly Anomaly(double share, string what, RowExamples some) =>
             new()
             {
                 Kind = AnomalyKind.RepeatedRows,

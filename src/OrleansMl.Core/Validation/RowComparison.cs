@@ -5,7 +5,7 @@ using OrleansMl.Core.Watching;
 namespace OrleansMl.Core.Validation;
 
 /// <summary>
-/// Says in what new rows differ from those before, beyond what chance brings (<see cref="Chance.Alarm"/>), whatever their number.
+/// Says in what new rows differ from those before, beyond what chance brings (<see cref="TwoSampleTests.Alarm"/>), whatever their number.
 /// </summary>
 internal sealed class RowComparison(
     DataExpectations expected,
@@ -161,9 +161,9 @@ internal sealed class RowComparison(
             && share > shareBefore + (column.Expected.Strict ? 0 : LeastMissing)
             && (
                 column.Expected.Strict
-                || Chance.Of(missing, rows.Rows, there.Missing, before.Rows)
+                || TwoSampleTests.Of(missing, rows.Rows, there.Missing, before.Rows)
                     * Math.Max(1, _withGaps)
-                    < Chance.Alarm
+                    < TwoSampleTests.Alarm
             )
         )
             Add(
@@ -278,10 +278,10 @@ internal sealed class RowComparison(
     {
         var sample = rows.Sample;
         foreach (
-            var grown in GrownShare.Find(
+            var grown in FractionIncrease.Find(
                 sample.Sorted(index),
                 before.Sample.Sorted(index),
-                Chance.Alarm / columns.Count
+                TwoSampleTests.Alarm / columns.Count
             )
         )
         {
@@ -351,7 +351,8 @@ internal sealed class RowComparison(
         there > 0 && (column.Expected.Strict || IsNoChance(there, rows.Rows, earlier, before.Rows));
 
     private bool IsNoChance(long there, long all, long earlier, long allEarlier, int tests = 1) =>
-        Chance.Of(there, all, earlier, allEarlier) * tests * columns.Count < Chance.Alarm;
+        TwoSampleTests.Of(there, all, earlier, allEarlier) * tests * columns.Count
+        < TwoSampleTests.Alarm;
 
     private (string Measure, double Figure, double Limit)? Past(ColumnDistance distance)
     {

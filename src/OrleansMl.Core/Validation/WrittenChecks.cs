@@ -119,9 +119,9 @@ internal sealed class WrittenChecks(
     private bool Blocks(CheckedColumn column, long violations, double allowed = 0) =>
         column.Expected.Strict
         || violations >= (allowed + MostTolerated) * rows.Rows
-        || Chance.Of(violations, rows.Rows, (long)(allowed * referenceRows), referenceRows)
+        || TwoSampleTests.Of(violations, rows.Rows, (long)(allowed * referenceRows), referenceRows)
             * columns.Count
-            < Chance.Alarm;
+            < TwoSampleTests.Alarm;
 
     private static string DescribeRange(ColumnExpectation bounds) =>
         (bounds.Least, bounds.Most) switch

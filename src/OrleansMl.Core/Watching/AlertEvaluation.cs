@@ -28,7 +28,7 @@ public static class AlertEvaluation
         ArgumentNullException.ThrowIfNull(closed);
         ArgumentNullException.ThrowIfNull(standing);
         ArgumentNullException.ThrowIfNull(streaks);
-        var judge = new AlertJudge(profile.Version.Name, standing, streaks, now);
+        var judge = new AlertEvaluator(profile.Version.Name, standing, streaks, now);
         foreach (var rule in policy.Alerts.Where(r => !QualityMeasures.IsQuality(r.Measure)))
         {
             var pooled = WatchCounts.Sum(closed.TakeLast(rule.Windows))!;

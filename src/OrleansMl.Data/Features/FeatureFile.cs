@@ -49,14 +49,14 @@ internal sealed unsafe class FeatureFile : IFeatureFile
                 BinaryPrimitives.ReadUInt64LittleEndian(entry[sizeof(long)..]) - 1
             );
         }
-        Facts = JsonSerializer.Deserialize<FeatureFileFacts>(
+        Facts = JsonSerializer.Deserialize<FeatureFileMetadata>(
             Span(places + (parts * FeatureFiles.EntrySize), facts),
             ContractsJson.Options
         )!;
         Layout = new FeatureLayout(Facts.Kinds, Facts.HasKnown);
     }
 
-    public FeatureFileFacts Facts { get; }
+    public FeatureFileMetadata Facts { get; }
 
     public FeatureLayout Layout { get; }
 

@@ -56,7 +56,7 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
 
     public string FilePath => Path.Combine(_folder.Path, "features");
 
-    public FeatureFileFacts? Facts { get; private set; }
+    public FeatureFileMetadata? Facts { get; private set; }
 
     public void Dispose()
     {
@@ -81,7 +81,7 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         part.Filled += size;
     }
 
-    public FeatureFileFacts Write(CancellationToken stop)
+    public FeatureFileMetadata Write(CancellationToken stop)
     {
         using var file = new FileStream(
             FilePath,
@@ -119,7 +119,7 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
             corrected += part.Corrected;
             sameTime += part.SameTime;
         }
-        var facts = new FeatureFileFacts
+        var facts = new FeatureFileMetadata
         {
             Kinds = _layout.Kinds,
             HasKnown = _layout.HasKnown,

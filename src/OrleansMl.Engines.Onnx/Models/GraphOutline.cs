@@ -13,7 +13,7 @@ internal sealed class GraphOutline
     private GraphOutline() { }
 
     /// <summary>What the model can be tried with.</summary>
-    public ModelFileFacts Facts =>
+    public ModelFileMetadata Facts =>
         new(
             [.. _nodes.SelectMany(node => node.Texts).Take(MostKnown)],
             [.. _nodes.SelectMany(node => node.Integers).Take(MostKnown)],

@@ -18,7 +18,7 @@ internal static class OnnxErrors
             );
 
     /// <summary>A file that is something else, or a part of a model.</summary>
-    public static InvalidInputException NoModel(string file, string why, Exception inner) =>
+    public static InvalidInputException InvalidModel(string file, string why, Exception inner) =>
         new($"{file} cannot be loaded as an ONNX model: {why}.", inner);
 
     /// <summary>Values that the model could not be run on.</summary>

@@ -104,9 +104,9 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         }
         catch (InvalidDataException error)
         {
-            throw OnnxErrors.NoModel(
+            throw OnnxErrors.InvalidModel(
                 files[0].Name,
-                ForeignFile.Describe(files[0].Path, model.Bytes) ?? error.Message,
+                ModelFormatDetector.Describe(files[0].Path, model.Bytes) ?? error.Message,
                 error
             );
         }
@@ -182,8 +182,8 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             if (limit.Passed)
                 throw TooSlow("loading", e);
             using var file = new MappedFile(path);
-            throw ForeignFile.Describe(path, file.Bytes) is { } known
-                ? OnnxErrors.NoModel(name, known, e)
+            throw ModelFormatDetector.Describe(path, file.Bytes) is { } known
+                ? OnnxErrors.InvalidModel(name, known, e)
                 : OnnxErrors.OfLoad(name, path, e);
         }
     }
@@ -197,9 +197,9 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         }
         catch (InvalidDataException error)
         {
-            throw OnnxErrors.NoModel(
+            throw OnnxErrors.InvalidModel(
                 name,
-                ForeignFile.Describe(path, file) ?? error.Message,
+                ModelFormatDetector.Describe(path, file) ?? error.Message,
                 error
             );
         }
@@ -249,7 +249,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         new() { ["device_id"] = device.ToString(), ["use_tf32"] = "0" };
 
     /// <summary>Runs the model on zeros, checks what it gives, and times it: the median of some calls. Null for one that takes no made-up values.</summary>
-    private TimeSpan? WarmUp(OnnxInferenceSession session, ModelFileFacts facts)
+    private TimeSpan? WarmUp(OnnxInferenceSession session, ModelFileMetadata facts)
     {
         using var limit = new Deadline(_time, _options.LoadTimeout, session.Terminate);
         var probe = ModelProbe.Find(session, facts, out var refusal);

@@ -24,7 +24,11 @@ internal sealed class Consolidation : IDisposable
     )
     {
         _strength = strength;
-        using var loss = new HeadLoss(network.Plan.Heads, device, ClassesIn.Of(network.Plan, rows));
+        using var loss = new HeadLoss(
+            network.Plan.Heads,
+            device,
+            PresentClasses.Of(network.Plan, rows)
+        );
         using var assembler = new BatchAssembler(rows, network.Plan);
         var trained = network.Parameters.Trained;
         using (torch.no_grad())

@@ -35,14 +35,14 @@ internal static class OnnxExporter
         ModelPlan plan,
         IEnumerable<NamedParameter> parameters,
         Stream destination
-    ) => Write([new LearntModel(plan, [.. parameters])], destination);
+    ) => Write([new TrainedModelParameters(plan, [.. parameters])], destination);
 
     /// <summary>Writes a model, or several whose answers are averaged.</summary>
     /// <param name="models">What they learnt; inputs and outputs are the same.</param>
     /// <param name="destination">Written once, forwards.</param>
     /// <exception cref="InvalidInputException">The parameters take more than <see cref="MaxParameterBytes"/>.</exception>
     /// <exception cref="ArgumentException">A parameter is missing.</exception>
-    public static void Write(IReadOnlyList<LearntModel> models, Stream destination)
+    public static void Write(IReadOnlyList<TrainedModelParameters> models, Stream destination)
     {
         var plan = models[0].Plan;
         var bytes = models
@@ -93,7 +93,7 @@ internal static class OnnxExporter
     }
 
     private static void WriteMean(
-        IReadOnlyList<LearntModel> models,
+        IReadOnlyList<TrainedModelParameters> models,
         GraphWriter graph,
         HeadExporter heads
     )
@@ -105,7 +105,7 @@ internal static class OnnxExporter
             var share = graph.Floats([], (float)(models[i].Weight / all));
             WriteNodes(
                 models[i],
-                LearntModel.PrefixOf(models, i),
+                TrainedModelParameters.PrefixOf(models, i),
                 graph,
                 (head, x) =>
                     answers[head.Name].Add(graph.Node("Mul", [heads.Answer(head, x), share]))
@@ -116,7 +116,7 @@ internal static class OnnxExporter
     }
 
     private static void WriteNodes(
-        LearntModel learnt,
+        TrainedModelParameters learnt,
         string prefix,
         GraphWriter graph,
         Action<HeadPlan, string> end

@@ -30,7 +30,7 @@ internal sealed record FitCheckpoint
     public int BestIterations { get; init; }
 
     /// <summary>Writes it, whole or not at all.</summary>
-    public void Write(string path, HeldOutAnswers? answers, TreesState? trees) =>
+    public void Write(string path, OutOfFoldPredictions? answers, TreesState? trees) =>
         new SafetensorsFile(
             [
                 .. answers?.ToArrays() ?? [],

@@ -13,7 +13,8 @@ internal sealed class FittedNetwork(TrainingAttempt training, double epochs) : I
 
     public double Length => epochs;
 
-    public LearntModel Learnt => new(training.Network.Plan, training.Network.Parameters.ToNamed());
+    public TrainedModelParameters Learnt =>
+        new(training.Network.Plan, training.Network.Parameters.ToNamed());
 
     public IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows)
     {

@@ -24,20 +24,20 @@ internal sealed class FittedTraining : ITrainingAttempt
     private readonly IReadOnlyList<TrainingTables> _tables;
     private readonly ITrainingObserver _observer;
     private readonly TimeProvider _time;
-    private readonly ModelLearner _learner;
+    private readonly NetworkTrainer _learner;
     private readonly TrainingClock _clock;
     private readonly string _fingerprint;
     private readonly IReadOnlyList<OutputBaseline> _baselines;
     private readonly FoldPlan? _folds;
-    private readonly HeldOutAnswers? _held;
+    private readonly OutOfFoldPredictions? _held;
     private readonly int _tried;
-    private readonly StartedTrees? _start;
+    private readonly WarmStartTrees? _start;
     private readonly List<double> _lengths = [];
     private readonly List<IFittedModel> _models = [];
     private readonly List<string> _warnings = [];
     private TrainingPlan _plan;
     private TreesState _trees = new();
-    private TreesLearner? _growing;
+    private TreeTrainer? _growing;
     private int _foldsDone;
     private int _done;
     private long _lastCheckpoint;
@@ -61,7 +61,12 @@ internal sealed class FittedTraining : ITrainingAttempt
         (_job, _plan, _observer, _time) = (job, plan, observer, time);
         _members = plan.Members.Count > 0 ? plan.Members : [new MemberPlan(1, plan)];
         _tables = [.. _members.Select(member => load(member.Plan))];
-        _learner = new ModelLearner(job, new QuietObserver(observer, () => Progress), time, device);
+        _learner = new NetworkTrainer(
+            job,
+            new QuietObserver(observer, () => Progress),
+            time,
+            device
+        );
         _clock = new TrainingClock(time, job.TrainingSecondsBefore);
         _fingerprint = TrainingCheckpoint.FingerprintOf(job);
         _lastCheckpoint = time.GetTimestamp();
@@ -70,10 +75,10 @@ internal sealed class FittedTraining : ITrainingAttempt
         if (plan.CrossValidation is { } config)
         {
             _folds = FoldPlan.Of(config, LearntRows(0), plan.Model, _members[0].Plan.Trainer.Seed);
-            _held = new HeldOutAnswers(heads, LearntRows(0), _folds);
+            _held = new OutOfFoldPredictions(heads, LearntRows(0), _folds);
             _tried = config.Tried ?? config.Folds;
         }
-        _start = StartedTrees.Read(plan.Model, plan.Continuation, job.Start);
+        _start = WarmStartTrees.Read(plan.Model, plan.Continuation, job.Start);
         if (job.ResumeFrom is { } path)
             Restore(path);
     }
@@ -126,7 +131,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             _foldsDone++;
             _observer.OnProgress(
                 Progress,
-                [Point(HeldOutAnswers.Split, _held!.ScoresOf(_foldsDone - 1))]
+                [Point(OutOfFoldPredictions.Split, _held!.ScoresOf(_foldsDone - 1))]
             );
             IsPaused = _foldsDone < _tried && _job.Pauses.Contains(_foldsDone);
             if (IsPaused || IsDue())
@@ -271,7 +276,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private bool Grow()
     {
         var tables = _tables[0];
-        _growing = new TreesLearner(_plan, _learner.ThreadsOf(tables.Train), _trees, _start?.Trees);
+        _growing = new TreeTrainer(_plan, _learner.ThreadsOf(tables.Train), _trees, _start?.Trees);
         var model = _growing.Learn(
             tables.Order is { } order ? tables.Train.Take(order) : tables.Train,
             _plan.Model.Trees!.EarlyStoppingRounds is null ? null : tables.Validation,
@@ -313,7 +318,7 @@ internal sealed class FittedTraining : ITrainingAttempt
         var validation = _tables[0].Validation;
         var metrics = new ModelMetrics(Model.Heads);
         var predictions = Answer(_models, tables => tables.Validation, 0, validation.Rows);
-        AnswerScores.Add(Model.Heads, predictions, validation, 0, [metrics]);
+        PredictionScorer.Add(Model.Heads, predictions, validation, 0, [metrics]);
         return ThresholdTuning.Tune(Model, metrics, "validation rows");
     }
 
@@ -321,7 +326,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     {
         var table = TableOf(_tables[0]);
         if (table == _tables[0].Judge && (table.Parts.Count > 1 || _start is not null))
-            return ScoredParts.Of(
+            return PerVersionEvaluation.Of(
                 table,
                 _plan.Model,
                 _plan.Continuation,
@@ -337,8 +342,8 @@ internal sealed class FittedTraining : ITrainingAttempt
         SplitTable TableOf(TrainingTables tables) =>
             tables.Filled.First(filled => filled.Split == split);
 
-        PartedScores Parts(IReadOnlyList<IFittedModel> models, int? since) =>
-            PartedScores.Of(
+        PerVersionScores Parts(IReadOnlyList<IFittedModel> models, int? since) =>
+            PerVersionScores.Of(
                 table,
                 _plan.Model,
                 since,
@@ -351,7 +356,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             RowPart part,
             IReadOnlyList<ModelMetrics> into
         ) =>
-            AnswerScores.Add(
+            PredictionScorer.Add(
                 _plan.Model.Heads,
                 Answer(models, TableOf, part.Start, part.Rows),
                 table,

@@ -13,8 +13,8 @@ internal static class Forgetting
         ModelPlan plan,
         IReadOnlyList<RowPart> parts,
         int? since,
-        PartedScores before,
-        PartedScores after
+        PerVersionScores before,
+        PerVersionScores after
     )
     {
         var lost = new Dictionary<string, double>();

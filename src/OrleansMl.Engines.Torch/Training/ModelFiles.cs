@@ -49,7 +49,7 @@ internal sealed class ModelFiles(string folder)
         var rows = Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0]).ToArray();
         var outputs = network.Answer(assembler.Assemble(rows).To(device));
         Write(
-            [new LearntModel(network.Plan, network.Parameters.ToNamed())],
+            [new TrainedModelParameters(network.Plan, network.Parameters.ToNamed())],
             tables.RawInputs,
             HeadPrediction.Of(network.Plan.Heads, outputs),
             kept
@@ -62,7 +62,7 @@ internal sealed class ModelFiles(string folder)
     /// <param name="answers">To these rows, an output after the other.</param>
     /// <param name="kept">Arrays beside the weights, and what is said of them.</param>
     public void Write(
-        IReadOnlyList<LearntModel> models,
+        IReadOnlyList<TrainedModelParameters> models,
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<HeadPrediction> answers,
         (IEnumerable<SafetensorsTensor> Arrays, KeyValuePair<string, string> About)? kept = null
@@ -72,7 +72,9 @@ internal sealed class ModelFiles(string folder)
             OnnxExporter.Write(models, stream);
         new SafetensorsFile(
             [
-                .. models.SelectMany((model, i) => Arrays(model, LearntModel.PrefixOf(models, i))),
+                .. models.SelectMany(
+                    (model, i) => Arrays(model, TrainedModelParameters.PrefixOf(models, i))
+                ),
                 .. kept?.Arrays ?? [],
             ],
             new Dictionary<string, string>(kept is { } more ? [more.About] : [])
@@ -93,7 +95,10 @@ internal sealed class ModelFiles(string folder)
         );
     }
 
-    private static IEnumerable<SafetensorsTensor> Arrays(LearntModel model, string prefix) =>
+    private static IEnumerable<SafetensorsTensor> Arrays(
+        TrainedModelParameters model,
+        string prefix
+    ) =>
         model
             .Parameters.Select(array =>
                 SafetensorsTensor.Of(prefix + array.Name, array.Shape, array.Values.Span)

@@ -66,7 +66,7 @@ internal sealed class Trainer : TrainingAttempt
         _hasDropout = plan.Model.HasDropout();
         _loss = _continuation?.Since is null
             ? Loss
-            : new HeadLoss(plan.Model.Heads, device, ClassesIn.Of(plan.Model, tables.Train));
+            : new HeadLoss(plan.Model.Heads, device, PresentClasses.Of(plan.Model, tables.Train));
         if (
             _continuation is { Consolidation: > 0 and var strength }
             && tables.Earlier is { Rows: > 0 }
@@ -83,7 +83,7 @@ internal sealed class Trainer : TrainingAttempt
                 _folder
             );
         if (Config.Optimizer.Keep && _continuation is not null)
-            _firstStep = -KeptOptimizer.Read(
+            _firstStep = -SavedOptimizerState.Read(
                 _optimizer,
                 Network.Parameters,
                 _continuation,
@@ -180,7 +180,7 @@ internal sealed class Trainer : TrainingAttempt
             Tables,
             Device,
             Config.Optimizer.Keep
-                ? KeptOptimizer.Write(_optimizer, Network.Parameters, _step - _firstStep)
+                ? SavedOptimizerState.Write(_optimizer, Network.Parameters, _step - _firstStep)
                 : null
         );
 

@@ -128,7 +128,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     {
         return table.Parts.Count == 1 && _continuation is null
             ? Score(table).ToEvaluation(table)
-            : ScoredParts.Of(
+            : PerVersionEvaluation.Of(
                 table,
                 Network.Plan,
                 _continuation,
@@ -138,8 +138,8 @@ internal abstract class TrainingAttempt : ITrainingAttempt
                 _warnings
             );
 
-        PartedScores Scores(int? since) =>
-            PartedScores.Of(
+        PerVersionScores Scores(int? since) =>
+            PerVersionScores.Of(
                 table,
                 Network.Plan,
                 since,
@@ -148,7 +148,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
                     _evaluator.Evaluate(table, part.Start, part.Rows, into, Observer.Stop)
             );
 
-        PartedScores Before(int? since)
+        PerVersionScores Before(int? since)
         {
             var trained = Network.Parameters.ToArrays();
             Network.Parameters.Set(StartWeights.AsBefore(Network.Plan, _continuation!, _start));

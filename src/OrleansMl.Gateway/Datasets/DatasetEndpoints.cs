@@ -98,7 +98,7 @@ internal static class DatasetEndpoints
         IArtifactStore store,
         Spool spool,
         ImportSlots slots,
-        ImportAnswer answer
+        ImportResponder answer
     )
     {
         QueryReading.Name(name, "dataset");
@@ -113,7 +113,7 @@ internal static class DatasetEndpoints
         string name,
         HttpContext context,
         ImportSlots slots,
-        ImportAnswer answer
+        ImportResponder answer
     )
     {
         QueryReading.Name(name, "dataset");

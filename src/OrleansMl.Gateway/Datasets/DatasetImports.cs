@@ -56,7 +56,7 @@ internal sealed class DatasetImports(
         try
         {
             var seen = await SubmitAsync(work, spec, cancellationToken);
-            while (!WorkCourse.HasEnded(seen.Phase))
+            while (!WorkStateMachine.HasEnded(seen.Phase))
             {
                 if (lifetime.ApplicationStopping.IsCancellationRequested)
                     throw new UnavailableException(
@@ -117,7 +117,7 @@ internal sealed class DatasetImports(
         string gone = "The import task no longer exists."
     )
         where T : class =>
-        Patience.CallAsync(
+        GrainRetry.CallAsync(
             async () => await ask() ?? throw new NotFoundException(gone),
             time,
             CancellationToken.None

@@ -42,13 +42,13 @@ internal sealed class ImportStep(
         List<string> notes = [];
         // What an earlier attempt has begun is this step's import, whatever lies in the folder now.
         var spec =
-            (await Patience.CallAsync(() => work.GetAsync(stop), time, stop))?.Spec
+            (await GrainRetry.CallAsync(() => work.GetAsync(stop), time, stop))?.Spec
             ?? await PrepareAsync(ask, call.By, notes, stop);
         var dataset = grains.GetGrain<IDatasetGrain>(ask.Dataset);
         if (spec is null)
         {
             var there =
-                await Patience.CallAsync(() => dataset.GetVersionAsync(null, stop), time, stop)
+                await GrainRetry.CallAsync(() => dataset.GetVersionAsync(null, stop), time, stop)
                 ?? throw new InvalidInputException(
                     $"no files were found for the first import: {string.Join(", ", ask.Files)}"
                 );
@@ -65,7 +65,7 @@ internal sealed class ImportStep(
             ContractsJson.Options
         )!;
         var manifest = (
-            await Patience.CallAsync(
+            await GrainRetry.CallAsync(
                 () => dataset.GetVersionAsync(made.Dataset.Version, stop),
                 time,
                 stop
@@ -97,7 +97,7 @@ internal sealed class ImportStep(
         CancellationToken stop
     )
     {
-        var dataset = await Patience.CallAsync(
+        var dataset = await GrainRetry.CallAsync(
             () => grains.GetGrain<IDatasetGrain>(ask.Dataset).GetAsync(stop),
             time,
             stop

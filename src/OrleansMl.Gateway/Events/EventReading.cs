@@ -82,7 +82,7 @@ internal sealed class EventReading(
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            await stream.WriteEventAsync("error", ErrorAnswer.Of(e).Body, stop);
+            await stream.WriteEventAsync("error", ErrorResult.Of(e).Body, stop);
         }
     }
 

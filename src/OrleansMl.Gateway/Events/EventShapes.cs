@@ -51,7 +51,7 @@ internal static class EventShapes
     public static DeadLetter Letter(DeadEvent dead) =>
         new()
         {
-            Id = new EventPlace(dead.Event.Partition, dead.Event.Position).ToString(),
+            Id = new EventPosition(dead.Event.Partition, dead.Event.Position).ToString(),
             Event = Record(dead.Event),
             Tries = dead.Tries,
             Error = dead.Error,

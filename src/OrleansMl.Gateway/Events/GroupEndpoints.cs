@@ -222,13 +222,13 @@ internal static class GroupEndpoints
             ),
         };
 
-    private static async Task<IReadOnlyList<EventPlace>> SelectedAsync(HttpContext context)
+    private static async Task<IReadOnlyList<EventPosition>> SelectedAsync(HttpContext context)
     {
         var selection = await RequestBodies.ReadJsonAsync<DeadLetterSelection>(context);
         if (selection.Ids is not { Count: <= EventChecks.MaxBatch })
             throw RequestException.Invalid(
                 $"ids: expected at most {EventChecks.MaxBatch}, got {selection.Ids?.Count}."
             );
-        return [.. selection.Ids.Select(EventPlace.Parse)];
+        return [.. selection.Ids.Select(EventPosition.Parse)];
     }
 }

@@ -41,7 +41,7 @@ internal static class FeastEndpoint
                 ),
                 at,
                 sink,
-                sink.Tell
+                sink.SetStatus
             );
 
         var names = reading.Features.Select(each =>

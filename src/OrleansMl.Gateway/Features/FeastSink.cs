@@ -26,7 +26,7 @@ internal sealed class FeastSink(FeatureReading reading, int rows) : IFeatureSink
     public int Row { get; set; }
 
     /// <summary>Records the status and event time of a view's features.</summary>
-    public void Tell(int from, int count, FeatureStatus status, long time)
+    public void SetStatus(int from, int count, FeatureStatus status, long time)
     {
         var timestamp =
             status is FeatureStatus.Unseen

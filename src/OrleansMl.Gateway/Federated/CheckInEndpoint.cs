@@ -56,8 +56,8 @@ internal sealed class CheckInEndpoint(
     }
 
     /// <summary>Gives a device work, or says when to ask again.</summary>
-    /// <exception cref="DeviceRefusal">It asks too often, or speaks another protocol.</exception>
-    public async ValueTask<SelectorAnswer> SelectAsync(CheckInRequest request, HttpContext context)
+    /// <exception cref="DeviceRejection">It asks too often, or speaks another protocol.</exception>
+    public async ValueTask<SelectionResult> SelectAsync(CheckInRequest request, HttpContext context)
     {
         Require(
             rates.TakeOfAll(),
@@ -91,7 +91,7 @@ internal sealed class CheckInEndpoint(
     private static string? Check(CheckInRequest request)
     {
         if (request.Protocol != Protocol)
-            throw DeviceRefusal.PlanOutdated(
+            throw DeviceRejection.PlanOutdated(
                 $"protocol: this server supports version {Protocol}, got {request.Protocol}."
             );
         if (request.WaitSeconds is < 0 or > MaxWaitSeconds)
@@ -106,7 +106,7 @@ internal sealed class CheckInEndpoint(
         if (wait <= TimeSpan.Zero)
             return;
         metrics.CheckInLimited();
-        throw DeviceRefusal.TooMany(message, wait);
+        throw DeviceRejection.TooMany(message, wait);
     }
 
     private void WriteTask(PooledBufferWriter into, RoundPlan round, long device)
@@ -133,7 +133,7 @@ internal sealed class CheckInEndpoint(
         Append(into, "}"u8);
     }
 
-    private static void WriteNone(PooledBufferWriter into, in SelectorAnswer answer)
+    private static void WriteNone(PooledBufferWriter into, in SelectionResult answer)
     {
         using var json = new Utf8JsonWriter(into);
         json.WriteStartObject();

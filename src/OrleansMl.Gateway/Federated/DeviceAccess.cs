@@ -25,11 +25,11 @@ internal sealed class DeviceAccess(
         {
             await AdmitAsync(
                 context,
-                context.GetEndpoint()?.Metadata.GetMetadata<ForStrangers>() is not null
+                context.GetEndpoint()?.Metadata.GetMetadata<AllowAnonymousDevice>() is not null
             );
             return await next(invocation);
         }
-        catch (DeviceRefusal refusal)
+        catch (DeviceRejection refusal)
         {
             return refusal.Answer(context);
         }
@@ -38,12 +38,12 @@ internal sealed class DeviceAccess(
     /// <summary>Lets a request through, or not.</summary>
     /// <param name="context">The request.</param>
     /// <param name="isOpen">Whether it needs no device's token.</param>
-    /// <exception cref="DeviceRefusal">It may not pass.</exception>
+    /// <exception cref="DeviceRejection">It may not pass.</exception>
     public async ValueTask AdmitAsync(HttpContext context, bool isOpen)
     {
         var wait = rates.TakeOfNetwork(context.Connection.RemoteIpAddress);
         if (wait > TimeSpan.Zero)
-            throw DeviceRefusal.TooMany(
+            throw DeviceRejection.TooMany(
                 $"Too many device requests from this network. Try again in {wait.TotalSeconds:0.###} s.",
                 wait
             );
@@ -61,11 +61,11 @@ internal sealed class DeviceAccess(
             var verdict = recognition.Verify(context.Request, out var claims);
             if (verdict != TokenVerdict.Good)
                 throw verdict == TokenVerdict.Expired
-                    ? DeviceRefusal.Unauthorized(
+                    ? DeviceRejection.Unauthorized(
                         $"The device's token expired at {claims.Expires:O}: register again with the same secret.",
                         "expired"
                     )
-                    : DeviceRefusal.Unauthorized(
+                    : DeviceRejection.Unauthorized(
                         "A valid device token is required, sent as 'Authorization: Bearer omld_…'. Register the device to get one, using the same secret if it was registered before.",
                         "unknown"
                     );
@@ -73,7 +73,7 @@ internal sealed class DeviceAccess(
             context.Features.Set(caller);
         }
         if (await barred.ContainsAsync(caller.Claims.Number))
-            throw DeviceRefusal.NotSelected(
+            throw DeviceRejection.NotSelected(
                 $"Device {caller.Claims.Number} is quarantined or blocked; an operator may release it."
             );
     }

@@ -35,7 +35,7 @@ internal static class DeviceEndpoints
                 "/devices",
                 (DeviceRegistrar registrar, HttpContext context) => registrar.AnswerAsync(context)
             )
-            .WithMetadata(ForStrangers.Metadata)
+            .WithMetadata(AllowAnonymousDevice.Metadata)
             .WithSummary("Register a device, or renew its token using its secret")
             .WithName("registerDevice")
             .Accepts<DeviceRegistration>("application/json")

@@ -67,7 +67,7 @@ internal sealed class DeviceOperations(
             $"labels {string.Join(", ", claims.Labels.Select(label => $"{label.Key}={label.Value}"))}; until {claims.Expires:O}"
         );
         context.Response.Headers.CacheControl = "no-store";
-        return JsonAnswer.Of(
+        return JsonResults.Of(
             new EnrolmentAnswer(tokens.IssueEnrolment(claims), claims.Labels, claims.Expires),
             StatusCodes.Status201Created
         );

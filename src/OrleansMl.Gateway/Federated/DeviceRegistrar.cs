@@ -29,7 +29,7 @@ internal sealed class DeviceRegistrar(
             areOthersPassedOver: true
         );
         context.Response.Headers.CacheControl = "no-store";
-        return JsonAnswer.Of(await RegisterAsync(ask, context));
+        return JsonResults.Of(await RegisterAsync(ask, context));
     }
 
     /// <summary>Registers a device, or finds the one with this secret.</summary>
@@ -44,7 +44,7 @@ internal sealed class DeviceRegistrar(
             await attestation.CheckAsync(ask with { Labels = labels }, context.RequestAborted);
         var device = await registry.RegisterAsync(secret, labels, context.RequestAborted);
         if (device.Status is DeviceStatus.Blocked or DeviceStatus.Deleted)
-            throw DeviceRefusal.NotSelected($"Device {device.Number} is blocked.");
+            throw DeviceRejection.NotSelected($"Device {device.Number} is blocked.");
         return Issue(device);
     }
 
@@ -73,11 +73,11 @@ internal sealed class DeviceRegistrar(
             return tokens.VerifyEnrolment(shown, out var claims) switch
             {
                 TokenVerdict.Good => claims,
-                TokenVerdict.Expired => throw DeviceRefusal.Unauthorized(
+                TokenVerdict.Expired => throw DeviceRejection.Unauthorized(
                     $"The enrolment token expired at {claims!.Expires:O}. Request a new one from an operator.",
                     "enrolment_expired"
                 ),
-                _ => throw DeviceRefusal.Unauthorized(
+                _ => throw DeviceRejection.Unauthorized(
                     "The enrolment token is not recognized by this cluster. Request a new one from an operator.",
                     "enrolment"
                 ),
@@ -94,7 +94,7 @@ internal sealed class DeviceRegistrar(
             if (await devices.FindAsync(secret, context.RequestAborted) is not null)
                 return null;
         }
-        throw DeviceRefusal.Unauthorized(
+        throw DeviceRejection.Unauthorized(
             "A new device must send an enrolment token as 'Authorization: Bearer omle_…'. Request one from an operator.",
             "enrolment"
         );

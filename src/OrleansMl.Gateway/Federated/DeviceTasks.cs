@@ -32,29 +32,29 @@ internal sealed class DeviceTasks(
         );
 
     /// <summary>The task, when it is this device's.</summary>
-    /// <exception cref="DeviceRefusal">It is none, another's, or long over.</exception>
+    /// <exception cref="DeviceRejection">It is none, another's, or long over.</exception>
     public TaskClaims Require(string name, HttpContext context)
     {
         var device = DeviceCaller.Of(context).Number;
         var verdict = tokens.VerifyTask(name, out var task);
         if (verdict == TokenVerdict.Unknown)
-            throw DeviceRefusal.NotSelected(
+            throw DeviceRejection.NotSelected(
                 "This task was not issued by this cluster, or the cluster's key has since been rotated. Check in for a new task."
             );
         if (task.Device != device)
-            throw DeviceRefusal.NotSelected(
+            throw DeviceRejection.NotSelected(
                 $"The task was not assigned to device {device}. Check in for a new task."
             );
         return verdict == TokenVerdict.Good ? task : throw Closed(task);
     }
 
     /// <summary>The round of a task whose device may still work on it.</summary>
-    /// <exception cref="DeviceRefusal">It is over, or this silo doesn't know it.</exception>
+    /// <exception cref="DeviceRejection">It is over, or this silo doesn't know it.</exception>
     public RoundPlan RequireRound(string name, HttpContext context) =>
         RequireRound(Require(name, context));
 
     /// <summary>As <see cref="RequireRound(string, HttpContext)"/>, for a device that asks for the weights.</summary>
-    /// <exception cref="DeviceRefusal">It is over, or this silo doesn't know it.</exception>
+    /// <exception cref="DeviceRejection">It is over, or this silo doesn't know it.</exception>
     public RoundPlan RequireBase(string name, HttpContext context)
     {
         var round = RequireRound(name, context);
@@ -67,7 +67,7 @@ internal sealed class DeviceTasks(
     {
         RequireOpen(task);
         return selector.Find(task.Job, task.Round)
-            ?? throw new DeviceRefusal(
+            ?? throw new DeviceRejection(
                 StatusCodes.Status503ServiceUnavailable,
                 Operations.ErrorCodes.Unavailable,
                 $"Round {task.Round} of '{task.Job}' is not yet known to this silo. Try again, or use another silo.",
@@ -80,19 +80,19 @@ internal sealed class DeviceTasks(
     {
         switch (selector.Judge(task))
         {
-            case TaskStanding.Closed:
+            case DeviceTaskStatus.Closed:
                 throw Closed(task);
-            case TaskStanding.Outdated:
-                throw DeviceRefusal.PlanOutdated(
+            case DeviceTaskStatus.Outdated:
+                throw DeviceRejection.PlanOutdated(
                     $"Job '{task.Job}' no longer accepts updates based on round {task.Round}. Check in for newer weights.",
-                    selector.WaitAfter(task)
+                    selector.GetRetryDelay(task)
                 );
         }
     }
 
-    private DeviceRefusal Closed(in TaskClaims task) =>
-        DeviceRefusal.RoundClosed(
+    private DeviceRejection Closed(in TaskClaims task) =>
+        DeviceRejection.RoundClosed(
             $"Round {task.Round} of '{task.Job}' has ended. Discard the task and check in again.",
-            selector.WaitAfter(task)
+            selector.GetRetryDelay(task)
         );
 }

@@ -39,7 +39,7 @@ internal sealed partial class FederatedEvents(
             LogBroken(exception, job.Spec.Name);
             await stream.WriteEventAsync(
                 "error",
-                ErrorAnswer.Of(exception).Body,
+                ErrorResult.Of(exception).Body,
                 cancellationToken
             );
         }
@@ -78,7 +78,7 @@ internal sealed partial class FederatedEvents(
             catch (Exception exception)
                 when (attempt < MaxTries
                     && !cancellationToken.IsCancellationRequested
-                    && ErrorAnswer.Of(exception).Status == StatusCodes.Status503ServiceUnavailable
+                    && ErrorResult.Of(exception).Status == StatusCodes.Status503ServiceUnavailable
                 )
             {
                 LogAgain(exception, seen.Spec.Name, attempt);

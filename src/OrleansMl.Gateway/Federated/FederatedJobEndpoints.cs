@@ -138,7 +138,7 @@ internal static class FederatedJobEndpoints
         );
         AuditTrail.Note(context, $"model {job.Spec.Model.RegisterAs}", $"{Kind}/{job.Spec.Name}");
         context.Response.Headers.Location = $"/api/v1/federated/jobs/{job.Spec.Name}";
-        return JsonAnswer.Of(job, StatusCodes.Status202Accepted);
+        return JsonResults.Of(job, StatusCodes.Status202Accepted);
     }
 
     private static async Task<FederatedJobSnapshot> ChangeAsync(

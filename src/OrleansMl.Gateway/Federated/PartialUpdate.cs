@@ -5,11 +5,11 @@ using OrleansMl.Gateway.Datasets;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>An update on disk that may come in parts. One request writes at a time, see <see cref="UpdateTurn"/>.</summary>
+/// <summary>An update on disk that may come in parts. One request writes at a time, see <see cref="UpdateWriteLock"/>.</summary>
 internal sealed class PartialUpdate : IDisposable
 {
     private readonly SpoolFolder _folder;
-    private UpdateTurn? _turn;
+    private UpdateWriteLock? _turn;
     private long _received;
     private bool _isDropped;
 
@@ -42,9 +42,9 @@ internal sealed class PartialUpdate : IDisposable
     public bool IsDropped => Volatile.Read(ref _isDropped);
 
     /// <summary>Lets a request write. One that does already is ended: a device that sends again has given up the connection, which the server may not know yet.</summary>
-    public async Task<UpdateTurn> TakeOverAsync(HttpContext context)
+    public async Task<UpdateWriteLock> TakeOverAsync(HttpContext context)
     {
-        var turn = new UpdateTurn(this, context);
+        var turn = new UpdateWriteLock(this, context);
         try
         {
             if (Interlocked.Exchange(ref _turn, turn) is { } before)

@@ -31,7 +31,7 @@ internal sealed class StepEndpoint(
     }
 
     /// <summary>Passes a message on.</summary>
-    /// <exception cref="DeviceRefusal">It was not taken.</exception>
+    /// <exception cref="DeviceRejection">It was not taken.</exception>
     public async Task SendAsync(
         string task,
         string step,
@@ -42,10 +42,10 @@ internal sealed class StepEndpoint(
         var claims = Require(task, step, SecureStepNames.Sent, context);
         var answer = await Steps.SendAsync(claims, step, message, context.RequestAborted);
         if (answer.Refusal is { } refusal)
-            throw DeviceRefusal.OfUpdate(
+            throw DeviceRejection.OfUpdate(
                 refusal,
                 answer.Error ?? refusal,
-                selector.WaitAfter(claims)
+                selector.GetRetryDelay(claims)
             );
     }
 
@@ -53,7 +53,7 @@ internal sealed class StepEndpoint(
     public async Task<IResult> AnswerAsync(string task, string step, HttpContext context) =>
         await WaitAsync(task, step, context) is { } answer
             ? Results.Bytes(answer, "application/octet-stream")
-            : JsonAnswer.Of(new StepPending(0), StatusCodes.Status202Accepted);
+            : JsonResults.Of(new StepPending(0), StatusCodes.Status202Accepted);
 
     /// <summary>What a device needs for a step; null when the step before is still open.</summary>
     public Task<ReadOnlyMemory<byte>?> WaitAsync(string task, string step, HttpContext context)

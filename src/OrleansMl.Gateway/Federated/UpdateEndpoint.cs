@@ -18,7 +18,7 @@ internal sealed class UpdateEndpoint(DeviceTasks tasks, UpdateReceiver receiver)
     public IResult Describe(string task, HttpContext context)
     {
         var claims = tasks.Require(task, context);
-        Tell(context, receiver.ReceivedOf(claims, Announced(context.Request)));
+        SetReceivedHeader(context, receiver.ReceivedOf(claims, Announced(context.Request)));
         return Results.Ok();
     }
 
@@ -46,18 +46,18 @@ internal sealed class UpdateEndpoint(DeviceTasks tasks, UpdateReceiver receiver)
             context
         );
         if (progress.Answer is { } answer)
-            return JsonAnswer.Of(answer);
-        Tell(context, progress.Received);
+            return JsonResults.Of(answer);
+        SetReceivedHeader(context, progress.Received);
         return progress.IsOutOfPlace
-            ? new DeviceRefusal(
+            ? new DeviceRejection(
                 StatusCodes.Status416RangeNotSatisfiable,
                 ErrorCodes.RangeNotSatisfiable,
                 $"The range '{range}' does not continue the upload: {progress.Received} bytes of the update have been received. Resume from that offset."
             ).Answer(context)
-            : JsonAnswer.Of(new PartReceived(progress.Received), StatusCodes.Status202Accepted);
+            : JsonResults.Of(new PartReceived(progress.Received), StatusCodes.Status202Accepted);
     }
 
-    private static void Tell(HttpContext context, long received) =>
+    private static void SetReceivedHeader(HttpContext context, long received) =>
         context.Response.Headers[ReceivedHeader] = received.ToString(CultureInfo.InvariantCulture);
 
     private static ArtifactId Announced(HttpRequest request) =>

@@ -29,10 +29,10 @@ internal sealed class UpdateReceiver(
     private const long MaxHeader = 1 << 20;
 
     /// <summary>Bytes of an update that came in parts.</summary>
-    /// <exception cref="DeviceRefusal">The rest would come too late.</exception>
+    /// <exception cref="DeviceRejection">The rest would come too late.</exception>
     public long ReceivedOf(in TaskClaims task, ArtifactId content)
     {
-        if (selector.AcceptedOf(task)?.Content != content)
+        if (selector.FindAcceptedUpdate(task)?.Content != content)
             tasks.RequireOpen(task);
         return spool.Find(task, content)?.Received ?? 0;
     }
@@ -44,7 +44,7 @@ internal sealed class UpdateReceiver(
     /// <param name="from">Where the body begins; null: the body is the whole.</param>
     /// <param name="body">The bytes.</param>
     /// <param name="context">The request.</param>
-    /// <exception cref="DeviceRefusal">It doesn't count.</exception>
+    /// <exception cref="DeviceRejection">It doesn't count.</exception>
     public async Task<UpdateProgress> TakeAsync(
         TaskClaims task,
         ArtifactId content,
@@ -55,7 +55,7 @@ internal sealed class UpdateReceiver(
     )
     {
         // The answer to a first upload may have been lost on its way: the body needs not be read again.
-        if (selector.AcceptedOf(task) is { } accepted && accepted.Content == content)
+        if (selector.FindAcceptedUpdate(task) is { } accepted && accepted.Content == content)
             return new UpdateProgress(new UpdateAnswer { Round = accepted.Round }, total);
         // Of a small one the ledger tells whether it was accepted before its round ended; a large one isn't read for that.
         if (total > MaxMemory)
@@ -153,7 +153,7 @@ internal sealed class UpdateReceiver(
     private async Task<UpdateAnswer> SubmitAsync(
         TaskClaims task,
         PartialUpdate update,
-        UpdateTurn turn,
+        UpdateWriteLock turn,
         HttpContext context
     )
     {
@@ -173,7 +173,7 @@ internal sealed class UpdateReceiver(
             spool.Drop(update);
             return answer;
         }
-        catch (DeviceRefusal)
+        catch (DeviceRejection)
         {
             spool.Drop(update);
             throw;
@@ -207,10 +207,10 @@ internal sealed class UpdateReceiver(
         return answer;
     }
 
-    private DeviceRefusal Refuse(in TaskClaims task, string refusal, string message, long bytes)
+    private DeviceRejection Refuse(in TaskClaims task, string refusal, string message, long bytes)
     {
         metrics.Received(refusal, bytes);
-        return DeviceRefusal.OfUpdate(refusal, message, selector.WaitAfter(task));
+        return DeviceRejection.OfUpdate(refusal, message, selector.GetRetryDelay(task));
     }
 
     private void RequireSize(in TaskClaims task, long total)
@@ -222,7 +222,7 @@ internal sealed class UpdateReceiver(
         if (selector.Find(task.Job, task.Round) is { } round)
             limit = Math.Min(limit, (2 * round.BaseBytes) + MaxHeader);
         if (total > limit)
-            throw new DeviceRefusal(
+            throw new DeviceRejection(
                 StatusCodes.Status413PayloadTooLarge,
                 ErrorCodes.BodyTooLarge,
                 $"Expected an update of at most {limit} bytes for round {task.Round} of '{task.Job}', got {total}."

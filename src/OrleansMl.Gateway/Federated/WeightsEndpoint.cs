@@ -26,7 +26,7 @@ internal sealed class WeightsEndpoint(
         context.Response.Headers.CacheControl = "private, no-cache";
         return context.Request.GetTypedHeaders().IfNoneMatch.Any(shown => shown.Compare(tag, false))
             ? Results.StatusCode(StatusCodes.Status304NotModified)
-            : JsonAnswer.Of(round.Plan);
+            : JsonResults.Of(round.Plan);
     }
 
     /// <summary>Answers <c>GET …/weights</c>: the whole file, or the difference from the one that the device has; of either what the request's range and conditions ask for.</summary>

@@ -110,7 +110,7 @@ internal static class FlowEndpoints
     {
         var text = await DocumentText.ReadAsync(context, "flow");
         if (!FlowDocument.TryParse(text, out var plan, out var errors))
-            throw DocumentError.Refuse("flow", errors);
+            throw DocumentError.ToException("flow", errors);
         steps.Require(plan);
         IReadOnlyList<DateTimeOffset> next = [];
         if (plan.Document.Schedule is { } timetable)
@@ -142,7 +142,7 @@ internal static class FlowEndpoints
                 ContractsJson.Options
             )
             : null;
-        return JsonAnswer.Of(
+        return JsonResults.Of(
             await Grain(flow, context).RunAsync(command, ask, context.RequestAborted),
             StatusCodes.Status202Accepted
         );
@@ -155,7 +155,7 @@ internal static class FlowEndpoints
                 await RequestBodies.ReadJsonAsync<FlowBackfill>(context),
                 context.RequestAborted
             );
-        return JsonAnswer.Of(
+        return JsonResults.Of(
             (await context.Grain<IWorkGrain>(work).GetAsync(context.RequestAborted))!,
             StatusCodes.Status202Accepted
         );

@@ -60,7 +60,7 @@ internal sealed class LimitMiddleware(
         }
         var entered = limits.TryEnter();
         if (!entered.IsAdmitted)
-            throw LimitRefusals.Of(limits, entered, metrics);
+            throw LimitRejections.Of(limits, entered, metrics);
         try
         {
             await next(context);
@@ -76,7 +76,7 @@ internal sealed class LimitMiddleware(
         if (_headers)
             Describe(context, limits);
         if (!verdict.IsAdmitted)
-            throw LimitRefusals.Of(limits, verdict, metrics);
+            throw LimitRejections.Of(limits, verdict, metrics);
     }
 
     // draft-ietf-httpapi-ratelimit-headers-10: q and r are counts, w and t seconds. An error's answer keeps them.

@@ -81,7 +81,7 @@ internal sealed class RequestLimits(
     {
         var verdict = await registry.AdmitAsync(subject, bytes, cancellationToken);
         if (!verdict.IsAdmitted)
-            throw LimitRefusals.Of(subject, verdict, metrics);
+            throw LimitRejections.Of(subject, verdict, metrics);
     }
 
     private async ValueTask AdmitRowsAsync(
@@ -92,7 +92,7 @@ internal sealed class RequestLimits(
     {
         var verdict = await registry.AdmitRowsAsync(subject, rows, cancellationToken);
         if (!verdict.IsAdmitted)
-            throw LimitRefusals.Of(subject, verdict, metrics);
+            throw LimitRejections.Of(subject, verdict, metrics);
     }
 
     // The batch dimension's length where the model has one.

@@ -43,9 +43,9 @@ internal static class LineageEndpoints
     {
         var thing = kind switch
         {
-            "data" => Things.Of(await FindDatasetAsync(name, context)),
-            "model" => Things.Of(await FindModelAsync(name, context)),
-            "feature" => Things.OfView(await FindViewAsync(name, context)),
+            "data" => LineageNodeIds.Of(await FindDatasetAsync(name, context)),
+            "model" => LineageNodeIds.Of(await FindModelAsync(name, context)),
+            "feature" => LineageNodeIds.OfView(await FindViewAsync(name, context)),
             "work" or "file" => $"{kind}/{QueryReading.Name(name, kind)}",
             _ => throw RequestException.Invalid(
                 $"'{kind}' is not a valid resource type: expected data, feature, model, work or file."

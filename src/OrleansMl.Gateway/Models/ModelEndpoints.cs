@@ -279,7 +279,7 @@ internal static class ModelEndpoints
         );
         modelRoutes.Invalidate(model);
         context.Response.Headers.Location = $"/api/v1/models/{model}/versions/{version.Id.Version}";
-        return JsonAnswer.Of(version, StatusCodes.Status201Created);
+        return JsonResults.Of(version, StatusCodes.Status201Created);
     }
 
     private static IReadOnlyList<string> CheckLabels(IReadOnlyList<string> labels) =>

@@ -90,7 +90,7 @@ internal sealed class ModelImports(
                 Signature = signature,
                 Lineage = new ModelLineage { Source = options.Source },
                 RegisteredBy = options.By,
-                Unbatched = BatchTrial.Run(session, read.Facts, sample, time) ?? "",
+                Unbatched = BatchSafetyCheck.Run(session, read.Facts, sample, time) ?? "",
                 Notes = notes,
             }
         );

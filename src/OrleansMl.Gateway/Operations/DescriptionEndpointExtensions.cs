@@ -10,7 +10,7 @@ internal static class DescriptionEndpointExtensions
     /// <summary>It belongs to an area of the API, whose handlers return what they answer with.</summary>
     public static TBuilder InArea<TBuilder>(this TBuilder builder, string area)
         where TBuilder : IEndpointConventionBuilder =>
-        builder.WithTags(area).AddEndpointFilter(JsonAnswer.FilterAsync);
+        builder.WithTags(area).AddEndpointFilter(JsonResults.FilterAsync);
 
     /// <summary>It reads a parameter of the query.</summary>
     public static TBuilder TakesQuery<TBuilder>(

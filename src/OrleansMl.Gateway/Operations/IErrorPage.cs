@@ -6,5 +6,5 @@ namespace OrleansMl.Gateway.Operations;
 internal interface IErrorPage
 {
     /// <summary>Writes the error as the answer; nothing of another one has been sent.</summary>
-    Task WriteAsync(HttpContext context, ErrorAnswer answer);
+    Task WriteAsync(HttpContext context, ErrorResult answer);
 }

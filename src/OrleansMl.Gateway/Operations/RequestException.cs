@@ -35,7 +35,7 @@ internal sealed class RequestException(int status, string code, string message) 
         new(StatusCodes.Status403Forbidden, ErrorCodes.Forbidden, message);
 
     /// <summary>The credentials are good and permit too little.</summary>
-    public static RequestException TooLittle(string message) =>
+    public static RequestException InsufficientScope(string message) =>
         new(StatusCodes.Status403Forbidden, ErrorCodes.Forbidden, message)
         {
             BearerError = "insufficient_scope",

@@ -63,7 +63,7 @@ internal static class JobEndpoints
             .Produces<InferAnswer>(
                 StatusCodes.Status200OK,
                 "application/json",
-                InferenceAnswer.OctetStream
+                InferenceResponder.OctetStream
             );
         jobs.MapMethods("/{id}/parts/{part}", ["GET", "HEAD"], PartAsync)
             .WithSummary("Download a Parquet shard of a job's result; shards are in row order")
@@ -174,7 +174,7 @@ internal static class JobEndpoints
         var tensors = TensorFile.Read(
             await File.ReadAllBytesAsync(file.Path, context.RequestAborted)
         );
-        await InferenceAnswer.SendAsync(
+        await InferenceResponder.SendAsync(
             context,
             new InferenceResponse
             {
@@ -188,7 +188,7 @@ internal static class JobEndpoints
                 [],
                 context
                     .Request.Headers.Accept.ToString()
-                    .Contains(InferenceAnswer.OctetStream, StringComparison.OrdinalIgnoreCase)
+                    .Contains(InferenceResponder.OctetStream, StringComparison.OrdinalIgnoreCase)
             ),
             []
         );
@@ -221,7 +221,7 @@ internal static class JobEndpoints
     private static IResult Accepted(HttpContext context, InferenceJobSnapshot job)
     {
         context.Response.Headers.Location = $"/api/v1/jobs/{job.Id}";
-        return JsonAnswer.Of(job, StatusCodes.Status202Accepted);
+        return JsonResults.Of(job, StatusCodes.Status202Accepted);
     }
 
     private static async Task<InferenceJobSnapshot> FindAsync(string id, HttpContext context)

@@ -97,16 +97,16 @@ internal static class InferenceEndpoints
                 .WithMetadata(QuickEndpoint.Metadata, ServedCall.Metadata)
                 .Needs(Permission.Predict, ModelScope.Route)
                 .TakesBody(typeof(InferBody))
-                .TakesBody(typeof(Stream), InferenceAnswer.OctetStream)
+                .TakesBody(typeof(Stream), InferenceResponder.OctetStream)
                 .TakesHeader(
-                    InferenceAnswer.HeaderLength,
+                    InferenceResponder.HeaderLength,
                     "Length in bytes of the JSON at the start of a binary body; 0 means that the whole body is the model's only input.",
                     JsonSchemaType.Integer
                 )
                 .Produces<InferAnswer>(
                     StatusCodes.Status200OK,
                     "application/json",
-                    InferenceAnswer.OctetStream
+                    InferenceResponder.OctetStream
                 );
     }
 
@@ -170,7 +170,7 @@ internal static class InferenceEndpoints
     // Null: no header, so that all of the body is JSON.
     private static int? JsonLength(HttpRequest request)
     {
-        var header = request.Headers[InferenceAnswer.HeaderLength];
+        var header = request.Headers[InferenceResponder.HeaderLength];
         if (header.Count == 0)
             return null;
         return int.TryParse(
@@ -181,11 +181,11 @@ internal static class InferenceEndpoints
         )
             ? length
             : throw RequestException.Invalid(
-                $"{InferenceAnswer.HeaderLength}: expected the length in bytes of the JSON at the start of the body, got '{header}'."
+                $"{InferenceResponder.HeaderLength}: expected the length in bytes of the JSON at the start of the body, got '{header}'."
             );
     }
 
     private static bool IsOctetStream(string? contentType) =>
-        contentType?.StartsWith(InferenceAnswer.OctetStream, StringComparison.OrdinalIgnoreCase)
+        contentType?.StartsWith(InferenceResponder.OctetStream, StringComparison.OrdinalIgnoreCase)
         == true;
 }

@@ -67,7 +67,7 @@ internal sealed class InferenceService(
                 await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             if (head > body.Length)
                 throw new InvalidInputException(
-                    $"{InferenceAnswer.HeaderLength}: expected 0 to {body.Length}, the length of the body, got {head}."
+                    $"{InferenceResponder.HeaderLength}: expected 0 to {body.Length}, the length of the body, got {head}."
                 );
             var json = body[..(head ?? body.Length)];
             if (head != 0)
@@ -112,7 +112,7 @@ internal sealed class InferenceService(
         memory.Release();
         if (SizeOf(response) > QuickAnswerBytes)
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        await InferenceAnswer.SendAsync(context, response, parsed, labels);
+        await InferenceResponder.SendAsync(context, response, parsed, labels);
     }
 
     /// <summary>Whether a request failed so that no run has its tensors any more.</summary>
@@ -153,7 +153,7 @@ internal sealed class InferenceService(
                         outputs.FirstOrDefault(output => output.Name == tensor.Name).Classes
                             is > 0
                                 and var classes
-                            ? BestClasses.Of(tensor, classes, labels)
+                            ? TopClasses.Of(tensor, classes, labels)
                             : tensor
                     ),
                 ],
@@ -326,7 +326,7 @@ internal sealed class InferenceService(
         foreach (var output in outputs.Where(output => output.Classes > 0))
         {
             if (signature.Outputs.FirstOrDefault(o => o.Name == output.Name) is { } known)
-                BestClasses.RequireScores(known.Name, known.Datatype, known.Shape.Count);
+                TopClasses.RequireScores(known.Name, known.Datatype, known.Shape.Count);
         }
         return signature.ClassLabels;
     }

@@ -36,12 +36,12 @@ internal static class PredictionOrigins
                             HeaderNames.Authorization,
                             HeaderNames.ContentType,
                             Authenticator.KeyHeader,
-                            InferenceAnswer.HeaderLength,
+                            InferenceResponder.HeaderLength,
                             InferenceService.KeyHeader
                         )
                         .WithExposedHeaders(
                             HeaderNames.RetryAfter,
-                            InferenceAnswer.HeaderLength,
+                            InferenceResponder.HeaderLength,
                             InferenceService.PredictionHeader,
                             InferenceService.CacheHeader,
                             PredictionStream.ReadingHeader,

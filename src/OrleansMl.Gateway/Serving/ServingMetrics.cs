@@ -84,7 +84,7 @@ internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
             OperationCanceledException when context.RequestAborted.IsCancellationRequested =>
                 CallOutcome.Cancelled,
             InvalidInputException => CallOutcome.Invalid,
-            _ when ErrorAnswer.Of(error).Status
+            _ when ErrorResult.Of(error).Status
                     is < 500
                         and not StatusCodes.Status429TooManyRequests => CallOutcome.Invalid,
             _ => CallOutcome.Error,

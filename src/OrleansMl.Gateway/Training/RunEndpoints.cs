@@ -119,7 +119,7 @@ internal static class RunEndpoints
             $"run/{run.Id}"
         );
         context.Response.Headers.Location = $"/api/v1/runs/{run.Id}";
-        return JsonAnswer.Of(run, StatusCodes.Status202Accepted);
+        return JsonResults.Of(run, StatusCodes.Status202Accepted);
     }
 
     private static async Task<RunCheck> CheckAsync(RunSubmission submission, HttpContext context)

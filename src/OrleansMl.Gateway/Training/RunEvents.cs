@@ -56,7 +56,7 @@ internal sealed partial class RunEvents(
             LogBroken(exception, id.Value);
             await stream.WriteEventAsync(
                 "error",
-                ErrorAnswer.Of(exception).Body,
+                ErrorResult.Of(exception).Body,
                 context.RequestAborted
             );
         }
@@ -92,7 +92,7 @@ internal sealed partial class RunEvents(
                 catch (Exception exception)
                     when (attempt < MaxTries
                         && !cancellationToken.IsCancellationRequested
-                        && ErrorAnswer.Of(exception).Status
+                        && ErrorResult.Of(exception).Status
                             == StatusCodes.Status503ServiceUnavailable
                     )
                 {

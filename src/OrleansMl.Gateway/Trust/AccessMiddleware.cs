@@ -71,7 +71,7 @@ internal sealed class AccessMiddleware(
     )
     {
         if ((caller.Permissions & need.Any) == Permission.None)
-            return RequestException.TooLittle(
+            return RequestException.InsufficientScope(
                 $"'{caller.Id}' is not allowed to perform this operation. It requires a key with one of the roles {RolePermissions.RolesWith(need.Any)}."
             );
         if (caller.Models.All)
@@ -81,10 +81,10 @@ internal sealed class AccessMiddleware(
             ModelScope.Route => context.Request.RouteValues[ModelValue] is string model
             && caller.Models.Permit(model)
                 ? null
-                : caller.RefuseModel(
+                : caller.DenyModel(
                     context.Request.RouteValues[ModelValue]?.ToString() ?? "of this route"
                 ),
-            ModelScope.All => RequestException.TooLittle(
+            ModelScope.All => RequestException.InsufficientScope(
                 $"'{caller.Id}' is limited to the models {caller.Models}, but this operation requires a key with access to all models."
             ),
             _ => null,

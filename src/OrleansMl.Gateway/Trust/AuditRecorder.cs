@@ -46,7 +46,7 @@ internal sealed partial class AuditRecorder(IAuditLog log, ILogger<AuditRecorder
         }
         catch (Exception error)
         {
-            await FinishAsync(entry, ErrorAnswer.Of(error));
+            await FinishAsync(entry, ErrorResult.Of(error));
             throw;
         }
         entry = entry with { Subject = trail.Subject ?? entry.Subject };
@@ -65,7 +65,7 @@ internal sealed partial class AuditRecorder(IAuditLog log, ILogger<AuditRecorder
         );
     }
 
-    private Task FinishAsync(AuditEntry entry, ErrorAnswer answer) =>
+    private Task FinishAsync(AuditEntry entry, ErrorResult answer) =>
         FinishAsync(
             entry,
             answer.Status < 500 ? AuditOutcome.Refused : AuditOutcome.Failed,

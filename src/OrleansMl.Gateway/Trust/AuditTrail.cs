@@ -11,10 +11,10 @@ internal sealed class AuditTrail
     public string? Subject { get; private set; }
 
     /// <summary>How the call failed where its status doesn't say so, as over gRPC; null: it didn't.</summary>
-    public ErrorAnswer? Failure { get; private set; }
+    public ErrorResult? Failure { get; private set; }
 
     /// <summary>Says that the call failed.</summary>
-    public static void Fail(HttpContext context, ErrorAnswer failure)
+    public static void Fail(HttpContext context, ErrorResult failure)
     {
         if (context.Features.Get<AuditTrail>() is { } trail)
             trail.Failure = failure;

@@ -48,12 +48,12 @@ internal sealed class Caller(
     {
         var caller = Of(context);
         if (!caller.Models.Permit(model))
-            throw caller.RefuseModel(model);
+            throw caller.DenyModel(model);
     }
 
     /// <summary>403 for a model.</summary>
-    public RequestException RefuseModel(string model) =>
-        RequestException.TooLittle(
+    public RequestException DenyModel(string model) =>
+        RequestException.InsufficientScope(
             $"'{Id}' is not allowed to use model '{model}', only {Models}. Ask an administrator for a key with access to that model."
         );
 }

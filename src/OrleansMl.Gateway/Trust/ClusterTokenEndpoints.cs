@@ -70,7 +70,7 @@ internal static class ClusterTokenEndpoints
             caller.Until
         );
         context.Response.Headers.CacheControl = "no-store";
-        return JsonAnswer.Of(
+        return JsonResults.Of(
             new ClusterTokenAnswer
             {
                 Token = token,
@@ -109,7 +109,7 @@ internal static class ClusterTokenEndpoints
         var asked = RolePermissions.Of(roles);
         return (asked & ~caller.Permissions) == Permission.None
             ? asked
-            : throw RequestException.TooLittle(
+            : throw RequestException.InsufficientScope(
                 $"'{caller.Id}' has the permissions [{caller.Permissions.ToString().ToLowerInvariant()}] and cannot request a token with the permissions [{asked.ToString().ToLowerInvariant()}]."
             );
     }
@@ -122,7 +122,7 @@ internal static class ClusterTokenEndpoints
         if (problems.Count > 0)
             throw RequestException.Invalid(string.Join(' ', problems));
         return models.FirstOrDefault(model => !caller.Models.Include(model)) is { } beyond
-            ? throw caller.RefuseModel(beyond)
+            ? throw caller.DenyModel(beyond)
             : models;
     }
 }

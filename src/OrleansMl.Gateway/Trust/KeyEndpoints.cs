@@ -73,7 +73,7 @@ internal static class KeyEndpoints
             $"key/{made.Key.Id}"
         );
         context.Response.Headers.CacheControl = "no-store";
-        return JsonAnswer.Of(Answer(made, secret, ring.Value), StatusCodes.Status201Created);
+        return JsonResults.Of(Answer(made, secret, ring.Value), StatusCodes.Status201Created);
     }
 
     private static async Task<ApiKeyAnswer> RotateAsync(

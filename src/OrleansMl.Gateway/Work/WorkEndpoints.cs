@@ -131,7 +131,7 @@ internal static class WorkEndpoints
         var work = await Grain(id, context).SubmitAsync(spec, context.RequestAborted);
         AuditTrail.Note(context, $"kind {name}", $"work/{id}");
         context.Response.Headers.Location = $"/api/v1/work/{id}";
-        return JsonAnswer.Of(work, StatusCodes.Status202Accepted);
+        return JsonResults.Of(work, StatusCodes.Status202Accepted);
     }
 
     private static async Task<WorkSnapshot> GetAsync(string name, HttpContext context) =>

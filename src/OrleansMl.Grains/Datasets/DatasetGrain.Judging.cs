@@ -41,7 +41,7 @@ internal sealed partial class DatasetGrain
         );
 
         await _state.CommitAsync(state with { Versions = WithVerdicts(state.Versions, [verdict]) });
-        await notices.TellAsync(Notices.Data(Name), cancellationToken);
+        await notices.NotifyAsync(Notices.Data(Name), cancellationToken);
         await _catalog.PublishAsync(BuildCatalogChange);
         return (await GetAsync(cancellationToken))!;
     }
@@ -52,7 +52,7 @@ internal sealed partial class DatasetGrain
     )
     {
         if (!DataExpectations.TryParse(document, out var expected, out var errors))
-            throw DocumentError.Refuse("expectations", errors);
+            throw DocumentError.ToException("expectations", errors);
         if (await GetVersionAsync(null, cancellationToken) is { } latest)
         {
             RowCheck.RequireApplicable(expected, latest.Schema);

@@ -21,7 +21,7 @@ internal sealed partial class DatasetGrain(
     IArtifactReferences references,
     IOptions<DatasetOptions> options,
     IClusterUpgrade upgrade,
-    INotices notices,
+    IFlowNotifier notices,
     IRowExpressions sql,
     TimeProvider time,
     IGrainContext context,
@@ -269,7 +269,7 @@ internal sealed partial class DatasetGrain(
         await VersionGrain(manifest.Id.Version).CreateAsync(manifest, cancellationToken);
         // Notify before marking the commit as done, so that the next call notifies again after a failure.
         // Subscribers read the dataset only after this call has returned.
-        await notices.TellAsync(Notices.Data(Name), cancellationToken);
+        await notices.NotifyAsync(Notices.Data(Name), cancellationToken);
 
         var state = _state.Current;
         var entry = new DatasetVersionEntry

@@ -36,7 +36,7 @@ internal sealed class DatasetVersionGrain(
         }
 
         // Record lineage first: the caller retries until the manifest is stored, so lineage is never missed.
-        await derivations.RecordAsync(Things.Describe(manifest), cancellationToken);
+        await derivations.RecordAsync(LineageNodeIds.Describe(manifest), cancellationToken);
         await _state.CommitAsync(new DatasetVersionState { Manifest = manifest });
     }
 

@@ -158,7 +158,7 @@ internal sealed partial class FeatureSnapshotGrain(
             _state.Current.Work is { } running
             && await GrainFactory.GetGrain<IWorkGrain>(running).GetAsync(CancellationToken.None)
                 is { } work
-            && !WorkCourse.HasEnded(work.Phase)
+            && !WorkStateMachine.HasEnded(work.Phase)
         )
             return;
 

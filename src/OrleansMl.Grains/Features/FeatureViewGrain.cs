@@ -61,7 +61,7 @@ internal sealed class FeatureViewGrain(
                 $"'{Name}' is not a valid feature view name: expected 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
         if (!FeatureViewDocument.TryParse(document, out var view, out var errors))
-            throw DocumentError.Refuse("feature view", errors);
+            throw DocumentError.ToException("feature view", errors);
         if (view.IsNewerThan020)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
@@ -107,7 +107,7 @@ internal sealed class FeatureViewGrain(
             await derivations.RecordAsync(
                 new Derivation
                 {
-                    Made = Things.OfView(id),
+                    Made = LineageNodeIds.OfView(id),
                     Operation = "view",
                     Hash = Derivations.HashOf("view", id),
                     Inputs = [resolved.Source],
@@ -184,7 +184,7 @@ internal sealed class FeatureViewGrain(
         foreach (var version in _state.Current.Versions)
         {
             var lineage = await derivations.FollowAsync(
-                Things.OfView($"{Name}@{version.Version}"),
+                LineageNodeIds.OfView($"{Name}@{version.Version}"),
                 forwards: true,
                 cancellationToken
             );
@@ -217,7 +217,7 @@ internal sealed class FeatureViewGrain(
 
     private async Task RemoveLineageAsync(int version, CancellationToken cancellationToken)
     {
-        var view = Things.OfView($"{Name}@{version}");
+        var view = LineageNodeIds.OfView($"{Name}@{version}");
         var lineage = await derivations.FollowAsync(view, forwards: false, cancellationToken);
         if (lineage.Steps.FirstOrDefault(step => step.Made == view) is { } derived)
             await derivations.RemoveAsync(derived, cancellationToken);
@@ -229,7 +229,7 @@ internal sealed class FeatureViewGrain(
         if (snapshot.Views.Any(view => view.Of == $"{Name}@{version}"))
             return true;
         var lineage = await derivations.FollowAsync(
-            Things.OfView($"{Name}@{version}"),
+            LineageNodeIds.OfView($"{Name}@{version}"),
             forwards: true,
             cancellationToken
         );

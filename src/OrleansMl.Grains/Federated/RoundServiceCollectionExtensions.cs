@@ -28,14 +28,14 @@ internal static class RoundServiceCollectionExtensions
             provider.GetRequiredService<RoundCounts>()
         );
         services.TryAddSingleton<DeviceNotes>();
-        services.TryAddSingleton<UpdateTrials>();
+        services.TryAddSingleton<UpdateValidation>();
         services.TryAddSingleton<IUpdateIntake, UpdateIntake>();
         services.TryAddSingleton<ISecureSteps, SecureSteps>();
         services.TryAddSingleton<StartModel>();
         services.TryAddSingleton<ModelPreparation>();
         services.TryAddSingleton<RoundEvaluation>();
         services.TryAddSingleton<RoundModels>();
-        services.TryAddSingleton<RoundEnding>();
+        services.TryAddSingleton<RoundFinalizer>();
         services.TryAddSingleton<IRoundWork, RoundWork>();
         return services;
     }

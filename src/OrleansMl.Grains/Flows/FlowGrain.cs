@@ -23,8 +23,8 @@ namespace OrleansMl.Grains.Flows;
 internal sealed class FlowGrain(
     [PersistentState("flow", GrainStorageNames.Default)] IPersistentState<FlowState> storage,
     FlowSteps steps,
-    FlowCauses causes,
-    INotices notices,
+    FlowTriggerSources causes,
+    IFlowNotifier notices,
     IClusterUpgrade upgrade,
     FiringServices services
 ) : FiringGrain<FlowState>(storage, services), IFlowGrain
@@ -87,7 +87,7 @@ internal sealed class FlowGrain(
                     $"Flow '{Name}', schedule: {string.Join(' ', problems)}"
                 );
         }
-        await causes.RequireNoCircleAsync(Name, plan, cancellationToken);
+        await causes.RequireNoCycleAsync(Name, plan, cancellationToken);
         await upgrade.RequireAsync(IClusterUpgrade.Since010, "Flows", cancellationToken);
         if (state.Document is null)
             await RequireRoomAsync(CatalogKinds.Flow, cancellationToken);
@@ -193,9 +193,9 @@ internal sealed class FlowGrain(
                 $"backfill: expected 1 to {BackfillDocument.MostRuns} dataset versions or schedule times, got {(found.Count == 0 ? "none" : "more")}."
             );
 
-        List<BackfillCause> runs =
+        List<BackfillTrigger> runs =
         [
-            .. found.Select(cause => new BackfillCause(
+            .. found.Select(cause => new BackfillTrigger(
                 GetRunId(cause.Cause),
                 cause.Cause,
                 cause.Due
@@ -284,12 +284,12 @@ internal sealed class FlowGrain(
             }
         );
         if (error is null)
-            await notices.TellAsync(Notices.Flow(Name), cancellationToken);
+            await notices.NotifyAsync(Notices.Flow(Name), cancellationToken);
     }
 
     protected override string JobOf(DateTimeOffset due) => GetRunId($"{due:O}");
 
-    protected override async Task<(ScheduleFiring Firing, FlowState State)?> FindCauseAsync(
+    protected override async Task<(ScheduleFiring Firing, FlowState State)?> FindTriggerAsync(
         CancellationToken cancellationToken
     )
     {
@@ -343,7 +343,7 @@ internal sealed class FlowGrain(
         );
     }
 
-    protected override async Task<bool> GoesOnAsync(
+    protected override async Task<bool> IsJobActiveAsync(
         string? job,
         CancellationToken cancellationToken
     ) =>
@@ -393,7 +393,7 @@ internal sealed class FlowGrain(
             SetBy = State.SetBy,
             CreatedAt = State.CreatedAt,
             Next = NextTimes(PreviewCount),
-            Awaited = FlowCauses.Describe(Plan, State.Seen),
+            Awaited = FlowTriggerSources.Describe(Plan, State.Seen),
             Run = State.Job,
             Pending = State.Starting ?? State.Waiting,
             Firings = State.Firings,
@@ -409,7 +409,7 @@ internal sealed class FlowGrain(
     private static FlowPlan ParsePlan(string document) =>
         FlowDocument.TryParse(document, out var plan, out var errors)
             ? plan
-            : throw DocumentError.Refuse("flow", errors);
+            : throw DocumentError.ToException("flow", errors);
 
     private FlowRunDocument CreateRunDocument(string cause, DateTimeOffset due) =>
         new()

@@ -46,7 +46,7 @@ internal sealed class ModelVersionGrain(
         }
 
         // Record lineage first: the caller retries until the version is stored, so lineage is never missed.
-        await derivations.RecordAsync(Things.Describe(version), cancellationToken);
+        await derivations.RecordAsync(LineageNodeIds.Describe(version), cancellationToken);
         await _state.CommitAsync(new ModelVersionState { Version = version });
         await _catalog.PublishAsync(() => BuildCatalogChange(version));
     }
@@ -56,7 +56,7 @@ internal sealed class ModelVersionGrain(
 
     private static CatalogChange BuildCatalogChange(ModelVersionSnapshot version)
     {
-        var (split, metrics) = HeadlineScores.Of(version.Evaluations);
+        var (split, metrics) = SummaryMetrics.Of(version.Evaluations);
         return CatalogChange.Upsert(
             CatalogPublisher.Row(
                 CatalogKinds.ModelVersion,

@@ -66,7 +66,10 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     protected abstract Task SubmitAsync(ScheduleFiring firing, CancellationToken cancellationToken);
 
     /// <summary>Returns whether a job is queued or running.</summary>
-    protected abstract Task<bool> GoesOnAsync(string? job, CancellationToken cancellationToken);
+    protected abstract Task<bool> IsJobActiveAsync(
+        string? job,
+        CancellationToken cancellationToken
+    );
 
     protected abstract Task CancelAsync(string job, CancellationToken cancellationToken);
 
@@ -82,7 +85,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         AdvanceAsync(CancellationToken.None);
 
     /// <summary>Returns a firing for a trigger other than the schedule, with the state to persist for it; null if none has fired.</summary>
-    protected virtual Task<(ScheduleFiring Firing, TState State)?> FindCauseAsync(
+    protected virtual Task<(ScheduleFiring Firing, TState State)?> FindTriggerAsync(
         CancellationToken cancellationToken
     ) => Task.FromResult<(ScheduleFiring, TState)?>(null);
 
@@ -160,7 +163,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     }
 
     /// <summary>Persists a changed definition. Sets a retry reminder first, so that a silo failure cannot leave the grain without one.</summary>
-    protected async Task CommitRulesAsync(TState next)
+    protected async Task CommitDefinitionAsync(TState next)
     {
         await SetReminderAsync(Now + RetryPeriod);
         await CommitAsync(next);
@@ -176,7 +179,10 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     }
 
     /// <exception cref="OverloadedException">The cluster's limit is reached.</exception>
-    protected async Task RequireRoomAsync(string catalogKind, CancellationToken cancellationToken)
+    protected async Task RequireCapacityAsync(
+        string catalogKind,
+        CancellationToken cancellationToken
+    )
     {
         var counts = await _services.Catalog.CountAsync(catalogKind, cancellationToken);
         if (counts.Values.Sum() >= Options.Limit)
@@ -220,7 +226,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     {
         if (State.Firing is not { Starting: null, Waiting: { } waiting } current)
             return;
-        if (!MayStart(waiting) || await GoesOnAsync(current.Job, cancellationToken))
+        if (!MayStart(waiting) || await IsJobActiveAsync(current.Job, cancellationToken))
             return;
 
         await ProcessFiringAsync(
@@ -275,7 +281,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
             && !IsPaused
             // Pending firings go first. Triggers are checked afterwards, so that the next run uses their latest values.
             && State.Firing is { Starting: null, Waiting: null }
-            && await FindCauseAsync(cancellationToken) is var (cause, state)
+            && await FindTriggerAsync(cancellationToken) is var (cause, state)
         )
             await ProcessFiringAsync(cause, state, cancellationToken);
     }
@@ -289,7 +295,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     {
         var decided = firing with { At = Now };
         var current = state.Firing;
-        if (await GoesOnAsync(current.Job, cancellationToken))
+        if (await IsJobActiveAsync(current.Job, cancellationToken))
             decided = ApplyOverlapPolicy(decided, current);
 
         await CommitAsync(

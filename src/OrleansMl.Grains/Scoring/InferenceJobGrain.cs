@@ -61,7 +61,7 @@ internal sealed class InferenceJobGrain(
             await HoldAsync(spec, cancellationToken);
             await CommitAsync(
                 new InferenceJobState { Spec = spec },
-                new WorkCourse { SubmittedAt = Now }
+                new WorkStateMachine { SubmittedAt = Now }
             );
         }
 
@@ -130,7 +130,7 @@ internal sealed class InferenceJobGrain(
         };
     }
 
-    protected override async Task<InferenceJobState> TakeResultAsync(string result)
+    protected override async Task<InferenceJobState> ApplyResultAsync(string result)
     {
         var done = InferenceJobState.RowsOf(State.Chunks);
         if (done != State.Spec!.Rows)
@@ -160,7 +160,7 @@ internal sealed class InferenceJobGrain(
     protected override Task HoldAsync(CancellationToken cancellationToken) =>
         HoldAsync(State.Spec!, cancellationToken);
 
-    protected override Task LetGoAsync() =>
+    protected override Task ReleaseInputsAsync() =>
         State.Spec?.Dataset is { } dataset
             ? GrainFactory
                 .GetGrain<IDatasetGrain>(dataset.Name)

@@ -83,7 +83,7 @@ internal sealed record InferenceJobState : IWorkState<InferenceJobState>
     public IReadOnlyList<AttemptSnapshot> Attempts { get; init; } = [];
 
     [JsonIgnore]
-    public WorkCourse Course =>
+    public WorkStateMachine Course =>
         new()
         {
             Phase = Phase switch
@@ -107,7 +107,7 @@ internal sealed record InferenceJobState : IWorkState<InferenceJobState>
         };
 
     public InferenceJobState With(
-        WorkCourse course,
+        WorkStateMachine course,
         long revision,
         WorkProgress? progress,
         DateTimeOffset? expiresAt
@@ -148,7 +148,7 @@ internal sealed record InferenceJobState : IWorkState<InferenceJobState>
         chunks.Sum(chunk => chunk.Rows + chunk.Unanswered);
 
     /// <summary>Returns the last attempt error, so that users can see it while the job is being retried.</summary>
-    private static string? GetErrorDuringRetry(WorkCourse course)
+    private static string? GetErrorDuringRetry(WorkStateMachine course)
     {
         if (course.IsEnded)
             return null;

@@ -88,7 +88,7 @@ internal sealed class ScoringWork(
             CancellationToken cancellationToken
         ) =>
             (
-                await Patience.CallAsync(
+                await GrainRetry.CallAsync(
                     () => grains.GetGrain<IDatasetGrain>(dataset).CommitAsync(commit, stop),
                     time,
                     stop

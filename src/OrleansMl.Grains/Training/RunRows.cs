@@ -23,7 +23,7 @@ internal static class RunRows
 
     public static CatalogEntry Of(TrainingRunSnapshot run)
     {
-        var (split, metrics) = HeadlineScores.Of(run.Evaluations);
+        var (split, metrics) = SummaryMetrics.Of(run.Evaluations);
         return CatalogPublisher.Row(
             CatalogKinds.TrainingRun,
             run.Id.Value,

@@ -17,7 +17,8 @@ internal sealed class RunWatchers(int limit, int buffer)
 
     public bool Any => _channels.Count > 0;
 
-    public void GoOnFrom(long written) => Sequence = written == 0 ? 0 : written + ActivationStride;
+    public void ResumeFrom(long written) =>
+        Sequence = written == 0 ? 0 : written + ActivationStride;
 
     /// <exception cref="OverloadedException">The watcher limit is reached.</exception>
     public Channel<TrainingEvent> Add()

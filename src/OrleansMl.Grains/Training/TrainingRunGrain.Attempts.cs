@@ -95,7 +95,7 @@ internal sealed partial class TrainingRunGrain
                 $"run '{Id}': expected at most {MaxPoints} metric points per report, got {report.Points.Count}; send the rest in another report."
             );
 
-        if (State.Current.Course.Refuse(report.Attempt) is { } directive)
+        if (State.Current.Course.RejectIfStale(report.Attempt) is { } directive)
             return directive;
 
         if (
@@ -120,7 +120,7 @@ internal sealed partial class TrainingRunGrain
         CancellationToken cancellationToken
     )
     {
-        if (State.Current.Course.Refuse(attempt) is { } directive)
+        if (State.Current.Course.RejectIfStale(attempt) is { } directive)
             return directive;
 
         var state = State.Current;

@@ -23,7 +23,7 @@ internal sealed partial class TrainingRunGrain
             return AttemptDirective.Continue;
         }
 
-        if (state.Course.Refuse(result.Attempt) is { } directive)
+        if (state.Course.RejectIfStale(result.Attempt) is { } directive)
             return directive;
         if (state.CancelRequested)
         {
@@ -52,7 +52,7 @@ internal sealed partial class TrainingRunGrain
         await CommitAsync(
             state with
             {
-                Course = state.Course.Deliver(WorkPhase.Registering, time.GetUtcNow()),
+                Course = state.Course.Complete(WorkPhase.Registering, time.GetUtcNow()),
                 Result = result,
                 Weights = result.Weights,
                 Evaluations = result.Evaluations,
@@ -76,7 +76,7 @@ internal sealed partial class TrainingRunGrain
         CancellationToken cancellationToken
     )
     {
-        if (State.Current.Course.Refuse(result.Attempt) is { } directive)
+        if (State.Current.Course.RejectIfStale(result.Attempt) is { } directive)
             return directive;
 
         var spec = State.Current.Spec!;

@@ -74,7 +74,7 @@ internal sealed partial class TrainingRunGrain(
         _progress = state.Progress;
         _elapsedSeconds = state.TrainingSeconds;
         _progressWrittenAt = time.GetUtcNow();
-        _watchers.GoOnFrom(state.Sequence);
+        _watchers.ResumeFrom(state.Sequence);
         await _catalog.PublishAsync(BuildCatalogChange);
 
         if (state.Phase is TrainingRunPhase.Registering)
@@ -161,7 +161,7 @@ internal sealed partial class TrainingRunGrain(
             StartPositionUpdates();
             var run = await GetSnapshotAsync(cancellationToken);
             yield return new TrainingEvent { Sequence = _watchers.Sequence, Run = run };
-            if (WorkCourse.HasEnded((WorkPhase)run.Phase))
+            if (WorkStateMachine.HasEnded((WorkPhase)run.Phase))
                 yield break;
 
             await foreach (var next in channel.Reader.ReadAllAsync(cancellationToken))

@@ -95,7 +95,7 @@ internal sealed record TrainingRunState
 
     /// <summary>Maps the lifecycle fields to and from the state machine shared by all tasks.</summary>
     [JsonIgnore]
-    public WorkCourse Course
+    public WorkStateMachine Course
     {
         get =>
             new()

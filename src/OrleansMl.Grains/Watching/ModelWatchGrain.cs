@@ -24,10 +24,10 @@ internal sealed partial class ModelWatchGrain(
         IPersistentState<ModelWatchState> storage,
     ICatalog catalog,
     AlertNotices publisher,
-    INotices board,
+    IFlowNotifier board,
     ModelRoutes routes,
     WatchProfiles profiles,
-    QualityWatch outcomes,
+    QualityMonitor outcomes,
     IOptions<WatchOptions> options,
     TimeProvider time,
     IGrainContext context,
@@ -248,7 +248,15 @@ internal sealed partial class ModelWatchGrain(
             var closed = open.Through(through);
             if (closed.Count == 0)
                 continue;
-            next = WatchClosing.Close(next, open.Profile, watch, version, closed, now, _options);
+            next = MonitoringWindowClosing.Close(
+                next,
+                open.Profile,
+                watch,
+                version,
+                closed,
+                now,
+                _options
+            );
             done.Add((open, through));
         }
 
@@ -292,7 +300,7 @@ internal sealed partial class ModelWatchGrain(
             return;
 
         if (notices.Any(notice => notice.Raised))
-            await board.TellAsync(Notices.Alert(Model), cancellationToken);
+            await board.NotifyAsync(Notices.Alert(Model), cancellationToken);
 
         var now = _state.Current;
         await _state.CommitAsync(now with { Unpublished = [.. now.Unpublished.Except(notices)] });

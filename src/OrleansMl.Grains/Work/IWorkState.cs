@@ -7,7 +7,7 @@ namespace OrleansMl.Grains.Work;
 internal interface IWorkState<out TSelf>
 {
     /// <summary>The task's phase and attempts.</summary>
-    WorkCourse Course { get; }
+    WorkStateMachine Course { get; }
 
     /// <summary>Incremented on every change.</summary>
     long Revision { get; }
@@ -16,5 +16,10 @@ internal interface IWorkState<out TSelf>
     DateTimeOffset? ExpiresAt { get; }
 
     /// <summary>Returns an updated copy. Progress is null if none was reported since the grain was activated.</summary>
-    TSelf With(WorkCourse course, long revision, WorkProgress? progress, DateTimeOffset? expiresAt);
+    TSelf With(
+        WorkStateMachine course,
+        long revision,
+        WorkProgress? progress,
+        DateTimeOffset? expiresAt
+    );
 }

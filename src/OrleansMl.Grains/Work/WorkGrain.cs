@@ -20,7 +20,7 @@ internal sealed class WorkGrain(
     [PersistentState("work", GrainStorageNames.Default)] IPersistentState<WorkState> state,
     IEnumerable<WorkKind> kinds,
     Derivations derivations,
-    EarlierWork earlier,
+    WorkResultCache earlier,
     IServiceProvider provider,
     WorkItemServices services
 ) : WorkItemGrain<WorkState, WorkSnapshot>(state, services, "work"), IWorkGrain
@@ -171,7 +171,8 @@ internal sealed class WorkGrain(
         await References.AddAsync(Inputs, inputs, cancellationToken);
     }
 
-    protected override Task LetGoAsync() => References.ReleaseAsync(Inputs, CancellationToken.None);
+    protected override Task ReleaseInputsAsync() =>
+        References.ReleaseAsync(Inputs, CancellationToken.None);
 
     protected override Task<WorkState?> TakeAsync(WorkReport report)
     {
@@ -188,7 +189,7 @@ internal sealed class WorkGrain(
         return Task.FromResult<WorkState?>(next);
     }
 
-    protected override async Task<WorkState> TakeResultAsync(string result)
+    protected override async Task<WorkState> ApplyResultAsync(string result)
     {
         RequireSize(result, "result");
         if (State.Derivation is { } derivation)
@@ -221,7 +222,7 @@ internal sealed class WorkGrain(
                 cancellationToken
             );
 
-        var course = new WorkCourse { SubmittedAt = Now };
+        var course = new WorkStateMachine { SubmittedAt = Now };
         if (cached is not null)
             course = course with { Phase = WorkPhase.Succeeded, EndedAt = Now };
         await CommitAsync(

@@ -85,13 +85,13 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     protected abstract Task<TState?> TakeAsync(WorkReport report);
 
     /// <summary>Returns the state with the result applied.</summary>
-    protected abstract Task<TState> TakeResultAsync(string result);
+    protected abstract Task<TState> ApplyResultAsync(string result);
 
     /// <summary>Protects the task's inputs from deletion. Must be idempotent.</summary>
     protected virtual Task HoldAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Releases the task's inputs once it has ended.</summary>
-    protected virtual Task LetGoAsync() => Task.CompletedTask;
+    protected virtual Task ReleaseInputsAsync() => Task.CompletedTask;
 
     /// <summary>Throws if the caller may not access the task.</summary>
     protected virtual void RequireCaller() { }
@@ -200,7 +200,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         CancellationToken cancellationToken
     )
     {
-        if (State.Course.Refuse(report.Attempt) is { } directive)
+        if (State.Course.RejectIfStale(report.Attempt) is { } directive)
             return directive;
 
         if (report.File is { } file)
@@ -228,12 +228,12 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     {
         if (State.Course is { Phase: WorkPhase.Succeeded } done && done.Attempt == attempt)
             return AttemptDirective.Continue;
-        if (State.Course.Refuse(attempt) is { } directive)
+        if (State.Course.RejectIfStale(attempt) is { } directive)
             return directive;
 
         var lease = State.Course.LeaseId;
-        var next = await TakeResultAsync(result);
-        await CommitAsync(next, next.Course.Deliver(WorkPhase.Succeeded, Now));
+        var next = await ApplyResultAsync(result);
+        await CommitAsync(next, next.Course.Complete(WorkPhase.Succeeded, Now));
         await EndLeaseAsync(attempt, lease);
         return AttemptDirective.Continue;
     }
@@ -271,7 +271,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
             if (State.ExpiresAt > Now)
                 return;
             await References.ReleaseAsync(Owner, CancellationToken.None);
-            await LetGoAsync();
+            await ReleaseInputsAsync();
             if (Expire() is { } retained)
                 await CommitAsync(retained, retained.Course);
             else
@@ -295,7 +295,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     /// the task even if this silo fails.
     /// </summary>
     /// <exception cref="OverloadedException">The queue is full; the task has been removed.</exception>
-    protected async Task PlaceAsync(CancellationToken cancellationToken)
+    protected async Task PublishAndEnqueueAsync(CancellationToken cancellationToken)
     {
         if (State.Course.Phase is not WorkPhase.Queued)
             return;
@@ -308,14 +308,14 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         catch (OverloadedException)
         {
             await References.ReleaseAsync(Owner, cancellationToken);
-            await LetGoAsync();
+            await ReleaseInputsAsync();
             await ForgetAsync();
             throw;
         }
     }
 
     /// <summary>Persists the state, notifies long polls and updates the catalogue. Schedules expiry if the task has just ended.</summary>
-    protected async Task CommitAsync(TState next, WorkCourse course)
+    protected async Task CommitAsync(TState next, WorkStateMachine course)
     {
         var isEnding = course.IsEnded && !State.Course.IsEnded;
         if (isEnding)
@@ -338,7 +338,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         if (!isEnding)
             return;
         LogEnded(_services.Logger, Key, course.Phase, course.Error ?? "");
-        await _services.TryAsync(LetGoAsync(), Key);
+        await _services.TryAsync(ReleaseInputsAsync(), Key);
     }
 
     protected virtual async Task ForgetAsync()

@@ -10,7 +10,7 @@ internal sealed record WorkState : IWorkState<WorkState>
     /// <summary>Null if the task does not exist.</summary>
     public WorkSpec? Spec { get; init; }
 
-    public WorkCourse Course { get; init; } = new();
+    public WorkStateMachine Course { get; init; } = new();
 
     public long Revision { get; init; }
 
@@ -32,7 +32,7 @@ internal sealed record WorkState : IWorkState<WorkState>
     public DateTimeOffset? ExpiresAt { get; init; }
 
     public WorkState With(
-        WorkCourse course,
+        WorkStateMachine course,
         long revision,
         WorkProgress? progress,
         DateTimeOffset? expiresAt

@@ -87,13 +87,13 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
             CommandId = $"{work}-idle",
             Action = CanaryAction.Promote,
             Reason =
-                $"it was not tested: the model received no requests for {SpanText.Format(timeout)}, so the remaining steps were skipped (set canary.max_wait to wait longer)",
+                $"it was not tested: the model received no requests for {DurationText.Format(timeout)}, so the remaining steps were skipped (set canary.max_wait to wait longer)",
             By = $"work/{work}",
         };
         var grain = grains.GetGrain<IModelTrafficGrain>(traffic.Model);
         try
         {
-            await Patience.CallAsync(() => grain.CommandAsync(command, stop), time, stop);
+            await GrainRetry.CallAsync(() => grain.CommandAsync(command, stop), time, stop);
             return null;
         }
         catch (ConflictException error)
@@ -123,7 +123,7 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
     private async Task<TrafficSnapshot?> FindAsync(ModelVersionId id, CancellationToken stop)
     {
         var traffic = grains.GetGrain<IModelTrafficGrain>(id.Name);
-        var seen = await Patience.CallAsync(() => traffic.GetAsync(stop), time, stop);
+        var seen = await GrainRetry.CallAsync(() => traffic.GetAsync(stop), time, stop);
         return seen.Canary?.Candidate == id.Version ? seen : null;
     }
 
@@ -135,7 +135,7 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
     )
     {
         var serving = grains.GetGrain<IModelServingGrain>(model);
-        var now = await Patience.CallAsync(() => serving.GetAsync(stop), time, stop);
+        var now = await GrainRetry.CallAsync(() => serving.GetAsync(stop), time, stop);
         var traffic = (now.Policy.Traffic ?? new TrafficPolicy()) with { Canary = canary };
         var change = new ServingPolicyChange
         {
@@ -147,7 +147,7 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
             Expected = now.Revision,
             By = $"work/{work}",
         };
-        await Patience.CallAsync(() => serving.SetAsync(change, stop), time, stop);
+        await GrainRetry.CallAsync(() => serving.SetAsync(change, stop), time, stop);
     }
 
     private async Task RollBackAsync(ModelVersionId id, string work)
@@ -164,7 +164,7 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
             Reason = "its promotion was cancelled",
             By = $"work/{work}",
         };
-        await Patience.CallAsync(
+        await GrainRetry.CallAsync(
             () => traffic.CommandAsync(command, CancellationToken.None),
             time,
             CancellationToken.None

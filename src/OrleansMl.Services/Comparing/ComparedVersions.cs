@@ -28,18 +28,18 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
         var model =
             await ResolveAsync(document.Model, "latest", cancellationToken)
             ?? throw new NotFoundException($"Model version {document.Model} was not found.");
-        List<string> found = [Things.Of(model)];
+        List<string> found = [LineageNodeIds.Of(model)];
         if (document.Against is { } against)
             found.Add(
-                Things.Of(
+                LineageNodeIds.Of(
                     await ResolveAsync(against, alias, cancellationToken)
                         ?? throw new NotFoundException($"Model version {against} was not found.")
                 )
             );
         else if (await ResolveAsync($"{model.Name}@{alias}", alias, cancellationToken) is { } other)
-            found.Add(Things.Of(other));
+            found.Add(LineageNodeIds.Of(other));
         found.Add(
-            Things.Of(
+            LineageNodeIds.Of(
                 document.Dataset is { } dataset
                     ? await FindDatasetAsync(dataset, cancellationToken)
                     : (await GetAsync(model, cancellationToken)).Lineage.Dataset
@@ -49,12 +49,12 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
             )
         );
         // A promotion without a condition scores nothing.
-        if (document is PromoteDocument { If: PromotionDemand.Any })
+        if (document is PromoteDocument { If: PromotionRequirement.Any })
             return found;
 
         var (models, named) = await LoadAsync(found, cancellationToken);
         var rows = await UnseenRows.ChooseAsync(grains, named, models, document, cancellationToken);
-        found[^1] = Things.Of(rows.Id);
+        found[^1] = LineageNodeIds.Of(rows.Id);
         comparer.PrepareSlices(document, rows)?.Dispose();
         found.InsertRange(
             found.Count - 1,

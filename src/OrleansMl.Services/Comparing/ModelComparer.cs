@@ -57,9 +57,9 @@ public sealed class ModelComparer(
         var single = SliceColumns(dataset);
         using var program = PrepareSlices(document, dataset);
         var outputs = sides[0].Outputs;
-        OutputTally[] tallies =
+        OutputComparisonAccumulator[] tallies =
         [
-            .. outputs.Select(_ => new OutputTally([.. document.Slices.Keys])),
+            .. outputs.Select(_ => new OutputComparisonAccumulator([.. document.Slices.Keys])),
         ];
         byte? split =
             document.Split != "all" && DatasetSplits.TryParse(document.Split, out var parsed)
@@ -90,7 +90,7 @@ public sealed class ModelComparer(
                     );
                 foreach (var rows in wanted.Chunk(BatchRows))
                 {
-                    var answers = new List<Dictionary<int, JudgedAnswer>[]>();
+                    var answers = new List<Dictionary<int, ScoredPrediction>[]>();
                     foreach (var (side, inputs) in sides.Zip(joined))
                         answers.Add(
                             await AskAsync(side, columns, inputs.Read(rows), cancellationToken)
@@ -123,7 +123,7 @@ public sealed class ModelComparer(
         // Where the version has no answers, that is what is to be told.
         return unanswered == 0 && scores.Find(score => score.Rows == 0) is { } empty
             ? throw new InvalidInputException(
-                $"{dataset.Id} has no rows with ground truth to compare on in {(empty.Slice == OutputTally.All ? $"the split '{document.Split}'" : $"the slice '{empty.Slice}'")}.{(dataset.Splits.Test == 0 && split is not null ? " The dataset has no test split: import it with test rows, or specify another dataset." : "")}"
+                $"{dataset.Id} has no rows with ground truth to compare on in {(empty.Slice == OutputComparisonAccumulator.All ? $"the split '{document.Split}'" : $"the slice '{empty.Slice}'")}.{(dataset.Splits.Test == 0 && split is not null ? " The dataset has no test split: import it with test rows, or specify another dataset." : "")}"
             )
             : new ModelComparison
             {
@@ -195,8 +195,8 @@ public sealed class ModelComparer(
 
     /// <summary>Counts a row for each output that all have answered; false where the other one alone has.</summary>
     private static bool Add(
-        OutputTally[] tallies,
-        List<Dictionary<int, JudgedAnswer>[]> answers,
+        OutputComparisonAccumulator[] tallies,
+        List<Dictionary<int, ScoredPrediction>[]> answers,
         IReadOnlyList<ColumnBatch>? parts,
         int row,
         RowKey? key
@@ -205,7 +205,7 @@ public sealed class ModelComparer(
         var isAnswered = true;
         for (var i = 0; i < tallies.Length; i++)
         {
-            JudgedAnswer? beside =
+            ScoredPrediction? beside =
                 answers.Count > 1 && answers[1][i].TryGetValue(row, out var other) ? other : null;
             if (!answers[0][i].TryGetValue(row, out var answer))
                 isAnswered &= beside is null;
@@ -236,7 +236,7 @@ public sealed class ModelComparer(
     }
 
     /// <summary>For each output, the judged answers by their rows.</summary>
-    private async Task<Dictionary<int, JudgedAnswer>[]> AskAsync(
+    private async Task<Dictionary<int, ScoredPrediction>[]> AskAsync(
         ComparedSide side,
         Dictionary<string, ColumnBatch> columns,
         InputRows rows,
@@ -247,9 +247,9 @@ public sealed class ModelComparer(
         side.CountImputed(answered.Imputed);
         return [.. side.Outputs.Select(Judge)];
 
-        Dictionary<int, JudgedAnswer> Judge(ComparedOutput output)
+        Dictionary<int, ScoredPrediction> Judge(ComparedOutput output)
         {
-            var judged = new Dictionary<int, JudgedAnswer>();
+            var judged = new Dictionary<int, ScoredPrediction>();
             foreach (var (value, row) in output.Read(answered.Outputs).Zip(answered.Rows))
             {
                 if (output.Judge(value, columns[output.Truth.Name], row) is { } answer)

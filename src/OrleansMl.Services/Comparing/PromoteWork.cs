@@ -62,9 +62,9 @@ public sealed class PromoteWork(
         // What an earlier attempt has found holds for this one, too: the alias may have moved since.
         var found = work.Checkpoint?.Comparison is { } before
             ? work.Checkpoint
-            : await Patience.CallAsync(() => JudgeAsync(work, ask, stop), time, stop);
+            : await GrainRetry.CallAsync(() => JudgeAsync(work, ask, stop), time, stop);
         return found.IsPromoted
-            ? await Patience.CallAsync(() => HandOverAsync(work, found, stop), time, stop)
+            ? await GrainRetry.CallAsync(() => HandOverAsync(work, found, stop), time, stop)
             : found;
     }
 
@@ -141,7 +141,7 @@ public sealed class PromoteWork(
 
         var (deserves, reason) = (true, "no comparison was requested");
         ModelComparison? comparison = null;
-        if (ask.If is not PromotionDemand.Any)
+        if (ask.If is not PromotionRequirement.Any)
         {
             comparison = await versions.CompareAsync(
                 things,
@@ -149,7 +149,7 @@ public sealed class PromoteWork(
                 rows => work.ReportAsync(rows, unit: "rows"),
                 stop
             );
-            (deserves, reason) = Promotions.Judge(comparison, ask.If);
+            (deserves, reason) = Promotions.Decide(comparison, ask.If);
         }
         var isLasting = !deserves;
         if (deserves)

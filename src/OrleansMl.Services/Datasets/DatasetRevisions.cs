@@ -141,7 +141,7 @@ public sealed class DatasetRevisions(
             Events = current?.Events,
         };
         var grain = grains.GetGrain<IDatasetGrain>(name);
-        return await Patience.CallAsync(
+        return await GrainRetry.CallAsync(
             () => grain.CommitAsync(commit, cancellationToken),
             time,
             cancellationToken

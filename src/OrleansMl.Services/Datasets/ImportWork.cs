@@ -258,7 +258,11 @@ public sealed class ImportWork(
             Form = result.Form,
             Verdict = verdict,
         };
-        var manifest = await Patience.CallAsync(() => grain.CommitAsync(commit, stop), time, stop);
+        var manifest = await GrainRetry.CallAsync(
+            () => grain.CommitAsync(commit, stop),
+            time,
+            stop
+        );
         return new ImportedDataset(manifest.Id);
     }
 
@@ -307,7 +311,7 @@ public sealed class ImportWork(
 
     // A store may keep the bytes on the silo that took them, which comes back sooner or later.
     private Task<IArtifactLease> AcquireAsync(ImportFile file, CancellationToken stop) =>
-        Patience.CallAsync(
+        GrainRetry.CallAsync(
             async () =>
             {
                 try

@@ -34,11 +34,11 @@ public sealed class ValidateWork(
         var dataset = await grains
             .GetGrain<IDatasetGrain>(checkedVersion.Name)
             .GetAsync(cancellationToken);
-        List<string> inputs = [Things.Of(checkedVersion)];
+        List<string> inputs = [LineageNodeIds.Of(checkedVersion)];
         if (document.Against is { } against)
-            inputs.Add(Things.Of(await FindAsync(against, cancellationToken)));
+            inputs.Add(LineageNodeIds.Of(await FindAsync(against, cancellationToken)));
         else if (Before(dataset!, checkedVersion.Version, document.Mark) is { } before)
-            inputs.Add(Things.Of(new DatasetVersionId(checkedVersion.Name, before)));
+            inputs.Add(LineageNodeIds.Of(new DatasetVersionId(checkedVersion.Name, before)));
         // Expectations describe the columns of the reference, which is the last input so far.
         if (document.Expect is { } expected)
             validation.Require(
@@ -66,7 +66,7 @@ public sealed class ValidateWork(
                 .Select(VersionOf),
         ];
         var grain = grains.GetGrain<IDatasetGrain>(versions[0].Name);
-        var dataset = await Patience.CallAsync(() => grain.GetAsync(stop), time, stop);
+        var dataset = await GrainRetry.CallAsync(() => grain.GetAsync(stop), time, stop);
         var manifest = await GetAsync(versions[0], stop);
         var before = versions.Length > 1 ? await GetAsync(versions[1], stop) : null;
         var since =
@@ -160,7 +160,7 @@ public sealed class ValidateWork(
         DatasetVersionId id,
         CancellationToken cancellationToken
     ) =>
-        await Patience.CallAsync(
+        await GrainRetry.CallAsync(
             () =>
                 grains
                     .GetGrain<IDatasetGrain>(id.Name)

@@ -51,7 +51,7 @@ public sealed class VersionBlocking(
                     return Describe(await GetAsync(), plan);
                 }
                 foreach (var verdict in verdicts)
-                    dataset = await Patience.CallAsync(
+                    dataset = await GrainRetry.CallAsync(
                         () => grain.JudgeAsync(verdict, cancellationToken),
                         time,
                         cancellationToken
@@ -74,7 +74,7 @@ public sealed class VersionBlocking(
         );
 
         async Task<DatasetSnapshot> GetAsync() =>
-            await Patience.CallAsync(
+            await GrainRetry.CallAsync(
                 () => grain.GetAsync(cancellationToken),
                 time,
                 cancellationToken

@@ -20,7 +20,7 @@ internal sealed class DerivedView(
     public override string? Note => of.Note;
 
     public override async ValueTask<IReadOnlyList<ColumnBatch>> ReadAsync(
-        AskedRows rows,
+        FeatureRequestRows rows,
         CancellationToken stop
     )
     {

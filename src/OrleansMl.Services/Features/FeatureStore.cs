@@ -197,9 +197,12 @@ public sealed partial class FeatureStore(
         if (published.Dataset is not null && published.File is null)
             return new ServedView(published, null);
         var view = await views.FindAsync(
-            new FeatureAsk { View = published.Id },
+            new FeatureSelection { View = published.Id },
             published.Table is { } table
-                ? new FeaturePins([Lineage.Things.OfView(published.Id), Lineage.Things.Of(table)])
+                ? new FeaturePins([
+                    Lineage.LineageNodeIds.OfView(published.Id),
+                    Lineage.LineageNodeIds.Of(table),
+                ])
                 : new FeaturePins(),
             stop
         );

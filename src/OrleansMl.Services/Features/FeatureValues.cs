@@ -8,7 +8,7 @@ namespace OrleansMl.Services.Features;
 internal static class FeatureValues
 {
     /// <summary>Tells a row's value.</summary>
-    public static void Tell<TSink>(ColumnBatch values, int row, int place, ref TSink sink)
+    public static void WriteTo<TSink>(ColumnBatch values, int row, int place, ref TSink sink)
         where TSink : IFeatureSink
     {
         if (values.Numbers is { } numbers && !double.IsNaN(numbers[row]))

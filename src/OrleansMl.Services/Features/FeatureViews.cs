@@ -32,7 +32,7 @@ public sealed class FeatureViews(
     /// <summary>A view with what its values come from; the document may be new.</summary>
     /// <exception cref="InvalidInputException">It doesn't fit its source.</exception>
     /// <exception cref="NotFoundException">Its source isn't there.</exception>
-    internal async Task<MetView> MeetAsync(
+    internal async Task<ResolvedFeatureView> MeetAsync(
         string name,
         FeatureViewDocument view,
         CancellationToken cancellationToken
@@ -50,8 +50,8 @@ public sealed class FeatureViews(
     }
 
     /// <summary>Finds a view that is asked for beside rows, and checks that it can be.</summary>
-    internal async Task<MetView> FindAsync(
-        FeatureAsk ask,
+    internal async Task<ResolvedFeatureView> FindAsync(
+        FeatureSelection ask,
         FeaturePins pins,
         CancellationToken cancellationToken
     ) => await FindAsync(ask.View, pins, 0, cancellationToken);
@@ -59,8 +59,8 @@ public sealed class FeatureViews(
     /// <summary>The columns that a view adds to rows, under their new names.</summary>
     /// <exception cref="InvalidInputException">A feature or key is lacking.</exception>
     internal static IReadOnlyList<DatasetColumn> Added(
-        FeatureAsk ask,
-        MetView view,
+        FeatureSelection ask,
+        ResolvedFeatureView view,
         DatasetManifest rows,
         string? time
     )
@@ -116,7 +116,7 @@ public sealed class FeatureViews(
     /// <param name="schema">The rows' own columns.</param>
     /// <param name="stop">Ends it.</param>
     internal async Task<JoinedView> JoinAsync(
-        MetView view,
+        ResolvedFeatureView view,
         IReadOnlyList<DatasetColumn> columns,
         IReadOnlyList<DatasetColumn> schema,
         CancellationToken stop
@@ -127,7 +127,7 @@ public sealed class FeatureViews(
         {
             var plan = ScoringPlan.Of(await signatures.GetAsync(model, stop), schema, [], "");
             var outputs = plan.Outputs.Columns.Select(column => column.Name).ToList();
-            return new AnsweredView(
+            return new ModelFeatureView(
                 columns,
                 model,
                 plan,
@@ -175,7 +175,7 @@ public sealed class FeatureViews(
         IFeatureFile File,
         IDisposable Owner,
         IReadOnlyList<FeatureViewNote> Notes
-    )> OpenAsync(MetView view, CancellationToken stop)
+    )> OpenAsync(ResolvedFeatureView view, CancellationToken stop)
     {
         var snapshot = await grains
             .GetGrain<IFeatureSnapshotGrain>(IFeatureSnapshotGrain.Key)
@@ -203,7 +203,7 @@ public sealed class FeatureViews(
     internal async Task<(
         IFeatureFileWriter Writer,
         IReadOnlyList<FeatureViewNote> Notes
-    )> WriteAsync(MetView view, CancellationToken stop)
+    )> WriteAsync(ResolvedFeatureView view, CancellationToken stop)
     {
         var (plan, table) = (view.Plan!, view.Table!);
         var writer = files.Create(
@@ -241,7 +241,7 @@ public sealed class FeatureViews(
         }
     }
 
-    private async Task<MetView> FindAsync(
+    private async Task<ResolvedFeatureView> FindAsync(
         string reference,
         FeaturePins pins,
         int depth,
@@ -257,7 +257,7 @@ public sealed class FeatureViews(
                 $"Feature view {name}{(version is null ? "" : $"@{version}")} was not found. Save it first."
             );
         var id = $"{view.Name}@{view.Version}";
-        pins.Add(Things.OfView(id));
+        pins.Add(LineageNodeIds.OfView(id));
         var document = FeatureViewDocument.Parse(view.Document);
         return await MeetAsync(
             id,
@@ -272,7 +272,7 @@ public sealed class FeatureViews(
         );
     }
 
-    private async Task<MetView> MeetAsync(
+    private async Task<ResolvedFeatureView> MeetAsync(
         string id,
         FeatureViewDocument view,
         FeaturePins pins,
@@ -291,7 +291,7 @@ public sealed class FeatureViews(
         var table = view.Topic is { } topic
             ? await topics.FindAsync(view, topic, pins.Next, cancellationToken)
             : await TableAsync(view.Dataset!, pins.Next, cancellationToken);
-        pins.Add(Things.Of(table.Id));
+        pins.Add(LineageNodeIds.Of(table.Id));
         var plan = FeatureViewPlan.Of(
             FeatureTypes.Infer(view, table.Schema, sql),
             $"{table.Id}",
@@ -299,7 +299,7 @@ public sealed class FeatureViews(
         );
         // What is wrong with an expression is told now.
         using (new FeatureRows(plan, sql))
-            return new MetView(id, view)
+            return new ResolvedFeatureView(id, view)
             {
                 Keys = view.Keys,
                 Features =
@@ -329,7 +329,7 @@ public sealed class FeatureViews(
             .GetVersionAsync(pinned ?? dataset.Version, cancellationToken)
         ?? throw new NotFoundException($"Dataset {dataset} was not found. Import it first.");
 
-    private async Task<MetView> AnsweredAsync(
+    private async Task<ResolvedFeatureView> AnsweredAsync(
         string id,
         FeatureViewDocument view,
         string reference,
@@ -344,7 +344,7 @@ public sealed class FeatureViews(
         var version = pins.Next is { } pinned
             ? new ModelVersionId(name, pinned)
             : ModelRoutes.Resolve(model, reference == name ? "" : reference[(name.Length + 1)..]);
-        pins.Add(Things.Of(version));
+        pins.Add(LineageNodeIds.Of(version));
         var signature = await signatures.GetAsync(version, cancellationToken);
         var outputs = Core.Serving.Rows.OutputColumns.Of(signature, "").Columns;
         IReadOnlyList<(string Name, DatasetColumn Column)> given =
@@ -359,7 +359,7 @@ public sealed class FeatureViews(
                     ),
                 ]
                 : [.. outputs.Select(output => (output.Name, output))];
-        return new MetView(id, view)
+        return new ResolvedFeatureView(id, view)
         {
             Keys = [.. signature.Inputs.Where(i => !i.Optional).Select(i => i.Column ?? i.Name)],
             Features = [.. given.Select(f => Describe(view, f.Name, f.Column.Kind))],
@@ -369,7 +369,7 @@ public sealed class FeatureViews(
         };
     }
 
-    private MetView Derive(string id, FeatureViewDocument view, MetView of)
+    private ResolvedFeatureView Derive(string id, FeatureViewDocument view, ResolvedFeatureView of)
     {
         if (of.Model is not null)
             throw new InvalidInputException(
@@ -383,7 +383,7 @@ public sealed class FeatureViews(
         foreach (var feature in FeatureTypes.Infer(view, schema, sql).Features)
         {
             if (
-                feature.Take is not FeatureTake.Last
+                feature.Take is not FeatureAggregation.Last
                 || feature.Over is not null
                 || feature.Gap is not null
             )
@@ -401,7 +401,7 @@ public sealed class FeatureViews(
                 $"features: expected at least one feature to compute from {of.Id}."
             );
         sql.Prepare(schema, expressions).Dispose();
-        return new MetView(id, view)
+        return new ResolvedFeatureView(id, view)
         {
             Keys = of.Keys,
             Features = [.. expressions.Select(e => Describe(view, e.Name, e.Kind))],
@@ -418,13 +418,13 @@ public sealed class FeatureViews(
     {
         var feature = view.Features.FirstOrDefault(f => f.Name == name);
         var text = feature is null || feature.Value == name ? "" : feature.Value;
-        if (feature is { Take: not FeatureTake.Last })
+        if (feature is { Take: not FeatureAggregation.Last })
             text =
                 $"{feature.Take.ToString().ToLowerInvariant()} of {(text.Length > 0 ? text : name)}";
         if (feature?.Over is { } over)
-            text += $" over {SpanText.Format(over)}";
+            text += $" over {DurationText.Format(over)}";
         if ((feature?.Gap ?? view.Gap) is { } gap)
-            text += $" with a gap of {SpanText.Format(gap)}";
+            text += $" with a gap of {DurationText.Format(gap)}";
         return new FeatureDescription
         {
             Name = name,

@@ -15,7 +15,7 @@ internal abstract class JoinedView(IReadOnlyList<DatasetColumn> columns) : IDisp
 
     /// <summary>The features of some rows, a column each.</summary>
     public abstract ValueTask<IReadOnlyList<ColumnBatch>> ReadAsync(
-        AskedRows rows,
+        FeatureRequestRows rows,
         CancellationToken stop
     );
 

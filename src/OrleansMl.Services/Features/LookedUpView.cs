@@ -61,7 +61,7 @@ internal sealed class LookedUpView(
     }
 
     public override ValueTask<IReadOnlyList<ColumnBatch>> ReadAsync(
-        AskedRows rows,
+        FeatureRequestRows rows,
         CancellationToken stop
     )
     {
@@ -90,7 +90,7 @@ internal sealed class LookedUpView(
     public override void Dispose() => owner.Dispose();
 
     /// <summary>Finds each row's own event time, or else its join time; null: the rows are not events of the view.</summary>
-    private ColumnBatch? FindOwnEventTimes(AskedRows rows)
+    private ColumnBatch? FindOwnEventTimes(FeatureRequestRows rows)
     {
         if (_origin.OwnEventTime is not { } name)
             return null;
@@ -100,23 +100,23 @@ internal sealed class LookedUpView(
         return place < 0 ? rows.Moments : rows.Columns[place];
     }
 
-    private FeatureMoment? MomentOf(ColumnBatch? times, ColumnBatch? ownTimes, int row)
+    private FeatureReadTime? MomentOf(ColumnBatch? times, ColumnBatch? ownTimes, int row)
     {
         if (reader.IsStatic)
-            return default(FeatureMoment);
+            return default(FeatureReadTime);
         if (times!.Missing?[row] == true)
             return null;
 
         var at = times.Integers![row];
         if (ownTimes is null)
-            return new FeatureMoment(at);
+            return new FeatureReadTime(at);
         var ownTime = ownTimes.Missing?[row] == true ? at : ownTimes.Integers![row];
-        return FeatureMoment.Before(ownTime, at);
+        return FeatureReadTime.Before(ownTime, at);
     }
 
     private FeatureStatus Read(
         RowKeys keyed,
-        FeatureMoment? moment,
+        FeatureReadTime? moment,
         ref (int Row, KeyTimelines? Timelines) previous,
         ref ColumnSink sink
     )

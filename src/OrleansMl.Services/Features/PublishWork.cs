@@ -33,7 +33,7 @@ public sealed class PublishWork(
     {
         ArgumentNullException.ThrowIfNull(work);
         var snapshots = grains.GetGrain<IFeatureSnapshotGrain>(IFeatureSnapshotGrain.Key);
-        var snapshot = await Patience.CallAsync(snapshots.GetAsync, time, stop);
+        var snapshot = await GrainRetry.CallAsync(snapshots.GetAsync, time, stop);
         var asked = work.Document.Views;
         foreach (var name in asked)
         {
@@ -60,7 +60,7 @@ public sealed class PublishWork(
             await work.ReportAsync(wanted.IndexOf(view) + 1, wanted.Count, "views");
         }
         if (made.Count > 0)
-            snapshot = await Patience.CallAsync(() => snapshots.PublishAsync(made), time, stop);
+            snapshot = await GrainRetry.CallAsync(() => snapshots.PublishAsync(made), time, stop);
         if (errors.Count > 0 && errors.Count == wanted.Count)
             throw new InvalidInputException(string.Join(' ', errors));
         return new PublishResult(
@@ -75,7 +75,7 @@ public sealed class PublishWork(
         try
         {
             var met = await views.FindAsync(
-                new FeatureAsk { View = view.Id },
+                new FeatureSelection { View = view.Id },
                 new FeaturePins(),
                 stop
             );

@@ -11,7 +11,7 @@ namespace OrleansMl.Services.Features;
 /// <summary>A view's version as this silo answers from it. Thread-safe.</summary>
 /// <param name="published">What the cluster says of it.</param>
 /// <param name="view">The view; null: it can't be read yet.</param>
-internal sealed class ServedView(PublishedView published, MetView? view) : IDisposable
+internal sealed class ServedView(PublishedView published, ResolvedFeatureView? view) : IDisposable
 {
     private readonly ConcurrentBag<IRowProgram> _programs = [];
 
@@ -41,7 +41,7 @@ internal sealed class ServedView(PublishedView published, MetView? view) : IDisp
 
     /// <summary>The view.</summary>
     /// <exception cref="UnavailableException">It can't be read yet.</exception>
-    public MetView View =>
+    public ResolvedFeatureView View =>
         view
         ?? throw new UnavailableException(
             Error is not null
@@ -59,7 +59,7 @@ internal sealed class ServedView(PublishedView published, MetView? view) : IDisp
         int[] asked,
         ref TSink sink
     )
-        where TSink : IFeatureSink => Read(parts, new FeatureMoment(at), asked, ref sink);
+        where TSink : IFeatureSink => Read(parts, new FeatureReadTime(at), asked, ref sink);
 
     /// <summary>Reads features of a key.</summary>
     /// <param name="parts">The key's parts, in the view's order, as people write them; null: missing.</param>
@@ -68,7 +68,7 @@ internal sealed class ServedView(PublishedView published, MetView? view) : IDisp
     /// <param name="sink">Takes them.</param>
     public (FeatureStatus Status, long Time) Read<TSink>(
         IReadOnlyList<string?> parts,
-        FeatureMoment at,
+        FeatureReadTime at,
         int[] asked,
         ref TSink sink
     )
@@ -116,7 +116,7 @@ internal sealed class ServedView(PublishedView published, MetView? view) : IDisp
 
     private (FeatureStatus Status, long Time) Compute<TSink>(
         IReadOnlyList<string?> parts,
-        FeatureMoment at,
+        FeatureReadTime at,
         int[] asked,
         ref TSink sink
     )
@@ -131,7 +131,7 @@ internal sealed class ServedView(PublishedView published, MetView? view) : IDisp
         var results = program.Run(values, 1);
         _programs.Add(program);
         for (var i = 0; i < asked.Length; i++)
-            FeatureValues.Tell(results[asked[i]], 0, i, ref sink);
+            FeatureValues.WriteTo(results[asked[i]], 0, i, ref sink);
         return found;
     }
 
@@ -146,7 +146,7 @@ internal sealed class ServedView(PublishedView published, MetView? view) : IDisp
                 ? DatasetDates.Format(moment)
                 : text;
         if (kind is ColumnKind.Boolean)
-            return Core.Serving.Rows.TruthText.Read(trimmed) is { } truth
+            return Core.Serving.Rows.BooleanText.Read(trimmed) is { } truth
                 ? truth
                     ? "true"
                     : "false"

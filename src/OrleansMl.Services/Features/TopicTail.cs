@@ -21,7 +21,7 @@ internal sealed partial class TopicTail : IDisposable
     private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(1);
     private readonly ConcurrentDictionary<byte[], Entry> _keys = new(Utf8Names.Comparer);
     private readonly CancellationTokenSource _stop = new();
-    private readonly MetView _view;
+    private readonly ResolvedFeatureView _view;
     private readonly IFeatureFile _file;
     private readonly IEventLog _events;
     private readonly EventSignals _signals;
@@ -36,7 +36,7 @@ internal sealed partial class TopicTail : IDisposable
     private bool _isRepublishing;
 
     public TopicTail(
-        MetView view,
+        ResolvedFeatureView view,
         IFeatureFile file,
         TopicPosition from,
         IEventLog events,

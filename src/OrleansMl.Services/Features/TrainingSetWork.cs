@@ -74,7 +74,7 @@ public sealed class TrainingSetWork(
             ];
             var parts = await JoinAsync(work, rows, document.Time, joined, schema, stop);
             List<string> notes = [.. joined.Select(view => view.Note).OfType<string>()];
-            var manifest = await Patience.CallAsync(
+            var manifest = await GrainRetry.CallAsync(
                 () =>
                     grains
                         .GetGrain<IDatasetGrain>(document.Output)
@@ -97,7 +97,7 @@ public sealed class TrainingSetWork(
         string id,
         DatasetManifest rows,
         TrainingSetDocument document,
-        IReadOnlyList<(MetView View, IReadOnlyList<DatasetColumn> Columns)> met,
+        IReadOnlyList<(ResolvedFeatureView View, IReadOnlyList<DatasetColumn> Columns)> met,
         IReadOnlyList<DatasetColumn> schema,
         IReadOnlyList<JoinedShard> parts,
         IReadOnlyList<string> notes
@@ -147,7 +147,7 @@ public sealed class TrainingSetWork(
 
     private async Task<(
         DatasetManifest Rows,
-        IReadOnlyList<(MetView View, IReadOnlyList<DatasetColumn> Columns)> Views
+        IReadOnlyList<(ResolvedFeatureView View, IReadOnlyList<DatasetColumn> Columns)> Views
     )> MeetAsync(
         TrainingSetDocument document,
         FeaturePins pins,
@@ -161,10 +161,10 @@ public sealed class TrainingSetWork(
             ?? throw new NotFoundException(
                 $"Dataset {document.Dataset} was not found. Import it first."
             );
-        pins.Add(Things.Of(rows.Id));
+        pins.Add(LineageNodeIds.Of(rows.Id));
         if (document.Time is { } moment)
             FeatureColumns.Date($"{rows.Id}", rows.Schema, moment);
-        List<(MetView, IReadOnlyList<DatasetColumn>)> met = [];
+        List<(ResolvedFeatureView, IReadOnlyList<DatasetColumn>)> met = [];
         HashSet<string> names = [.. rows.Schema.Select(column => column.Name)];
         foreach (var ask in document.Features)
         {
@@ -259,7 +259,7 @@ public sealed class TrainingSetWork(
                     (_, i) => ColumnBatch.Join([.. some.Select(batch => batch.Columns[i])])
                 ),
             ];
-            var asked = new AskedRows(
+            var asked = new FeatureRequestRows(
                 rows.Schema,
                 [.. columns],
                 count,

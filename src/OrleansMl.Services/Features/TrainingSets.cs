@@ -110,11 +110,11 @@ public sealed class TrainingSets(IGrainFactory grains, TrainingSetWork work, Tim
         if (state.Phase is WorkPhase.Failed or WorkPhase.Cancelled && isRetry)
             state = await grain.ResumeAsync(cancellationToken);
 
-        while (!WorkCourse.HasEnded(state.Phase))
+        while (!WorkStateMachine.HasEnded(state.Phase))
         {
             var seen = state.Revision;
             state =
-                await Patience.CallAsync(
+                await GrainRetry.CallAsync(
                     () => grain.WaitAsync(seen, cancellationToken),
                     time,
                     cancellationToken

@@ -53,7 +53,7 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
             {
                 var run = grains.GetGrain<IWorkGrain>(cause.Run);
                 // A run that its trigger began has another time in its ask.
-                var begun = await Patience.CallAsync(
+                var begun = await GrainRetry.CallAsync(
                     async () =>
                         await run.GetAsync(cancel) is var found
                         && found is { Phase: WorkPhase.Failed }

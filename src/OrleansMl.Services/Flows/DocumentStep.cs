@@ -33,5 +33,5 @@ public abstract class DocumentStep<TDocument> : StepKind
             out var errors
         )
             ? document
-            : throw DocumentError.Refuse(Name, errors);
+            : throw DocumentError.ToException(Name, errors);
 }

@@ -12,7 +12,7 @@ public static class FlowServiceCollectionExtensions
     internal static IServiceCollection AddFlowSteps(this IServiceCollection services) =>
         services
             .AddSingleton<FlowSteps>()
-            .AddSingleton<JudgedModels>()
+            .AddSingleton<PromotionGatedModels>()
             .AddFlowStep<TrainStep>()
             .AddFlowStep<ScoreStep>()
             .AddFlowStep<NotifyStep>();

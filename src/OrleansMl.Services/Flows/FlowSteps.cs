@@ -13,8 +13,8 @@ public sealed class FlowSteps(
     IEnumerable<StepKind> steps,
     IEnumerable<WorkKind> kinds,
     IGrainFactory grains,
-    EarlierWork earlier,
-    JudgedModels judged,
+    WorkResultCache earlier,
+    PromotionGatedModels judged,
     TimeProvider time
 )
 {
@@ -103,7 +103,7 @@ public sealed class FlowSteps(
     {
         ArgumentNullException.ThrowIfNull(call);
         if (call.IsJudged)
-            await Patience.CallAsync(
+            await GrainRetry.CallAsync(
                 async () =>
                 {
                     await judged.KeepAsync(kind, call, stop);
@@ -122,7 +122,7 @@ public sealed class FlowSteps(
         };
         // What was done before needs no work of its own, which would have to be written down; what was begun goes on, whatever names mean since.
         var found = call.IsFirst
-            ? await Patience.CallAsync(() => FindAsync(call.Id, spec, stop), time, stop)
+            ? await GrainRetry.CallAsync(() => FindAsync(call.Id, spec, stop), time, stop)
             : null;
         var done =
             found
@@ -155,8 +155,8 @@ public sealed class FlowSteps(
     }
 
     /// <summary>What does a step: <c>work/ID</c>; null: nothing that can be looked at.</summary>
-    public string? DoerOf(string kind, string id) =>
-        _steps.TryGetValue(kind, out var step) ? step.DoerOf(id) : $"work/{id}";
+    public string? GetExecutionId(string kind, string id) =>
+        _steps.TryGetValue(kind, out var step) ? step.GetExecutionId(id) : $"work/{id}";
 
     /// <summary>Stops what a step has begun.</summary>
     public Task CancelAsync(string kind, string id) =>

@@ -31,15 +31,15 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
     {
         ArgumentNullException.ThrowIfNull(work);
         if (!FlowDocument.TryParse(work.Document.Text, out var plan, out var errors))
-            throw DocumentError.Refuse("flow", errors);
+            throw DocumentError.ToException("flow", errors);
 
         var previous = work.Checkpoint ?? await LoadReusedStepsAsync(work.Document, plan, stop);
-        var course = new FlowCourse(work.Document, work.Id, plan, previous, time);
+        var course = new FlowRunScheduler(work.Document, work.Id, plan, previous, time);
         // Shared by all steps; each step sets its own id and document.
         var baseCall = new StepCall(work.Id, "", $"flow/{work.Document.Flow}")
         {
             IsFirst = work.Attempt == 1,
-            IsJudged = JudgedModels.AreOf(plan),
+            IsJudged = PromotionGatedModels.AreOf(plan),
         };
 
         using var stepCancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -118,7 +118,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         await work.ReportAsync(GetProgress(course), course.Run);
         var failure = course.Failure;
         var flow = grains.GetGrain<IFlowGrain>(work.Document.Flow);
-        await Patience.CallAsync(
+        await GrainRetry.CallAsync(
             async () =>
             {
                 await flow.EndAsync(work.Id, failure, stop);
@@ -134,7 +134,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
     private async Task CancelRunAsync(
         WorkContext<FlowRunDocument, FlowRun> work,
         FlowPlan plan,
-        FlowCourse course
+        FlowRunScheduler course
     )
     {
         await Task.WhenAll(
@@ -163,7 +163,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             return null;
 
         var stepsToRerun = plan.From(from);
-        var earlier = await Patience.CallAsync(
+        var earlier = await GrainRetry.CallAsync(
             () => grains.GetGrain<IWorkGrain>(sourceRunId).GetAsync(cancellationToken),
             time,
             cancellationToken
@@ -245,7 +245,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                     )
                 {
                     var reason = attemptCancellation.IsCancellationRequested
-                        ? $"the step timed out after {SpanText.Format(due.Step.Document.Within!.Value)}"
+                        ? $"the step timed out after {DurationText.Format(due.Step.Document.Within!.Value)}"
                         : error.Message;
                     if (attemptCancellation.IsCancellationRequested)
                         await steps.CancelAsync(due.Step.Document.Do, id);
@@ -280,11 +280,11 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             Name = due.Name,
             Phase = FlowStepPhase.Running,
             Tries = tries,
-            By = steps.DoerOf(due.Step.Document.Do, GetTaskId(run, due.Name, tries)),
+            By = steps.GetExecutionId(due.Step.Document.Do, GetTaskId(run, due.Name, tries)),
         };
 
     /// <summary>Applies the queued step updates and returns how many steps have ended.</summary>
-    private static int ApplyUpdates(ChannelReader<FlowStep> updates, FlowCourse course)
+    private static int ApplyUpdates(ChannelReader<FlowStep> updates, FlowRunScheduler course)
     {
         var ended = 0;
         while (updates.TryRead(out var step))
@@ -300,7 +300,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         return ended;
     }
 
-    private static WorkProgress GetProgress(FlowCourse course)
+    private static WorkProgress GetProgress(FlowRunScheduler course)
     {
         var (ended, all) = course.Count;
         return new WorkProgress

@@ -21,7 +21,7 @@ public sealed class ScoreStep(IGrainFactory grains, ScoringSubmission submission
     public override void Check(string document)
     {
         if (!ScoringDocument.TryParse(document, out _, out var errors))
-            throw DocumentError.Refuse("job", errors);
+            throw DocumentError.ToException("job", errors);
     }
 
     /// <inheritdoc/>
@@ -53,11 +53,11 @@ public sealed class ScoreStep(IGrainFactory grains, ScoringSubmission submission
             ? Describe(job.Id, job.Spec.Model, job.ResultDataset, job.RowsDone)
             : throw new InvalidInputException(job.Error ?? "the job was cancelled");
 
-        Task<T> CallAsync<T>(Func<Task<T>> ask) => Patience.CallAsync(ask, time, stop);
+        Task<T> CallAsync<T>(Func<Task<T>> ask) => GrainRetry.CallAsync(ask, time, stop);
     }
 
     /// <inheritdoc/>
-    public override string DoerOf(string id) => $"job/{id}";
+    public override string GetExecutionId(string id) => $"job/{id}";
 
     /// <inheritdoc/>
     public override async Task CancelAsync(string id)
@@ -84,6 +84,6 @@ public sealed class ScoreStep(IGrainFactory grains, ScoringSubmission submission
                 },
                 ContractsJson.Options
             ),
-            DoerOf(job)
+            GetExecutionId(job)
         );
 }

@@ -15,7 +15,7 @@ public abstract class StepKind
     public abstract Task<StepResult> RunAsync(StepCall call, CancellationToken stop);
 
     /// <summary>What does a call of this id, as <see cref="StepResult.By"/> says it at the end; null: nothing that can be looked at.</summary>
-    public virtual string? DoerOf(string id) => null;
+    public virtual string? GetExecutionId(string id) => null;
 
     /// <summary>Stops what a call has begun; nothing happens where it has begun nothing.</summary>
     public abstract Task CancelAsync(string id);

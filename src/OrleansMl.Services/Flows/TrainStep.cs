@@ -22,14 +22,14 @@ public sealed class TrainStep(IGrainFactory grains, RunSubmission submission, Ti
     public override void Check(string document)
     {
         if (!TrainingConfigParser.TryParse(document, out _, out var errors))
-            throw DocumentError.Refuse("training configuration", errors);
+            throw DocumentError.ToException("training configuration", errors);
     }
 
     /// <inheritdoc/>
     public override async Task<StepResult> RunAsync(StepCall call, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(call);
-        var submitted = await Patience.CallAsync(
+        var submitted = await GrainRetry.CallAsync(
             () =>
                 submission.SubmitAsync(
                     call.Document,
@@ -64,13 +64,13 @@ public sealed class TrainStep(IGrainFactory grains, RunSubmission submission, Ti
                 },
                 ContractsJson.Options
             ),
-            DoerOf($"{run.Id}"),
+            GetExecutionId($"{run.Id}"),
             $"{run.Id}" != call.Id
         );
     }
 
     /// <inheritdoc/>
-    public override string DoerOf(string id) => $"run/{id}";
+    public override string GetExecutionId(string id) => $"run/{id}";
 
     /// <inheritdoc/>
     public override async Task CancelAsync(string id)

@@ -28,7 +28,7 @@ public sealed class LineageWork(ICatalog catalog, IGrainFactory grains, Derivati
             foreach (var version in dataset?.Versions ?? [])
             {
                 if (await grain.GetVersionAsync(version, stop) is { } manifest)
-                    await derivations.RecordAsync(Things.Describe(manifest), stop);
+                    await derivations.RecordAsync(LineageNodeIds.Describe(manifest), stop);
                 await work.ReportAsync(++recorded, unit: "versions");
             }
         }
@@ -39,7 +39,7 @@ public sealed class LineageWork(ICatalog catalog, IGrainFactory grains, Derivati
                 await grains.GetGrain<IModelGrain>(id.Name).GetVersionAsync(id.Version, stop) is
                 { } version
             )
-                await derivations.RecordAsync(Things.Describe(version), stop);
+                await derivations.RecordAsync(LineageNodeIds.Describe(version), stop);
             await work.ReportAsync(++recorded, unit: "versions");
         }
         return new Count(recorded);

@@ -116,7 +116,7 @@ public sealed class DatasetScoring(
                 foreach (var rows in parts)
                 {
                     var answered = await calls.ScoreAsync(spec.Model, rows, cancellationToken);
-                    notes = RowNotes.Join(notes, AnswerNotes.Of(answered, before, batch));
+                    notes = RowNotes.Join(notes, PredictionNotes.Of(answered, before, batch));
                     if (answered.Rows.Length > 0)
                         scored.Add(new ScoredRows(batch, answered.Rows, answered.Outputs));
                 }
@@ -210,7 +210,7 @@ public sealed class DatasetScoring(
             Source =
                 $"{spec.Model} over {spec.Dataset}{(spec.Split is null ? "" : $", split {spec.Split}")}",
             Reading = [.. RowNotes.Sentences(notes)],
-            Origin = new DatasetOrigin { Hash = Things.HashOfScoring(spec) },
+            Origin = new DatasetOrigin { Hash = LineageNodeIds.HashOfScoring(spec) },
             Lineage = new DatasetLineage
             {
                 Model = spec.Model,

@@ -36,12 +36,12 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
 
     /// <summary>Scores rows of a table, whose features <see cref="RowInputs"/> has joined.</summary>
     /// <exception cref="UnavailableException">The version was unavailable in several attempts.</exception>
-    public Task<AnsweredRows> ScoreAsync(
+    public Task<PredictedBatch> ScoreAsync(
         ModelVersionId model,
         InputRows rows,
         CancellationToken cancellationToken
     ) =>
-        AnsweredRows.AskAsync(
+        PredictedBatch.AskAsync(
             rows,
             inputs => CallAsync(model, inputs, isJoined: true, cancellationToken)
         );

@@ -36,7 +36,7 @@ public sealed class ScoringSubmission(
     )
     {
         if (!ScoringDocument.TryParse(text, out var document, out var errors))
-            throw DocumentError.Refuse("job", errors);
+            throw DocumentError.ToException("job", errors);
         require(document.Model.Model);
         var (grain, known) = await FindAsync(id, cancellationToken);
         return await grain.SubmitAsync(
@@ -52,7 +52,7 @@ public sealed class ScoringSubmission(
     )
     {
         if (!ScoringDocument.TryParse(text, out var document, out var errors))
-            throw DocumentError.Refuse("job", errors);
+            throw DocumentError.ToException("job", errors);
         var spec = await planner.PlanAsync(
             grains,
             document.ToAsk(),
@@ -62,7 +62,7 @@ public sealed class ScoringSubmission(
         );
         if (
             spec.Output is null
-            || await derivations.FindAsync(Things.HashOfScoring(spec), cancellationToken)
+            || await derivations.FindAsync(LineageNodeIds.HashOfScoring(spec), cancellationToken)
                 is not { } made
         )
             return null;

@@ -17,7 +17,7 @@ public static class SearchServiceCollectionExtensions
         services
             .AddSingleton<PastSearches>()
             .AddSingleton<TimeDetection>()
-            .AddSingleton<SearchBeginning>()
-            .AddSingleton<SearchEnd>()
+            .AddSingleton<SearchSetup>()
+            .AddSingleton<SearchFinalizer>()
             .AddWork<SearchWork>(SearchWork.Kind, work);
 }

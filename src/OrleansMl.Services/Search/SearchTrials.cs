@@ -21,7 +21,7 @@ internal sealed class SearchTrials(
 
     private readonly SearchConstraints _constraints = SearchConstraints.Of(ask.Constraints);
     private readonly bool _halves =
-        ask.Halving ?? state.Rows >= SearchBeginning.HalvingRows && state.Folds > 1;
+        ask.Halving ?? state.Rows >= SearchSetup.HalvingRows && state.Folds > 1;
 
     /// <summary>Does a trial up to its next rung. What fails is a trial with an error.</summary>
     public async Task<SearchTrial> RunAsync(SearchTrial trial, CancellationToken cancellationToken)

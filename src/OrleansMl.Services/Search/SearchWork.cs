@@ -18,8 +18,8 @@ namespace OrleansMl.Services.Search;
 /// </summary>
 public sealed partial class SearchWork(
     IGrainFactory grains,
-    SearchBeginning beginning,
-    SearchEnd end,
+    SearchSetup beginning,
+    SearchFinalizer end,
     PastSearches past,
     TimeProvider time,
     ILogger<SearchWork> logger
@@ -163,7 +163,7 @@ public sealed partial class SearchWork(
         TimeSpan FinalTrainingTime(SearchState current) =>
             TimeSpan.FromSeconds(
                 Math.Clamp(
-                    SearchEnd.SecondsOf(
+                    SearchFinalizer.SecondsOf(
                         plan.Rank(current.Trials).Take(Math.Min(3, document.Ensemble))
                     ),
                     MinFinalTrainingFraction * document.Budget.TotalSeconds,
@@ -184,7 +184,7 @@ public sealed partial class SearchWork(
                 if (trial.Folds > 0)
                 {
                     // Null means that the decision waits for an earlier trial's score.
-                    var survives = plan.GoesOn(trial, current.Trials);
+                    var survives = plan.SurvivesPruning(trial, current.Trials);
                     if (survives is false)
                         current = WithTrial(current, trial with { IsLeft = true });
                     if (survives is not true)

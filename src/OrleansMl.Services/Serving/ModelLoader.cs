@@ -47,13 +47,13 @@ internal sealed partial class ModelLoader(
                 $"This silo does not serve models (role '{SiloRoles.Serve}'); send requests for {version} to another silo."
             );
         var record =
-            await GoneSilos.AskAsync(() =>
+            await SiloFailures.RetryAsync(() =>
                 grains
                     .GetGrain<IModelGrain>(version.Name)
                     .GetVersionAsync(version.Version, CancellationToken.None)
             ) ?? throw new NotFoundException($"Model version {version} was not found.");
         if (
-            !await GoneSilos.AskAsync(() =>
+            !await SiloFailures.RetryAsync(() =>
                 grains
                     .GetGrain<IModelResidencyGrain>(version.Name)
                     .IsAllowedAsync(version.Version, CancellationToken.None)
@@ -63,7 +63,7 @@ internal sealed partial class ModelLoader(
                 $"Model version {version} was unloaded by an operator; load it to serve it again."
             );
         // Not by the routes: one that is just being read may wait for this load.
-        var serving = await GoneSilos.AskAsync(() =>
+        var serving = await SiloFailures.RetryAsync(() =>
             grains.GetGrain<IModelServingGrain>(version.Name).GetAsync(CancellationToken.None)
         );
         var info = store is null
@@ -119,7 +119,10 @@ internal sealed partial class ModelLoader(
         return BatchRules.Of(
             batching,
             unbatched is null
-                || (batching.AssumeIndependentRows && BatchShapes.Obstacle(signature) is null),
+                || (
+                    batching.AssumeIndependentRows
+                    && BatchShapes.FindBatchingObstacle(signature) is null
+                ),
             threads.Count,
             time.TimestampFrequency
         );
@@ -180,12 +183,12 @@ internal sealed partial class ModelLoader(
             return known.Length > 0 ? known : null;
         // Trained here, the rows are independent by construction.
         if (record.Lineage.Config is not null)
-            return BatchShapes.Obstacle(record.Signature);
+            return BatchShapes.FindBatchingObstacle(record.Signature);
         // Imported by a release that asked less: the file has what its record lacks.
         var model = runtime.Read([new ModelSourceFile(record.Id.ToString(), path)], target: "");
-        return BatchShapes.Obstacle(model.Signature)
-            ?? BatchShapes.Doubt(model.Signature)
-            ?? BatchTrial.Run(session, model.Facts, time: time);
+        return BatchShapes.FindBatchingObstacle(model.Signature)
+            ?? BatchShapes.FindRowAlignmentRisk(model.Signature)
+            ?? BatchSafetyCheck.Run(session, model.Facts, time: time);
     }
 
     [LoggerMessage(

@@ -336,7 +336,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
                 // it says nothing about the version, and the next request may reach another silo.
                 if (
                     error is NotFoundException
-                    || GoneSilos.Names(error)
+                    || SiloFailures.IsSiloFailure(error)
                     || _entries.Count > 4 * _options.SessionLimit
                 )
                     _entries.Remove(version);
@@ -345,7 +345,8 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
 
             GrainTelemetry.Loads.Add(1, GrainTelemetry.Tag("result", "failed"));
             LogLoadFailed(error, version);
-            throw error is NotFoundException or UnavailableException || GoneSilos.Names(error)
+            throw error is NotFoundException or UnavailableException
+            || SiloFailures.IsSiloFailure(error)
                 ? error
                 : new UnavailableException(
                     $"Model version {version} could not be loaded: {error.Message}"

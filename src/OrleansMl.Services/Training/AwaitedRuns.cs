@@ -20,7 +20,7 @@ public static class AwaitedRuns
         var grain = grains.GetGrain<ITrainingRunGrain>(run);
         while (true)
         {
-            var snapshot = await Patience.CallAsync(
+            var snapshot = await GrainRetry.CallAsync(
                 () => grain.GetAsync(cancellationToken),
                 time,
                 cancellationToken

@@ -102,12 +102,12 @@ public sealed class RunSubmission(
         CancellationToken cancellationToken
     )
     {
-        var hash = Things.HashOfTraining(
+        var hash = LineageNodeIds.HashOfTraining(
             spec.Config,
             spec.DataDecides,
             [
-                Things.Of(spec.Dataset),
-                .. spec.Start is { } start ? [Things.Of(start.Version)] : (string[])[],
+                LineageNodeIds.Of(spec.Dataset),
+                .. spec.Start is { } start ? [LineageNodeIds.Of(start.Version)] : (string[])[],
             ]
         );
 
@@ -340,5 +340,5 @@ public sealed class RunSubmission(
 
     private static InvalidInputException InvalidConfiguration(
         IReadOnlyList<DocumentError> errors
-    ) => DocumentError.Refuse("training configuration", errors);
+    ) => DocumentError.ToException("training configuration", errors);
 }

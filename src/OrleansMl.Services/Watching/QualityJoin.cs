@@ -22,7 +22,7 @@ internal sealed partial class QualityJoin(
     public async Task<JoinResult?> JoinAsync(
         string model,
         WatchPolicy? watch,
-        IReadOnlyList<TrueOutcome> outcomes,
+        IReadOnlyList<GroundTruthOutcome> outcomes,
         CancellationToken cancellationToken
     )
     {
@@ -41,11 +41,11 @@ internal sealed partial class QualityJoin(
             cancellationToken
         );
         if (result.Joined > 0)
-            await TellAsync(model, cancellationToken);
+            await ReportAsync(model, cancellationToken);
         return result with { Unknown = result.Unknown + outcomes.Count - sampled.Count };
     }
 
-    private async Task TellAsync(string model, CancellationToken cancellationToken)
+    private async Task ReportAsync(string model, CancellationToken cancellationToken)
     {
         try
         {

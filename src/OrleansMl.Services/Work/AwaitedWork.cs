@@ -39,12 +39,12 @@ public static class AwaitedWork
         }
 
         Task<WorkSnapshot> AskAsync(Func<Task<WorkSnapshot>> call) =>
-            Patience.CallAsync(call, time, cancellationToken);
+            GrainRetry.CallAsync(call, time, cancellationToken);
     }
 
     /// <summary>Whether an attempt was stopped because somebody cancelled its work. Else its silo leaves, and what it has begun is to go on.</summary>
     public static async Task<bool> IsCancelledAsync(IWorkGrain work, TimeProvider time) =>
-        await Patience.CallAsync(
+        await GrainRetry.CallAsync(
             () => work.GetAsync(CancellationToken.None),
             time,
             CancellationToken.None
@@ -55,7 +55,7 @@ public static class AwaitedWork
     public static Task CancelAsync(IWorkGrain work, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return Patience.CallAsync(
+        return GrainRetry.CallAsync(
             async () =>
                 await work.GetAsync(CancellationToken.None) is null
                     ? null

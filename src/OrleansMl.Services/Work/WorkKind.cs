@@ -120,6 +120,6 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
             out var errors
         )
             ? document
-            : throw DocumentError.Refuse(Name, errors);
+            : throw DocumentError.ToException(Name, errors);
     }
 }

@@ -18,7 +18,7 @@ internal sealed class WorkLink(IWorkItem item, int attempt, IArtifactStore store
         string? checkpoint,
         CancellationToken cancellationToken
     ) =>
-        TellAsync(
+        SendReportAsync(
             new WorkReport
             {
                 Attempt = attempt,
@@ -41,7 +41,7 @@ internal sealed class WorkLink(IWorkItem item, int attempt, IArtifactStore store
             Artifact = stored.Id,
             Bytes = stored.Bytes,
         };
-        await TellAsync(new WorkReport { Attempt = attempt, File = file }, cancellationToken);
+        await SendReportAsync(new WorkReport { Attempt = attempt, File = file }, cancellationToken);
         return stored.Id;
     }
 
@@ -58,7 +58,7 @@ internal sealed class WorkLink(IWorkItem item, int attempt, IArtifactStore store
             default
         );
 
-    private async Task TellAsync(WorkReport report, CancellationToken cancellationToken) =>
+    private async Task SendReportAsync(WorkReport report, CancellationToken cancellationToken) =>
         Obey(await CallAsync(token => item.ReportAsync(report, token), cancellationToken));
 
     private void Obey(AttemptDirective directive)
@@ -76,5 +76,5 @@ internal sealed class WorkLink(IWorkItem item, int attempt, IArtifactStore store
     private Task<T> CallAsync<T>(
         Func<CancellationToken, Task<T>> call,
         CancellationToken cancellationToken
-    ) => Patience.CallAsync(() => call(cancellationToken), time, cancellationToken);
+    ) => GrainRetry.CallAsync(() => call(cancellationToken), time, cancellationToken);
 }

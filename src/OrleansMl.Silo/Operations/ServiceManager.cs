@@ -11,7 +11,7 @@ internal static class ServiceManager
     /// <summary>Tells it; nothing happens without a manager.</summary>
     /// <exception cref="SocketException">It can't be told.</exception>
     /// <param name="socketPath">The value of <see cref="Variable"/>; <c>@</c> begins a name that is no file.</param>
-    public static void TellReady(string? socketPath)
+    public static void NotifyReady(string? socketPath)
     {
         if (string.IsNullOrEmpty(socketPath))
             return;

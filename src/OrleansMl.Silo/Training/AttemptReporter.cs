@@ -46,7 +46,7 @@ internal sealed partial class AttemptReporter
         var directive = AttemptDirective.Continue;
         while (await mailbox.TakeAsync(cancellationToken) is { } batch)
         {
-            directive = await TellAsync(batch, cancellationToken);
+            directive = await CallRunAsync(batch, cancellationToken);
             if (directive != AttemptDirective.Continue)
                 onDirective(directive);
             if (directive == AttemptDirective.Stale)
@@ -108,7 +108,7 @@ internal sealed partial class AttemptReporter
             cancellationToken
         );
 
-    private async Task<AttemptDirective> TellAsync(
+    private async Task<AttemptDirective> CallRunAsync(
         AttemptMailbox.Batch batch,
         CancellationToken cancellationToken
     )

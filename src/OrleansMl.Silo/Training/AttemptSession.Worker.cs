@@ -98,7 +98,7 @@ internal sealed partial class AttemptSession
         {
             while (await ReceiveAsync(channel) is { } message)
             {
-                watch.Heard(message);
+                watch.RecordMessage(message);
                 switch (message)
                 {
                     case WorkerHeartbeat:

@@ -175,7 +175,7 @@ internal sealed partial class AttemptSession(
 
     private async Task<AttemptOutcome> DeliverAsync(Task<AttemptDirective> reports)
     {
-        if (await reports == AttemptDirective.Stale || _verdict is { Tell: false })
+        if (await reports == AttemptDirective.Stale || _verdict is { MustReport: false })
             return AttemptOutcome.LeaseLost;
         if (_last is WorkerCompleted { Outcome: { HandedOver: false } outcome })
         {

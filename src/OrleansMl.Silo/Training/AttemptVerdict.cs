@@ -5,12 +5,12 @@ namespace OrleansMl.Silo.Training;
 /// <summary>Why the supervisor ends an attempt before its worker does.</summary>
 /// <param name="Outcome">What the run is told.</param>
 /// <param name="Error">For people.</param>
-/// <param name="Tell">Whether the run is told at all: a stale attempt has nothing to say.</param>
-internal sealed record AttemptVerdict(AttemptOutcome Outcome, string Error, bool Tell = true)
+/// <param name="MustReport">Whether the run is told at all: a stale attempt has nothing to say.</param>
+internal sealed record AttemptVerdict(AttemptOutcome Outcome, string Error, bool MustReport = true)
 {
     /// <summary>A newer attempt holds the run.</summary>
     public static AttemptVerdict Stale { get; } =
-        new(AttemptOutcome.LeaseLost, "A newer attempt has taken over the run.", Tell: false);
+        new(AttemptOutcome.LeaseLost, "A newer attempt has taken over the run.", MustReport: false);
 
     /// <summary>The run was cancelled.</summary>
     public static AttemptVerdict Cancelled { get; } =

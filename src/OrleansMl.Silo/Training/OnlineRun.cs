@@ -24,7 +24,7 @@ internal sealed partial class OnlineRun(
 
     /// <inheritdoc/>
     protected override bool IsForMe(WorkerMessage message) =>
-        message is EventsWanted or VersionMade;
+        message is EventsRequested or VersionExported;
 
     /// <summary>A topic that was deleted or made anew does not come back.</summary>
     protected override AttemptOutcome OutcomeOf(Exception error) =>
@@ -39,14 +39,17 @@ internal sealed partial class OnlineRun(
         CancellationToken cancellationToken
     )
     {
-        if (message is VersionMade made)
+        if (message is VersionExported made)
         {
             await PublishAsync(made, cancellationToken);
             await channel.SendAsync(new VersionRegistered(), cancellationToken);
             return;
         }
         await channel.SendAsync(
-            new EventsCame { Events = await ReadAsync((EventsWanted)message, cancellationToken) },
+            new EventsDelivered
+            {
+                Events = await ReadAsync((EventsRequested)message, cancellationToken),
+            },
             cancellationToken
         );
     }
@@ -54,8 +57,8 @@ internal sealed partial class OnlineRun(
     /// <inheritdoc/>
     public override ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private async Task<LearntEvents> ReadAsync(
-        EventsWanted wanted,
+    private async Task<TrainingEventBatch> ReadAsync(
+        EventsRequested wanted,
         CancellationToken cancellationToken
     )
     {
@@ -68,7 +71,7 @@ internal sealed partial class OnlineRun(
         {
             var (events, next) = await log.ReadAsync(topic, from, wanted.Most, cancellationToken);
             if (events.Count > 0 || Services.Time.GetElapsedTime(began) >= Patience)
-                return new LearntEvents(
+                return new TrainingEventBatch(
                     [.. events.Select(e => Encoding.UTF8.GetString(e.Message.Data.Span))],
                     $"{next}",
                     next.Next.Sum() - from.Next.Sum() - events.Count
@@ -77,7 +80,7 @@ internal sealed partial class OnlineRun(
         }
     }
 
-    private async Task PublishAsync(VersionMade made, CancellationToken cancellationToken)
+    private async Task PublishAsync(VersionExported made, CancellationToken cancellationToken)
     {
         try
         {

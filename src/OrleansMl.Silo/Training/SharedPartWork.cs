@@ -86,12 +86,12 @@ internal sealed partial class SharedPartWork(
         var counted = work.Checkpoint?.Rounds ?? 0;
         var idle = Channel.CreateUnbounded<int>();
         idle.Writer.TryWrite(0);
-        var telling = TellRoundsAsync(ask, meeting, channel, idle.Reader, kill.Token);
+        var telling = ForwardRoundsAsync(ask, meeting, channel, idle.Reader, kill.Token);
         try
         {
             while (await channel.ReceiveAsync(kill.Token) is { } message)
             {
-                watch.Heard(message);
+                watch.RecordMessage(message);
                 switch (message)
                 {
                     case RoundChange change:
@@ -131,7 +131,7 @@ internal sealed partial class SharedPartWork(
     }
 
     /// <summary>Hands the worker the newest round each time that it has nothing to do, until the training is over.</summary>
-    private async Task TellRoundsAsync(
+    private async Task ForwardRoundsAsync(
         SharedPart ask,
         ISharedTraining meeting,
         WorkerChannel channel,
@@ -153,14 +153,14 @@ internal sealed partial class SharedPartWork(
                         continue;
                     if (round is null or { Round: 0 })
                     {
-                        await channel.SendAsync(new RoundBegun(), cancellationToken);
+                        await channel.SendAsync(new RoundStarted(), cancellationToken);
                         return;
                     }
                     weights = await FindAsync(round.Weights, cancellationToken);
                     if (weights is null)
                         continue;
                     await channel.SendAsync(
-                        new RoundBegun
+                        new RoundStarted
                         {
                             Round = new RoundStart(
                                 round.Round,

@@ -30,7 +30,7 @@ internal sealed class TrialWork(
     public Task<IReadOnlyList<string>> FindInputsAsync(
         TrialDocument document,
         CancellationToken cancellationToken
-    ) => Task.FromResult<IReadOnlyList<string>>([Things.Of(document.Dataset)]);
+    ) => Task.FromResult<IReadOnlyList<string>>([LineageNodeIds.Of(document.Dataset)]);
 
     /// <inheritdoc/>
     public async Task<bool> IsThereAsync(TrialResult result, CancellationToken cancellationToken)
@@ -121,7 +121,7 @@ internal sealed class TrialWork(
         {
             while (await channel.ReceiveAsync(CancellationToken.None) is { } message)
             {
-                watch.Heard(message);
+                watch.RecordMessage(message);
                 switch (message)
                 {
                     case WorkerProgress { Progress: { } progress }:

@@ -22,7 +22,7 @@ internal sealed partial class WorkerWatch(
     private volatile bool _paused;
 
     /// <summary>Notes that a message came.</summary>
-    public void Heard(WorkerMessage message)
+    public void RecordMessage(WorkerMessage message)
     {
         var now = _time.GetTimestamp();
         Volatile.Write(ref _heardAt, now);

@@ -108,7 +108,7 @@ internal sealed class EventRows(Database database, TimeProvider time)
             var first = known.TryGetValue(message.Id, out var place);
             if (!first)
             {
-                place = new EventPlace(places[i], next[places[i]]++);
+                place = new EventPosition(places[i], next[places[i]]++);
                 known.Add(message.Id, place);
                 appended.Add(new LoggedEvent(place.Partition, place.Position, now, message));
             }
@@ -163,7 +163,7 @@ internal sealed class EventRows(Database database, TimeProvider time)
         return rows.ToDictionary(row => row.Partition, row => row.Next);
     }
 
-    private async Task<Dictionary<string, EventPlace>> KnownAsync(
+    private async Task<Dictionary<string, EventPosition>> KnownAsync(
         DbConnection connection,
         string topic,
         IReadOnlyList<EventMessage> events,
@@ -172,7 +172,8 @@ internal sealed class EventRows(Database database, TimeProvider time)
     {
         var rows = await connection.QueryAsync(
             $"SELECT event_id, part, position FROM oml_event_id WHERE topic = @topic AND {database.InJsonArray("event_id", "@ids")}",
-            row => (Id: row.GetString(0), Place: new EventPlace(row.GetInt32(1), row.GetInt64(2))),
+            row =>
+                (Id: row.GetString(0), Place: new EventPosition(row.GetInt32(1), row.GetInt64(2))),
             token,
             ("topic", topic),
             ("ids", JsonSerializer.Serialize(events.Select(message => message.Id)))

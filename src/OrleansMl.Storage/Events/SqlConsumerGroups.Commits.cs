@@ -86,7 +86,7 @@ internal sealed partial class SqlConsumerGroups
 
     public async Task<long> RetryDeadAsync(
         GroupId group,
-        IReadOnlyList<EventPlace> letters,
+        IReadOnlyList<EventPosition> letters,
         CancellationToken cancellationToken
     )
     {
@@ -102,14 +102,14 @@ internal sealed partial class SqlConsumerGroups
 
     public Task<long> DiscardDeadAsync(
         GroupId group,
-        IReadOnlyList<EventPlace> letters,
+        IReadOnlyList<EventPosition> letters,
         CancellationToken cancellationToken
     ) => OnDeadAsync("DELETE FROM oml_event_dead", group, letters, cancellationToken);
 
     private Task<long> OnDeadAsync(
         string statement,
         GroupId group,
-        IReadOnlyList<EventPlace> letters,
+        IReadOnlyList<EventPosition> letters,
         CancellationToken cancellationToken
     ) =>
         database.TransactAsync<long>(

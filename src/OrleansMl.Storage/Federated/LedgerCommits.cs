@@ -20,7 +20,7 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
         new UnboundedChannelOptions { SingleReader = true }
     );
     private readonly CancellationTokenSource _stop = new();
-    private readonly Func<IReadOnlyList<T>, CancellationToken, Task<LedgerAnswer[]>> _commit;
+    private readonly Func<IReadOnlyList<T>, CancellationToken, Task<LedgerResult[]>> _commit;
     private readonly int _maxBatch;
     private readonly long _maxWaitingBytes;
     private readonly Task _writer;
@@ -30,7 +30,7 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
     /// <param name="commit">Writes rows in one transaction and answers for each, in their order. It must be harmless to repeat.</param>
     /// <param name="options">The limits.</param>
     public LedgerCommits(
-        Func<IReadOnlyList<T>, CancellationToken, Task<LedgerAnswer[]>> commit,
+        Func<IReadOnlyList<T>, CancellationToken, Task<LedgerResult[]>> commit,
         FederatedStorageOptions options
     )
     {
@@ -49,7 +49,7 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
     /// <param name="cancellationToken">Ends the wait; the row may have been written.</param>
     /// <exception cref="OverloadedException">Too much waits.</exception>
     /// <exception cref="UnavailableException">The database is away.</exception>
-    public async Task<LedgerAnswer> AddAsync(
+    public async Task<LedgerResult> AddAsync(
         T row,
         int bytes,
         bool alone,
@@ -138,7 +138,7 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
 
     private sealed record Write(T Row, int Bytes, bool Alone, CancellationToken CancellationToken)
     {
-        public TaskCompletionSource<LedgerAnswer> Answer { get; } =
+        public TaskCompletionSource<LedgerResult> Answer { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

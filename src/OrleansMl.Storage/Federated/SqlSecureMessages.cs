@@ -18,7 +18,7 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
 
     public ValueTask DisposeAsync() => _commits.DisposeAsync();
 
-    public Task<LedgerAnswer> AddAsync(
+    public Task<LedgerResult> AddAsync(
         SecureMessage message,
         CancellationToken cancellationToken
     ) => _commits.AddAsync(message, message.Content.Length, alone: false, cancellationToken);
@@ -86,7 +86,7 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
             ("before", beforeRound)
         );
 
-    private Task<LedgerAnswer[]> CommitAsync(
+    private Task<LedgerResult[]> CommitAsync(
         IReadOnlyList<SecureMessage> messages,
         CancellationToken cancellationToken
     ) =>
@@ -94,7 +94,7 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
             "write device messages",
             async (connection, token) =>
             {
-                var answers = new LedgerAnswer[messages.Count];
+                var answers = new LedgerResult[messages.Count];
                 var leaves = Enumerable
                     .Range(0, messages.Count)
                     .GroupBy(i => (messages[i].Job, messages[i].Round, messages[i].Leaf))
@@ -122,7 +122,7 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
         );
 
     /// <summary>One by one: there are a few hundred in a step, and what a repeat gets depends on what is there.</summary>
-    private static async Task<LedgerAnswer> AddAsync(
+    private static async Task<LedgerResult> AddAsync(
         DbConnection connection,
         SecureMessage message,
         int closed,
@@ -146,15 +146,15 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
                 [.. key, ("data", content)]
             );
             if (added > 0)
-                return LedgerAnswer.Added;
+                return LedgerResult.Added;
         }
         var known = await connection.ScalarAsync(
             "SELECT data FROM oml_federated_message WHERE job = @job AND round = @round AND leaf = @leaf AND step = @step AND sender = @sender",
             token,
             key
         );
-        return known is not byte[] first ? LedgerAnswer.Closed
-            : first.AsSpan().SequenceEqual(content) ? LedgerAnswer.Repeated
-            : LedgerAnswer.OtherContent;
+        return known is not byte[] first ? LedgerResult.Closed
+            : first.AsSpan().SequenceEqual(content) ? LedgerResult.Repeated
+            : LedgerResult.OtherContent;
     }
 }

@@ -13,7 +13,7 @@ internal sealed partial class SqlUpdateLedger
     /// <summary>Updates read at once: with their data some 13 MB at the most.</summary>
     private const int PageSize = 200;
 
-    public Task<LedgerAnswer> AddAsync(
+    public Task<LedgerResult> AddAsync(
         UpdateEntry update,
         bool alone,
         CancellationToken cancellationToken
@@ -61,7 +61,7 @@ internal sealed partial class SqlUpdateLedger
         }
     }
 
-    private Task<LedgerAnswer[]> CommitAsync(
+    private Task<LedgerResult[]> CommitAsync(
         IReadOnlyList<UpdateEntry> updates,
         CancellationToken cancellationToken
     ) =>
@@ -71,14 +71,14 @@ internal sealed partial class SqlUpdateLedger
             cancellationToken
         );
 
-    private async Task<LedgerAnswer[]> InsertAsync(
+    private async Task<LedgerResult[]> InsertAsync(
         DbConnection connection,
         IReadOnlyList<UpdateEntry> updates,
         CancellationToken token
     )
     {
-        var answers = new LedgerAnswer[updates.Count];
-        Array.Fill(answers, LedgerAnswer.Closed);
+        var answers = new LedgerResult[updates.Count];
+        Array.Fill(answers, LedgerResult.Closed);
         var open = await LockOpenAsync(connection, updates, token);
         // In one order for all, so that two who write the same updates never wait for each other.
         int[] candidates =
@@ -98,9 +98,9 @@ internal sealed partial class SqlUpdateLedger
         );
         for (var i = 0; i < candidates.Length; i++)
             if (inserted[i] > 0)
-                answers[candidates[i]] = LedgerAnswer.Added;
+                answers[candidates[i]] = LedgerResult.Added;
         var stored = candidates
-            .Where(i => answers[i] == LedgerAnswer.Added && updates[i].Inline.IsEmpty)
+            .Where(i => answers[i] == LedgerResult.Added && updates[i].Inline.IsEmpty)
             .Select(i => updates[i])
             .GroupBy(update => Owner(update.Job, update.Round))
             .OrderBy(owned => owned.Key, StringComparer.Ordinal);
@@ -151,13 +151,13 @@ internal sealed partial class SqlUpdateLedger
     private static async Task CompareAsync(
         DbConnection connection,
         IReadOnlyList<UpdateEntry> updates,
-        LedgerAnswer[] answers,
+        LedgerResult[] answers,
         CancellationToken token
     )
     {
         var refused = Enumerable
             .Range(0, updates.Count)
-            .Where(i => answers[i] != LedgerAnswer.Added)
+            .Where(i => answers[i] != LedgerResult.Added)
             .GroupBy(i => (updates[i].Job, updates[i].BaseRound));
         foreach (var same in refused)
         {
@@ -175,8 +175,8 @@ internal sealed partial class SqlUpdateLedger
                 if (known.TryGetValue(updates[i].Device, out var content))
                     answers[i] =
                         content == updates[i].Content.Hex
-                            ? LedgerAnswer.Repeated
-                            : LedgerAnswer.OtherContent;
+                            ? LedgerResult.Repeated
+                            : LedgerResult.OtherContent;
         }
     }
 

@@ -33,7 +33,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
                 );
                 if (added == ordered.Count)
                     return 0;
-                var joined = new List<(int Version, string Reference, QualityTally Tally)>();
+                var joined = new List<(int Version, string Reference, QualityCounters Tally)>();
                 foreach (var prediction in ordered)
                 {
                     // Its outcome came first: the row has no value yet.
@@ -53,7 +53,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
                         )
                     ).Single();
                     if (
-                        QualityTally.Of(prediction.Value, outcome.Label, outcome.Actual) is
+                        QualityCounters.Of(prediction.Value, outcome.Label, outcome.Actual) is
                         { } tally
                     )
                         joined.Add((prediction.Version, prediction.Reference, tally));
@@ -66,7 +66,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
 
     public Task<JoinResult> JoinAsync(
         string model,
-        IReadOnlyList<TrueOutcome> outcomes,
+        IReadOnlyList<GroundTruthOutcome> outcomes,
         long begin,
         int seconds,
         DateTimeOffset young,
@@ -77,7 +77,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
             async (connection, token) =>
             {
                 var (early, repeated, unknown) = (0, 0, 0);
-                var joined = new List<(int Version, string Reference, QualityTally Tally)>();
+                var joined = new List<(int Version, string Reference, QualityCounters Tally)>();
                 foreach (
                     var outcome in outcomes
                         .OrderBy(o => o.Id, StringComparer.Ordinal)
@@ -122,7 +122,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
                     }
                     var (version, reference, value) = found.Single();
                     if (
-                        QualityTally.Of(
+                        QualityCounters.Of(
                             DatabaseText.Parse<PredictedValue>(value!),
                             outcome.Label,
                             outcome.Actual
@@ -166,7 +166,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
                 row.GetString(1),
                 row.GetInt64(2),
                 seconds,
-                DatabaseText.Parse<QualityTally>(row.GetString(3))
+                DatabaseText.Parse<QualityCounters>(row.GetString(3))
             ),
             cancellationToken,
             ("model", model),
@@ -218,7 +218,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
     private static async Task<bool> TryKeepAsync(
         DbConnection connection,
         string model,
-        TrueOutcome outcome,
+        GroundTruthOutcome outcome,
         CancellationToken cancellationToken
     ) =>
         await connection.RunAsync(
@@ -238,7 +238,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
         string model,
         long begin,
         int seconds,
-        IEnumerable<(int Version, string Reference, QualityTally Tally)> joined,
+        IEnumerable<(int Version, string Reference, QualityCounters Tally)> joined,
         CancellationToken cancellationToken
     )
     {
@@ -280,7 +280,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
                         "tally",
                         DatabaseText.Json(
                             same.Aggregate(
-                                DatabaseText.Parse<QualityTally>(there!),
+                                DatabaseText.Parse<QualityCounters>(there!),
                                 (sum, one) => sum + one.Tally
                             )
                         )

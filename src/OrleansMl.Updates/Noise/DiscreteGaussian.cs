@@ -42,13 +42,15 @@ public sealed class DiscreteGaussian
                 "expected a value above 0 and at most 2^56"
             );
         var words = new RandomWords(_random);
-        var chance = _doubt is { } doubt ? new ExactChance(words, doubt) : new ExactChance(words);
+        var chance = _doubt is { } doubt
+            ? new ExactBernoulli(words, doubt)
+            : new ExactBernoulli(words);
         var shape = new Shape(deviation, (ulong)deviation + 1);
         foreach (ref var sum in sums)
             sum += Draw(words, chance, shape);
     }
 
-    private static long Draw(RandomWords words, ExactChance chance, Shape shape)
+    private static long Draw(RandomWords words, ExactBernoulli chance, Shape shape)
     {
         while (true)
         {
@@ -68,7 +70,7 @@ public sealed class DiscreteGaussian
     }
 
     /// <summary>Probabilities proportional to e^(−|n|/scale): algorithm 2.</summary>
-    private static long DrawLaplace(RandomWords words, ExactChance chance, ulong scale)
+    private static long DrawLaplace(RandomWords words, ExactBernoulli chance, ulong scale)
     {
         while (true)
         {

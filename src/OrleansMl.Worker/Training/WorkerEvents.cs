@@ -5,19 +5,19 @@ using OrleansMl.Core.Training.Workers;
 namespace OrleansMl.Worker.Training;
 
 /// <summary>Events to learn from, asked of the silo one batch at a time.</summary>
-internal sealed class WorkerEvents(WorkerChannel channel, SiloAnswers answers) : ITrainingEvents
+internal sealed class WorkerEvents(WorkerChannel channel, SiloReplies answers) : ITrainingEvents
 {
     /// <inheritdoc/>
-    public LearntEvents Next(string position, int most, CancellationToken stop)
+    public TrainingEventBatch Next(string position, int most, CancellationToken stop)
     {
-        channel.Send(new EventsWanted { Position = position, Most = most });
-        return answers.Take<EventsCame>(stop).Events;
+        channel.Send(new EventsRequested { Position = position, Most = most });
+        return answers.Take<EventsDelivered>(stop).Events;
     }
 
     /// <inheritdoc/>
     public void Publish(TrainingOutcome outcome, CancellationToken stop)
     {
-        channel.Send(new VersionMade { Outcome = outcome });
+        channel.Send(new VersionExported { Outcome = outcome });
         answers.Take<VersionRegistered>(stop);
     }
 }

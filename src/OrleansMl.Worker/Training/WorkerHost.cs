@@ -52,7 +52,7 @@ internal sealed class WorkerHost(
                 return Refuse("expected a job after the silo's hello");
             socket.ReceiveTimeout = 0;
             using var observer = new WorkerObserver(channel);
-            using var answers = new SiloAnswers(observer);
+            using var answers = new SiloReplies(observer);
             Watch(channel, observer, answers, hello);
             Deliver(channel, observer, answers, start.Job);
             Finish();
@@ -78,7 +78,7 @@ internal sealed class WorkerHost(
     private void Deliver(
         WorkerChannel channel,
         WorkerObserver observer,
-        SiloAnswers answers,
+        SiloReplies answers,
         AttemptInput job
     )
     {
@@ -124,7 +124,7 @@ internal sealed class WorkerHost(
     private void Watch(
         WorkerChannel channel,
         WorkerObserver observer,
-        SiloAnswers answers,
+        SiloReplies answers,
         SiloHello hello
     )
     {
@@ -137,7 +137,7 @@ internal sealed class WorkerHost(
     private static void StartThread(string name, Action body) =>
         new Thread(() => body()) { IsBackground = true, Name = name }.Start();
 
-    private void Hear(WorkerChannel channel, WorkerObserver observer, SiloAnswers answers)
+    private void Hear(WorkerChannel channel, WorkerObserver observer, SiloReplies answers)
     {
         try
         {
@@ -154,7 +154,7 @@ internal sealed class WorkerHost(
                     case HandOverTraining:
                         observer.RequestHandOver();
                         break;
-                    case EventsCame or VersionRegistered or RoundChanges or RoundBegun:
+                    case EventsDelivered or VersionRegistered or RoundChanges or RoundStarted:
                         answers.Add(message);
                         break;
                     default:

@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.Workers;
 namespace OrleansMl.Worker.Training;
 
 /// <summary>Rounds of a training on several slots, as the silo tells of them.</summary>
-internal sealed class WorkerRounds(WorkerChannel channel, SiloAnswers answers) : ITrainingRounds
+internal sealed class WorkerRounds(WorkerChannel channel, SiloReplies answers) : ITrainingRounds
 {
     /// <inheritdoc/>
     public void Open(RoundStart round) => channel.Send(new RoundOpened { Round = round });
@@ -22,8 +22,8 @@ internal sealed class WorkerRounds(WorkerChannel channel, SiloAnswers answers) :
     /// <inheritdoc/>
     public RoundStart? Next(int after, CancellationToken stop)
     {
-        RoundBegun begun;
-        do begun = answers.Take<RoundBegun>(stop);
+        RoundStarted begun;
+        do begun = answers.Take<RoundStarted>(stop);
         while (begun.Round?.Round <= after);
         return begun.Round;
     }

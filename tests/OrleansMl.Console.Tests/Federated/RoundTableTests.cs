@@ -43,7 +43,7 @@ public sealed class RoundTableTests
 
         Assert.Contains("5 not finite, 1 norm", html, StringComparison.Ordinal);
         Assert.Contains(Round.Error!, html, StringComparison.Ordinal);
-        Assert.Equal(3, JobFigures.Silent(Round));
+        Assert.Equal(3, JobStatistics.Silent(Round));
     }
 
     [Fact]
@@ -65,16 +65,16 @@ public sealed class RoundTableTests
 
         Assert.Equal(
             "4: 2 before weights, 1 before shares, 1 before sending",
-            JobFigures.DroppedOut(masked)
+            JobStatistics.DroppedOut(masked)
         );
         Assert.Equal(
             [null, 2, 0, 1, 1, 5, null],
-            JobFigures.Steps(masked.Steps).Select(step => step.Lost)
+            JobStatistics.Steps(masked.Steps).Select(step => step.Lost)
         );
-        Assert.Equal("3", JobFigures.DroppedOut(Round));
+        Assert.Equal("3", JobStatistics.DroppedOut(Round));
     }
 
     [Fact]
     public void A_round_of_which_a_silo_s_counts_are_missing_has_no_fewer_than_no_drop_outs() =>
-        Assert.Equal(0, JobFigures.Silent(Round with { Selected = 2 }));
+        Assert.Equal(0, JobStatistics.Silent(Round with { Selected = 2 }));
 }

@@ -18,10 +18,10 @@ public sealed class PromotionsTests
         for (var trial = 0; trial < 400; trial++)
         {
             // Both err by as much; the other model of the second pair by twice as much.
-            lucky += Promotions.Judge(Compare(random, 1, 1), PromotionDemand.Better).Deserves
+            lucky += Promotions.Decide(Compare(random, 1, 1), PromotionRequirement.Better).Deserves
                 ? 1
                 : 0;
-            earned += Promotions.Judge(Compare(random, 1, 2), PromotionDemand.Better).Deserves
+            earned += Promotions.Decide(Compare(random, 1, 2), PromotionRequirement.Better).Deserves
                 ? 1
                 : 0;
         }
@@ -35,7 +35,7 @@ public sealed class PromotionsTests
     public void The_noise_is_that_of_the_differences_row_by_row()
     {
         double[] gains = [0.5, 0.1, -0.2, 0.4, 0.3];
-        var tally = new SliceTally("all");
+        var tally = new SliceComparisonAccumulator("all");
         foreach (var gain in gains)
             // A hard row is hard for both.
             tally.Add(Squared(9), Squared(9 + gain));
@@ -59,7 +59,10 @@ public sealed class PromotionsTests
         var (naive, aware) = (0, 0);
         for (var trial = 0; trial < 200; trial++)
         {
-            var (byRow, byKey) = (new SliceTally("all"), new SliceTally("all"));
+            var (byRow, byKey) = (
+                new SliceComparisonAccumulator("all"),
+                new SliceComparisonAccumulator("all")
+            );
             for (var unit = 0; unit < 16; unit++)
             {
                 var shared = random.NextDouble() - 0.5;
@@ -89,9 +92,9 @@ public sealed class PromotionsTests
             Score("south", 0.05, 0.1)
         );
 
-        var refused = Promotions.Judge(Of(better, worse), PromotionDemand.NotWorse);
-        var allowed = Promotions.Judge(Of(better, same), PromotionDemand.NotWorse);
-        var strict = Promotions.Judge(Of(better, same), PromotionDemand.Better);
+        var refused = Promotions.Decide(Of(better, worse), PromotionRequirement.NotWorse);
+        var allowed = Promotions.Decide(Of(better, same), PromotionRequirement.NotWorse);
+        var strict = Promotions.Decide(Of(better, same), PromotionRequirement.Better);
 
         Assert.False(refused.Deserves);
         Assert.Contains("north (10 rows)", refused.Reason, StringComparison.Ordinal);
@@ -99,19 +102,21 @@ public sealed class PromotionsTests
         Assert.True(allowed.Deserves);
         Assert.False(strict.Deserves);
         Assert.True(
-            Promotions.Judge(Of(worse) with { Against = null }, PromotionDemand.Better).Deserves
+            Promotions
+                .Decide(Of(worse) with { Against = null }, PromotionRequirement.Better)
+                .Deserves
         );
     }
 
     [Fact]
     public void A_version_that_leaves_rows_unanswered_is_no_champion_however_good_on_the_rest()
     {
-        var (deserves, reason) = Promotions.Judge(
+        var (deserves, reason) = Promotions.Decide(
             Of(Score("all", 0.5, 0.1)) with
             {
                 Unanswered = 3,
             },
-            PromotionDemand.NotWorse
+            PromotionRequirement.NotWorse
         );
 
         Assert.False(deserves);
@@ -140,14 +145,14 @@ public sealed class PromotionsTests
             }
         );
 
-        Assert.Equal(deserves, Promotions.Judge(both, PromotionDemand.NotWorse).Deserves);
-        Assert.False(Promotions.Judge(both, PromotionDemand.Better).Deserves);
+        Assert.Equal(deserves, Promotions.Decide(both, PromotionRequirement.NotWorse).Deserves);
+        Assert.False(Promotions.Decide(both, PromotionRequirement.Better).Deserves);
     }
 
     [Fact]
     public void A_condition_is_one_slice_and_a_column_one_for_each_value_even_of_numbers()
     {
-        var tally = new OutputTally(["heavy", "region"]);
+        var tally = new OutputComparisonAccumulator(["heavy", "region"]);
         foreach (
             var row in new[]
             {
@@ -179,7 +184,7 @@ public sealed class PromotionsTests
 
     private static ModelComparison Compare(Random random, double error, double other)
     {
-        var tally = new SliceTally("all");
+        var tally = new SliceComparisonAccumulator("all");
         for (var row = 0; row < Rows; row++)
             tally.Add(Squared(Square(error)), Squared(Square(other)));
         return Of(tally.ToScore());
@@ -193,8 +198,8 @@ public sealed class PromotionsTests
             );
     }
 
-    private static JudgedAnswer Squared(double error) =>
-        new(new QualityTally { Count = 1, Squares = error });
+    private static ScoredPrediction Squared(double error) =>
+        new(new QualityCounters { Count = 1, Squares = error });
 
     private static SliceScore Score(string name, double gain, double noise) =>
         new()

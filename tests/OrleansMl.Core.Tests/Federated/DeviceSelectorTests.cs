@@ -197,26 +197,26 @@ public sealed class DeviceSelectorTests
 
         Assert.NotEqual(first, second);
         Assert.False(_selector.CheckIn(Ask(1)).IsAccepted);
-        Assert.Equal(update, _selector.AcceptedOf(Task(first, 1)));
+        Assert.Equal(update, _selector.FindAcceptedUpdate(Task(first, 1)));
         Open(Offer("a", round: 2));
         Assert.True(_selector.CheckIn(Ask(1)).IsAccepted);
-        Assert.Equal(update, _selector.AcceptedOf(Task(first, 1)));
+        Assert.Equal(update, _selector.FindAcceptedUpdate(Task(first, 1)));
     }
 
     [Fact]
     public void A_task_stands_as_the_book_says()
     {
-        Assert.Equal(TaskStanding.Unknown, _selector.Judge(Task("a", 1)));
+        Assert.Equal(DeviceTaskStatus.Unknown, _selector.Judge(Task("a", 1)));
         Open(Offer("a", round: 5), Offer("buffered", round: 5, oldest: 3));
 
-        Assert.Equal(TaskStanding.Closed, _selector.Judge(Task("a", 4)));
-        Assert.Equal(TaskStanding.Open, _selector.Judge(Task("a", 5)));
-        Assert.Equal(TaskStanding.Unknown, _selector.Judge(Task("a", 6)));
-        Assert.Equal(TaskStanding.Outdated, _selector.Judge(Task("buffered", 2)));
-        Assert.Equal(TaskStanding.Open, _selector.Judge(Task("buffered", 3)));
+        Assert.Equal(DeviceTaskStatus.Closed, _selector.Judge(Task("a", 4)));
+        Assert.Equal(DeviceTaskStatus.Open, _selector.Judge(Task("a", 5)));
+        Assert.Equal(DeviceTaskStatus.Unknown, _selector.Judge(Task("a", 6)));
+        Assert.Equal(DeviceTaskStatus.Outdated, _selector.Judge(Task("buffered", 2)));
+        Assert.Equal(DeviceTaskStatus.Open, _selector.Judge(Task("buffered", 3)));
         Open();
-        Assert.Equal(TaskStanding.Closed, _selector.Judge(Task("a", 5)));
-        Assert.Equal(TaskStanding.Unknown, _selector.Judge(Task("buffered", 5)));
+        Assert.Equal(DeviceTaskStatus.Closed, _selector.Judge(Task("a", 5)));
+        Assert.Equal(DeviceTaskStatus.Unknown, _selector.Judge(Task("buffered", 5)));
     }
 
     [Fact]
@@ -296,9 +296,9 @@ public sealed class DeviceSelectorTests
 
         Assert.Equal(later.Deadline, _selector.CheckIn(Ask(1)).Round!.Deadline);
         _time.Advance(TimeSpan.FromSeconds(30));
-        Assert.InRange(_selector.WaitAfter(Task("a", 1)).TotalSeconds, 30, 33);
+        Assert.InRange(_selector.GetRetryDelay(Task("a", 1)).TotalSeconds, 30, 33);
         Open(Offer("a", round: 2, share: 20));
-        Assert.InRange(_selector.WaitAfter(Task("a", 1)).TotalSeconds, 0.1, 1);
+        Assert.InRange(_selector.GetRetryDelay(Task("a", 1)).TotalSeconds, 0.1, 1);
     }
 
     [Fact]
@@ -327,6 +327,6 @@ public sealed class DeviceSelectorTests
         Assert.InRange(_selector.CheckIn(Ask(1)).RetryAfterSeconds, 20, 22);
     }
 
-    private Task<SelectorAnswer> WaitAsync(long device, TimeSpan longest) =>
+    private Task<SelectionResult> WaitAsync(long device, TimeSpan longest) =>
         _selector.WaitAsync(Ask(device), longest, TestContext.Current.CancellationToken).AsTask();
 }

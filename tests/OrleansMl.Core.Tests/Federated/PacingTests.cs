@@ -8,8 +8,8 @@ public sealed class PacingTests
     public void A_few_devices_come_back_when_the_next_round_opens()
     {
         foreach (var draw in new[] { 0, 0.5, 0.999 })
-            Assert.InRange(Pacing.ComeBackSeconds(10, 10, 60, 25, draw), 25, 31);
-        Assert.InRange(Pacing.ComeBackSeconds(10, 10, 60, -5, 0.5), 0.05, 6);
+            Assert.InRange(Pacing.RetryAfterSeconds(10, 10, 60, 25, draw), 25, 31);
+        Assert.InRange(Pacing.RetryAfterSeconds(10, 10, 60, -5, 0.5), 0.05, 6);
     }
 
     [Theory]
@@ -26,7 +26,7 @@ public sealed class PacingTests
         var mean = Enumerable
             .Range(0, Draws)
             .Average(i =>
-                Pacing.ComeBackSeconds(population, target, period, 10, (i + 0.5) / Draws)
+                Pacing.RetryAfterSeconds(population, target, period, 10, (i + 0.5) / Draws)
             );
 
         // A day is the longest wait.

@@ -83,15 +83,15 @@ public sealed class SearchPlanTests
 
         Assert.Equal(
             [true, true, true, false, false, false, false, false, false, false, false, false],
-            trials.Select(trial => plan.GoesOn(trial, trials)!.Value)
+            trials.Select(trial => plan.SurvivesPruning(trial, trials)!.Value)
         );
         // Whether the last one is among the best isn't known before the others are there.
         trials[4] = trials[4] with
         {
             Folds = 0,
         };
-        Assert.Null(plan.GoesOn(trials[11], trials));
-        Assert.NotNull(plan.GoesOn(trials[3], trials));
+        Assert.Null(plan.SurvivesPruning(trials[11], trials));
+        Assert.NotNull(plan.SurvivesPruning(trials[3], trials));
     }
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class ChanceTests
         int before,
         int rowsBefore,
         double expected
-    ) => Assert.Equal(1, Chance.Of(there, rows, before, rowsBefore) / expected, 1e-6);
+    ) => Assert.Equal(1, TwoSampleTests.Of(there, rows, before, rowsBefore) / expected, 1e-6);
 
     [Fact]
     public void Scores_with_a_long_tail_stand_out_as_seldom_as_is_said()
@@ -26,7 +26,7 @@ public sealed class ChanceTests
 
         var alarms = Enumerable
             .Range(0, 10_000)
-            .Count(_ => Chance.OfLess(Scores(20), Scores(200)) < 0.002);
+            .Count(_ => TwoSampleTests.OfLess(Scores(20), Scores(200)) < 0.002);
 
         Assert.InRange(alarms, 3, 35);
     }

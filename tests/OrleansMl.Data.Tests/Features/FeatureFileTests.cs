@@ -17,13 +17,13 @@ public sealed class FeatureFileTests
         new("amount", ColumnKind.Number, 0, ColumnKind.Number),
         new("place", ColumnKind.Text, 1, ColumnKind.Text),
         new("visits", ColumnKind.Integer, 2, ColumnKind.Integer),
-        new("last_9", ColumnKind.Number, 0, ColumnKind.Number, FeatureTake.Last, 9),
-        new("count", ColumnKind.Integer, 0, ColumnKind.Number, FeatureTake.Count),
-        new("sum_7", ColumnKind.Number, 0, ColumnKind.Number, FeatureTake.Sum, 7),
-        new("mean_12", ColumnKind.Number, 2, ColumnKind.Integer, FeatureTake.Mean, 12),
-        new("least_5", ColumnKind.Number, 0, ColumnKind.Number, FeatureTake.Min, 5),
-        new("most", ColumnKind.Integer, 2, ColumnKind.Integer, FeatureTake.Max),
-        new("places_20", ColumnKind.Integer, 1, ColumnKind.Text, FeatureTake.Distinct, 20),
+        new("last_9", ColumnKind.Number, 0, ColumnKind.Number, FeatureAggregation.Last, 9),
+        new("count", ColumnKind.Integer, 0, ColumnKind.Number, FeatureAggregation.Count),
+        new("sum_7", ColumnKind.Number, 0, ColumnKind.Number, FeatureAggregation.Sum, 7),
+        new("mean_12", ColumnKind.Number, 2, ColumnKind.Integer, FeatureAggregation.Mean, 12),
+        new("least_5", ColumnKind.Number, 0, ColumnKind.Number, FeatureAggregation.Min, 5),
+        new("most", ColumnKind.Integer, 2, ColumnKind.Integer, FeatureAggregation.Max),
+        new("places_20", ColumnKind.Integer, 1, ColumnKind.Text, FeatureAggregation.Distinct, 20),
     ];
 
     /// <summary>Late rows, equal times, gaps, validity that ends, events known before they happen; the answers are those of a look at every row, to the bit.</summary>
@@ -53,7 +53,7 @@ public sealed class FeatureFileTests
                 var (key, at) = (random.Next(keys + 1), (long)random.Next(-5, span + 25));
                 var utf8 = Encoding.UTF8.GetBytes($"{key}");
                 if (file.TryFind(FeatureEvents.HashOf(utf8), utf8, out var events))
-                    reader.Read(events, new FeatureMoment(at), all, ref sink);
+                    reader.Read(events, new FeatureReadTime(at), all, ref sink);
                 else
                     reader.ReadUnseen(all, ref sink);
                 var expected = Look(rows, key, at, hasKnown, valid);

@@ -22,9 +22,9 @@ public sealed class BatchingTests : IDisposable
         using var texts = Load(TestModels.TextsAndFlags());
         using var across = Load(TestModels.Across());
 
-        Assert.Null(BatchTrial.Run(doubling));
-        Assert.Null(BatchTrial.Run(texts));
-        Assert.Contains("differs", BatchTrial.Run(across)!, StringComparison.Ordinal);
+        Assert.Null(BatchSafetyCheck.Run(doubling));
+        Assert.Null(BatchSafetyCheck.Run(texts));
+        Assert.Contains("differs", BatchSafetyCheck.Run(across)!, StringComparison.Ordinal);
     }
 
     [Fact]

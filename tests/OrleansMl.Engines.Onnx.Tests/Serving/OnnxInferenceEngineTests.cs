@@ -162,7 +162,7 @@ public sealed partial class OnnxInferenceEngineTests : IDisposable
     {
         using var session = Load(TestModels.NumbersInTexts());
 
-        Assert.Null(BatchTrial.Run(session));
+        Assert.Null(BatchSafetyCheck.Run(session));
         var numbers = session.Run([Texts("t", "7", "-2.5")], []);
         Assert.Equal([7f, -2.5f], MemoryMarshal.Cast<byte, float>(numbers[0].Data.Span).ToArray());
     }

@@ -163,11 +163,11 @@ public sealed class OnlineTrainingTests : IDisposable
 
         public List<TrainingOutcome> Versions { get; } = [];
 
-        public LearntEvents Next(string position, int most, CancellationToken stop)
+        public TrainingEventBatch Next(string position, int most, CancellationToken stop)
         {
             var from = position == "earliest" ? 0 : int.Parse(position);
             First ??= from;
-            return new LearntEvents(
+            return new TrainingEventBatch(
                 [.. Enumerable.Range(from, most).Select(eventAt)],
                 $"{from + most}",
                 from == 0 ? Deleted : 0

@@ -44,7 +44,7 @@ public sealed class ErrorTests(GatewayCluster cluster)
         string code
     )
     {
-        var answer = ErrorAnswer.Of(exception);
+        var answer = ErrorResult.Of(exception);
 
         Assert.Equal(status, answer.Status);
         Assert.Equal(code, answer.Body.Code);

@@ -121,7 +121,7 @@ public sealed class ScriptedEngine : IInferenceEngine
             : throw new InvalidInputException("The file is no ONNX model: bad header.");
 
     public ForeignModel Read(IReadOnlyList<ModelSourceFile> files, string target) =>
-        new(files[0].Path, ReadSignature(files[0].Path), ModelFileFacts.None, Refusal: null);
+        new(files[0].Path, ReadSignature(files[0].Path), ModelFileMetadata.None, Refusal: null);
 
     public IInferenceSession Load(string path, ModelSignature signature)
     {

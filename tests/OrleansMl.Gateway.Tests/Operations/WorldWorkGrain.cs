@@ -43,7 +43,7 @@ internal sealed class WorldWorkGrain(IEnumerable<WorkKind> kinds, IServiceProvid
 
     public async Task<WorkSnapshot?> WaitAsync(long seen, CancellationToken cancellationToken)
     {
-        if (_work?.Revision == seen && !WorkCourse.HasEnded(_work.Phase))
+        if (_work?.Revision == seen && !WorkStateMachine.HasEnded(_work.Phase))
             await _changed.Task.WaitAsync(cancellationToken);
         return _work;
     }

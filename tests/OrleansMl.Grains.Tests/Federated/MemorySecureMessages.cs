@@ -23,12 +23,12 @@ internal sealed class MemorySecureMessages(FaultPlan faults) : ISecureMessages
         }
     }
 
-    public async Task<LedgerAnswer> AddAsync(
+    public async Task<LedgerResult> AddAsync(
         SecureMessage message,
         CancellationToken cancellationToken
     )
     {
-        var answer = LedgerAnswer.Closed;
+        var answer = LedgerResult.Closed;
         await faults.ApplyAsync(
             $"step {message.Step} of {message.Device}",
             () =>
@@ -90,19 +90,19 @@ internal sealed class MemorySecureMessages(FaultPlan faults) : ISecureMessages
             }
         );
 
-    private LedgerAnswer Add(SecureMessage message)
+    private LedgerResult Add(SecureMessage message)
     {
         var leaf = Of((message.Job, message.Round, message.Leaf));
         var key = (message.Step, message.Device);
         if (leaf.Messages.TryGetValue(key, out var first))
             return first.Content.Span.SequenceEqual(message.Content.Span)
-                ? LedgerAnswer.Repeated
-                : LedgerAnswer.OtherContent;
+                ? LedgerResult.Repeated
+                : LedgerResult.OtherContent;
         if (message.Step <= leaf.Closed)
-            return LedgerAnswer.Closed;
+            return LedgerResult.Closed;
         leaf.Messages.Add(key, message);
         Written.Enqueue(message);
-        return LedgerAnswer.Added;
+        return LedgerResult.Added;
     }
 
     private Leaf Of((string, int, int) key)

@@ -16,7 +16,7 @@ internal sealed class ScriptedJob : IOutgoingGrainCallFilter
         TaskCompletionSource<object>
     > _told = new();
 
-    private readonly ToldDevices _devices = new();
+    private readonly RoundDeviceReports _devices = new();
 
     /// <summary>The rounds that last.</summary>
     public ConcurrentDictionary<int, RoundBrief> Rounds { get; } = new();

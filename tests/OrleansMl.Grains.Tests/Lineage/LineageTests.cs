@@ -95,7 +95,7 @@ public sealed class LineageTests
     private static async Task<WorkSnapshot> EndAsync(IWorkGrain work)
     {
         var seen = (await work.GetAsync(Cancel))!;
-        while (!WorkCourse.HasEnded(seen.Phase))
+        while (!WorkStateMachine.HasEnded(seen.Phase))
             seen = (await work.WaitAsync(seen.Revision, Cancel))!;
         return seen;
     }

@@ -35,7 +35,7 @@ internal sealed class FakeEngine : IInferenceEngine, ILocalArtifacts
     public ModelSignature ReadSignature(string path) => TestModels.Signature;
 
     public ForeignModel Read(IReadOnlyList<ModelSourceFile> files, string target) =>
-        new(files[0].Path, TestModels.Signature, ModelFileFacts.None, Refusal: null);
+        new(files[0].Path, TestModels.Signature, ModelFileMetadata.None, Refusal: null);
 
     public IInferenceSession Load(string path, ModelSignature signature)
     {

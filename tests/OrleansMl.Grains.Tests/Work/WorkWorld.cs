@@ -108,7 +108,7 @@ internal sealed class WorkWorld : IAsyncDisposable
         var seen = await GrainCluster.RetryAsync(() => GetAsync(id));
         while (!wanted(seen))
         {
-            if (WorkCourse.HasEnded(seen.Phase))
+            if (WorkStateMachine.HasEnded(seen.Phase))
                 Assert.Fail($"work '{id}' is {seen.Phase}: {seen.Error}");
             seen = (
                 await GrainCluster.RetryAsync(() =>

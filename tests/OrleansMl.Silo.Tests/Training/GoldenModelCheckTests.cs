@@ -89,7 +89,7 @@ public sealed class GoldenModelCheckTests : IDisposable
         public ModelSignature ReadSignature(string path) => Signature;
 
         public ForeignModel Read(IReadOnlyList<ModelSourceFile> files, string target) =>
-            new(files[0].Path, Signature, ModelFileFacts.None, Refusal: null);
+            new(files[0].Path, Signature, ModelFileMetadata.None, Refusal: null);
 
         public IInferenceSession Load(string path, ModelSignature signature)
         {

@@ -30,7 +30,7 @@ public abstract partial class EventsContract
         Assert.Equal(["1", "2"], dead.Select(letter => letter.Event.Message.Id));
         Assert.All(dead, letter => Assert.Equal((2, "second"), (letter.Tries, letter.Error)));
 
-        Assert.Equal(1, await Groups.RetryDeadAsync(Group, [new EventPlace(0, 1)], Token));
+        Assert.Equal(1, await Groups.RetryDeadAsync(Group, [new EventPosition(0, 1)], Token));
         var retried = Assert.Single((await Groups.FetchAsync(lease, 9, Token)).Retried);
         var commit = new EventCommit(2, 2)
         {

@@ -77,8 +77,8 @@ public sealed class LedgerCommitsTests : IAsyncDisposable
 
         _may.Release(4);
 
-        Assert.Equal(LedgerAnswer.Added, await first);
-        Assert.Equal(LedgerAnswer.Added, await good);
+        Assert.Equal(LedgerResult.Added, await first);
+        Assert.Equal(LedgerResult.Added, await good);
         await Assert.ThrowsAsync<InvalidInputException>(() => bad);
     }
 
@@ -131,7 +131,7 @@ public sealed class LedgerCommitsTests : IAsyncDisposable
         _may.Release(3);
         await Task.WhenAll(first, small);
 
-        Assert.Equal(LedgerAnswer.Added, await AddAsync(4, bytes: 600_000));
+        Assert.Equal(LedgerResult.Added, await AddAsync(4, bytes: 600_000));
     }
 
     [Fact]
@@ -155,10 +155,10 @@ public sealed class LedgerCommitsTests : IAsyncDisposable
         _may.Dispose();
     }
 
-    private Task<LedgerAnswer> AddAsync(int row, int bytes = 0, bool alone = false) =>
+    private Task<LedgerResult> AddAsync(int row, int bytes = 0, bool alone = false) =>
         _commits.AddAsync(row, bytes, alone, Token);
 
-    private async Task<LedgerAnswer[]> CommitAsync(IReadOnlyList<int> rows, CancellationToken token)
+    private async Task<LedgerResult[]> CommitAsync(IReadOnlyList<int> rows, CancellationToken token)
     {
         _batches.Add(rows);
         _begun.Release();
@@ -167,6 +167,6 @@ public sealed class LedgerCommitsTests : IAsyncDisposable
             throw new InvalidInputException("-1 can't be written");
         if (rows.Contains(0))
             throw new UnavailableException("away");
-        return [.. rows.Select(_ => LedgerAnswer.Added)];
+        return [.. rows.Select(_ => LedgerResult.Added)];
     }
 }

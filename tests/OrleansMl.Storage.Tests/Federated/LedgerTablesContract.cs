@@ -85,7 +85,7 @@ public abstract class LedgerTablesContract(DatabaseProvider provider, PostgresSe
         for (var leaf = 0; leaf < 3; leaf++)
             await foreach (var update in Ledger.ReadAsync(Job, 1, leaf, true, Token))
                 there.Add(update);
-        Assert.Equal(there.Count, answers.Count(answer => answer == LedgerAnswer.Added));
+        Assert.Equal(there.Count, answers.Count(answer => answer == LedgerResult.Added));
         Assert.Equal(there.Count, there.Select(update => update.Device).Distinct().Count());
         Assert.Equal(60, there.Count(update => update.Leaf != 0));
     }
@@ -123,15 +123,15 @@ public abstract class LedgerTablesContract(DatabaseProvider provider, PostgresSe
     {
         await Ledger.OpenAsync(Job, 1, leaves: 1, Token);
 
-        Assert.Equal(LedgerAnswer.Added, await SendAsync(step: 0, device: 7, content: 1));
-        Assert.Equal(LedgerAnswer.Repeated, await SendAsync(step: 0, device: 7, content: 1));
-        Assert.Equal(LedgerAnswer.OtherContent, await SendAsync(step: 0, device: 7, content: 2));
+        Assert.Equal(LedgerResult.Added, await SendAsync(step: 0, device: 7, content: 1));
+        Assert.Equal(LedgerResult.Repeated, await SendAsync(step: 0, device: 7, content: 1));
+        Assert.Equal(LedgerResult.OtherContent, await SendAsync(step: 0, device: 7, content: 2));
         await Messages.CloseStepAsync(Job, 1, 0, 1, Token);
         await Messages.CloseStepAsync(Job, 1, 0, 0, Token);
-        Assert.Equal(LedgerAnswer.Repeated, await SendAsync(step: 0, device: 7, content: 1));
-        Assert.Equal(LedgerAnswer.Closed, await SendAsync(step: 1, device: 7, content: 1));
-        Assert.Equal(LedgerAnswer.Added, await SendAsync(step: 2, device: 7, content: 3));
-        Assert.Equal(LedgerAnswer.Closed, await SendAsync(step: 2, device: 7, content: 3, leaf: 5));
+        Assert.Equal(LedgerResult.Repeated, await SendAsync(step: 0, device: 7, content: 1));
+        Assert.Equal(LedgerResult.Closed, await SendAsync(step: 1, device: 7, content: 1));
+        Assert.Equal(LedgerResult.Added, await SendAsync(step: 2, device: 7, content: 3));
+        Assert.Equal(LedgerResult.Closed, await SendAsync(step: 2, device: 7, content: 3, leaf: 5));
 
         var read = await Messages.ReadAsync(Job, 1, 0, Token);
         Assert.Equal(1, read.Closed);
@@ -188,7 +188,7 @@ public abstract class LedgerTablesContract(DatabaseProvider provider, PostgresSe
             Facts = new UpdateFacts { Examples = 1 },
         };
 
-    private Task<LedgerAnswer> SendAsync(int step, long device, byte content, int leaf = 0) =>
+    private Task<LedgerResult> SendAsync(int step, long device, byte content, int leaf = 0) =>
         Messages.AddAsync(
             new SecureMessage
             {

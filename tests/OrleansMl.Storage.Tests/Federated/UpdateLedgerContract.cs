@@ -38,7 +38,7 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
             },
         };
 
-        Assert.Equal(LedgerAnswer.Added, await Ledger.AddAsync(update, alone: true, Token));
+        Assert.Equal(LedgerResult.Added, await Ledger.AddAsync(update, alone: true, Token));
 
         var read = Assert.Single(await ReadAsync(1, 0));
         Assert.Equal(update.Inline.ToArray(), read.Inline.ToArray());
@@ -59,11 +59,11 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
     {
         await AddAsync(Update(7));
 
-        Assert.Equal(LedgerAnswer.Repeated, await AddAsync(Update(7)));
-        Assert.Equal(LedgerAnswer.OtherContent, await AddAsync(Update(7, content: 2)));
+        Assert.Equal(LedgerResult.Repeated, await AddAsync(Update(7)));
+        Assert.Equal(LedgerResult.OtherContent, await AddAsync(Update(7, content: 2)));
         await Ledger.FenceAsync(Job, 1, 0, Token);
-        Assert.Equal(LedgerAnswer.Repeated, await AddAsync(Update(7)));
-        Assert.Equal(LedgerAnswer.OtherContent, await AddAsync(Update(7, content: 2)));
+        Assert.Equal(LedgerResult.Repeated, await AddAsync(Update(7)));
+        Assert.Equal(LedgerResult.OtherContent, await AddAsync(Update(7, content: 2)));
 
         Assert.Equal(Update(7).Content, Assert.Single(await ReadAsync(1, 0)).Content);
     }
@@ -75,8 +75,8 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
             Enumerable.Range(0, 50).Select(i => AddAsync(Update(7 + (i % 2))))
         );
 
-        Assert.Equal(2, answers.Count(answer => answer == LedgerAnswer.Added));
-        Assert.Equal(48, answers.Count(answer => answer == LedgerAnswer.Repeated));
+        Assert.Equal(2, answers.Count(answer => answer == LedgerResult.Added));
+        Assert.Equal(48, answers.Count(answer => answer == LedgerResult.Repeated));
         Assert.Equal([7, 8], (await ReadAsync(1, 0)).Select(update => update.Device));
     }
 
@@ -91,10 +91,10 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
         await Ledger.OpenAsync(Job, 1, leaves: 2, Token);
         await Ledger.OpenAsync(Job, 2, leaves: 2, Token);
 
-        Assert.Equal(LedgerAnswer.Closed, await AddAsync(Update(1)));
-        Assert.Equal(LedgerAnswer.Closed, await AddAsync(Update(2, round: 2)));
-        Assert.Equal(LedgerAnswer.Closed, await AddAsync(Update(3, round: 3)));
-        Assert.Equal(LedgerAnswer.Added, await AddAsync(Update(4) with { Leaf = 1 }));
+        Assert.Equal(LedgerResult.Closed, await AddAsync(Update(1)));
+        Assert.Equal(LedgerResult.Closed, await AddAsync(Update(2, round: 2)));
+        Assert.Equal(LedgerResult.Closed, await AddAsync(Update(3, round: 3)));
+        Assert.Equal(LedgerResult.Added, await AddAsync(Update(4) with { Leaf = 1 }));
         Assert.Empty(await ReadAsync(1, 0));
     }
 
@@ -109,13 +109,13 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
         Assert.Equal(
             Enumerable
                 .Range(1, 60)
-                .Where(device => answers[device - 1] == LedgerAnswer.Added)
+                .Where(device => answers[device - 1] == LedgerResult.Added)
                 .Select(device => (long)device),
             there.Select(update => update.Device)
         );
         Assert.All(
             answers,
-            answer => Assert.True(answer is LedgerAnswer.Added or LedgerAnswer.Closed)
+            answer => Assert.True(answer is LedgerResult.Added or LedgerResult.Closed)
         );
     }
 
@@ -151,7 +151,7 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
         await Ledger.OpenAsync(Job, 6, leaves: 1, Token);
 
         Assert.Equal(
-            LedgerAnswer.Repeated,
+            LedgerResult.Repeated,
             await AddAsync(Update(7, round: 6) with { BaseRound = 3 })
         );
         Assert.Equal([3, 4], (await ReadAsync(5, 0)).Select(update => update.BaseRound));
@@ -193,15 +193,15 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
         await Ledger.ForgetAsync(Job, 2, contentOnly: true, Token);
         await Ledger.ForgetAsync(Job, 2, contentOnly: true, Token);
 
-        Assert.Equal(LedgerAnswer.Repeated, await AddAsync(Update(7)));
-        Assert.Equal(LedgerAnswer.Closed, await AddAsync(Update(8)));
+        Assert.Equal(LedgerResult.Repeated, await AddAsync(Update(7)));
+        Assert.Equal(LedgerResult.Closed, await AddAsync(Update(8)));
         Assert.True(Assert.Single(await ReadAsync(1, 0)).Inline.IsEmpty);
         Assert.False(Assert.Single(await ReadAsync(2, 0)).Inline.IsEmpty);
 
         await Ledger.ForgetAsync(Job, 2, contentOnly: false, Token);
 
         Assert.Empty(await ReadAsync(1, 0));
-        Assert.Equal(LedgerAnswer.Closed, await AddAsync(Update(7)));
+        Assert.Equal(LedgerResult.Closed, await AddAsync(Update(7)));
         Assert.Single(await ReadAsync(2, 0));
     }
 
@@ -222,7 +222,7 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
         };
     }
 
-    private Task<LedgerAnswer> AddAsync(UpdateEntry update) =>
+    private Task<LedgerResult> AddAsync(UpdateEntry update) =>
         Ledger.AddAsync(update, alone: false, Token);
 
     private async Task<List<UpdateEntry>> ReadAsync(int round, int leaf, bool withData = true)

@@ -114,13 +114,13 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
 
     private Task<OrleansMl.Contracts.Serving.Traffic.JoinResult> JoinAsync(
         long begin,
-        params TrueOutcome[] outcomes
+        params GroundTruthOutcome[] outcomes
     ) => JoinAsync(begin, Never, outcomes);
 
     private Task<OrleansMl.Contracts.Serving.Traffic.JoinResult> JoinAsync(
         long begin,
         DateTimeOffset young,
-        params TrueOutcome[] outcomes
+        params GroundTruthOutcome[] outcomes
     ) => Store.JoinAsync("churn", outcomes, begin, Seconds, young, Token);
 
     private static LoggedPrediction Predicted(
@@ -146,6 +146,6 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
             }
         );
 
-    private static TrueOutcome True(string id, int row = 0, string? label = "yes") =>
+    private static GroundTruthOutcome True(string id, int row = 0, string? label = "yes") =>
         new(id, row, 1, Then, label, null);
 }

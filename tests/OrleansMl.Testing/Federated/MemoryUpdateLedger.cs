@@ -56,7 +56,7 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
             }
         );
 
-    public async Task<LedgerAnswer> AddAsync(
+    public async Task<LedgerResult> AddAsync(
         UpdateEntry update,
         bool alone,
         CancellationToken cancellationToken
@@ -64,7 +64,7 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
     {
         if (BeforeAdd is { } before)
             await before(update);
-        var answer = LedgerAnswer.Closed;
+        var answer = LedgerResult.Closed;
         await faults.ApplyAsync(
             $"ledger update {update.Job}/{update.Round}/{update.Leaf} of {update.Device}",
             () =>
@@ -253,20 +253,20 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
         }
     }
 
-    private LedgerAnswer Add(UpdateEntry update)
+    private LedgerResult Add(UpdateEntry update)
     {
         var key = (update.Job, update.BaseRound, update.Device);
         if (_updates.TryGetValue(key, out var first))
             return first.Content == update.Content
-                ? LedgerAnswer.Repeated
-                : LedgerAnswer.OtherContent;
+                ? LedgerResult.Repeated
+                : LedgerResult.OtherContent;
         if (
             !_leaves.TryGetValue((update.Job, update.Round, update.Leaf), out var leaf)
             || leaf.Fenced
         )
-            return LedgerAnswer.Closed;
+            return LedgerResult.Closed;
         _updates.Add(key, update);
-        return LedgerAnswer.Added;
+        return LedgerResult.Added;
     }
 
     private void FailWhileDown()

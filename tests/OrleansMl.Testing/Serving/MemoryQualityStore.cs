@@ -12,7 +12,7 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
     private readonly Dictionary<(string Model, string Id, int Row), Pair> _rows = [];
     private readonly Dictionary<
         (string Model, long Begin, int Seconds, int Version, string Reference),
-        QualityTally
+        QualityCounters
     > _windows = [];
 
     /// <summary>Predictions that are kept.</summary>
@@ -55,7 +55,7 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
 
     public async Task<JoinResult> JoinAsync(
         string model,
-        IReadOnlyList<TrueOutcome> outcomes,
+        IReadOnlyList<GroundTruthOutcome> outcomes,
         long begin,
         int seconds,
         DateTimeOffset young,
@@ -160,18 +160,18 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
         long begin,
         int seconds,
         LoggedPrediction prediction,
-        TrueOutcome outcome
+        GroundTruthOutcome outcome
     )
     {
-        if (QualityTally.Of(prediction.Value, outcome.Label, outcome.Actual) is not { } tally)
+        if (QualityCounters.Of(prediction.Value, outcome.Label, outcome.Actual) is not { } tally)
             return false;
         var key = (model, begin, seconds, prediction.Version, prediction.Reference);
-        _windows[key] = _windows.GetValueOrDefault(key, QualityTally.Empty) + tally;
+        _windows[key] = _windows.GetValueOrDefault(key, QualityCounters.Empty) + tally;
         return true;
     }
 
     /// <summary>A prediction, its outcome, or both.</summary>
-    private sealed record Pair(LoggedPrediction? Prediction, TrueOutcome? Outcome)
+    private sealed record Pair(LoggedPrediction? Prediction, GroundTruthOutcome? Outcome)
     {
         public DateTimeOffset At => Prediction?.At ?? Outcome!.At;
     }

@@ -67,7 +67,7 @@ internal static class SimulateCommand
                 session.Stopping
             );
         var classes = await ClassesAsync(session, job);
-        var tally = new SimulationTally();
+        var tally = new SimulationStatistics();
         var population = new SimulatedPopulation(spec, tally);
         await population.RegisterAsync(
             session.Client,

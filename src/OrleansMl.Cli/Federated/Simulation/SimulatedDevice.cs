@@ -26,7 +26,7 @@ internal sealed class SimulatedDevice(
     ManagedTraining? probe,
     DeviceSession session,
     SemaphoreSlim processors,
-    SimulationTally tally
+    SimulationStatistics tally
 )
 {
     // The job may end with an update that this sends: what became of it is still heard, for so long.

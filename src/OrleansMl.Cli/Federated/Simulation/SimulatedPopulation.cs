@@ -14,7 +14,7 @@ namespace OrleansMl.Cli.Federated.Simulation;
 /// over-provisioning and the cohort's size as quorum the same seed means the same rounds. Where the cluster draws them, all are
 /// connected and wait to be called.
 /// </summary>
-internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationTally tally)
+internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatistics tally)
 {
     // How long a device asks for work at a time; the gateway takes up to 60 s.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

@@ -35,7 +35,10 @@ public sealed record EventIdentity(CorrectionRule Rule, IReadOnlyList<DatasetCol
             return None;
 
         // The newest row wins anyway.
-        if (view.Where is null && view.Features.All(feature => feature.Take is FeatureTake.Last))
+        if (
+            view.Where is null
+            && view.Features.All(feature => feature.Take is FeatureAggregation.Last)
+        )
             return None;
 
         // A correction changes what the view reads, and often a measurement, flag or timestamp too. Names and ids stay the same.

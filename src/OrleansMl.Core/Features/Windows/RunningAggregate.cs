@@ -20,18 +20,26 @@ internal sealed class RunningAggregate
     public RunningAggregate(Window window, int events)
     {
         _window = window;
-        if (window.Take is FeatureTake.Sum or FeatureTake.Mean)
+        if (window.Take is FeatureAggregation.Sum or FeatureAggregation.Mean)
             _sums = new CompensatedSum[2 * events];
-        if (window.Take is FeatureTake.Min or FeatureTake.Max or FeatureTake.Last)
+        if (
+            window.Take
+            is FeatureAggregation.Min
+                or FeatureAggregation.Max
+                or FeatureAggregation.Last
+        )
             _best = [.. Enumerable.Repeat(-1, 2 * events)];
     }
 
     public long Result =>
         _window.Take switch
         {
-            FeatureTake.Count => _count,
-            FeatureTake.Distinct => _numbers.Count + _texts.Count,
-            FeatureTake.Sum or FeatureTake.Mean => _window.ResultOf(_sums![1], _count),
+            FeatureAggregation.Count => _count,
+            FeatureAggregation.Distinct => _numbers.Count + _texts.Count,
+            FeatureAggregation.Sum or FeatureAggregation.Mean => _window.ResultOf(
+                _sums![1],
+                _count
+            ),
             _ => _best![1],
         };
 
@@ -53,9 +61,9 @@ internal sealed class RunningAggregate
             for (var node = leaf / 2; node > 0; node /= 2)
                 _best[node] = _window.Choose(events, _best[2 * node], _best[(2 * node) + 1]);
         }
-        else if (_window is { Take: FeatureTake.Distinct, Of: ColumnKind.Text })
+        else if (_window is { Take: FeatureAggregation.Distinct, Of: ColumnKind.Text })
             Count(_texts, Encoding.UTF8.GetString(events.TextOf(index, _window.Value)), change);
-        else if (_window.Take is FeatureTake.Distinct)
+        else if (_window.Take is FeatureAggregation.Distinct)
             Count(_numbers, _window.DistinctBitsOf(events, index), change);
     }
 

@@ -12,10 +12,10 @@ namespace OrleansMl.Core.Features.Windows;
 /// <param name="Of">The type of that value.</param>
 /// <param name="Length">The window's length in microseconds; null: it has no start.</param>
 /// <param name="Gap">The microseconds between the window's end and the time of the read.</param>
-/// <param name="IsExclusive">See <see cref="FeatureMoment.IsExclusive"/>.</param>
+/// <param name="IsExclusive">See <see cref="FeatureReadTime.IsExclusive"/>.</param>
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct Window(
-    FeatureTake Take,
+    FeatureAggregation Take,
     int Value,
     ColumnKind Of,
     long? Length,
@@ -31,7 +31,7 @@ internal readonly record struct Window(
 
     /// <summary>Checks whether an event takes part. Aggregates skip missing values; <c>last</c> returns them.</summary>
     public bool Uses(in FeatureBlock events, int index) =>
-        Take is FeatureTake.Last || !events.IsMissing(index, Value);
+        Take is FeatureAggregation.Last || !events.IsMissing(index, Value);
 
     /// <summary>Returns an event's value as a double.</summary>
     public double NumberOf(in FeatureBlock events, int index) =>
@@ -48,21 +48,21 @@ internal readonly record struct Window(
     /// <summary>Chooses between two events for <c>min</c>, <c>max</c> or <c>last</c>; -1 stands for no event.</summary>
     public int Choose(in FeatureBlock events, int earlier, int later)
     {
-        if (earlier < 0 || later < 0 || Take is FeatureTake.Last)
+        if (earlier < 0 || later < 0 || Take is FeatureAggregation.Last)
             return Math.Max(earlier, later);
 
         var order =
             Of is ColumnKind.Number
                 ? NumberOf(events, later).CompareTo(NumberOf(events, earlier))
                 : events.BitsOf(later, Value).CompareTo(events.BitsOf(earlier, Value));
-        var isBetter = Take is FeatureTake.Min ? order < 0 : order > 0;
+        var isBetter = Take is FeatureAggregation.Min ? order < 0 : order > 0;
         return isBetter ? later : earlier;
     }
 
     /// <summary>Returns the result of <c>sum</c> or <c>mean</c>.</summary>
     public long ResultOf(CompensatedSum sum, long count)
     {
-        var value = Take is FeatureTake.Mean ? sum.Value / count : sum.Value;
+        var value = Take is FeatureAggregation.Mean ? sum.Value / count : sum.Value;
         return BitConverter.DoubleToInt64Bits(count == 0 ? double.NaN : value);
     }
 }

@@ -15,7 +15,7 @@ internal static class WindowScan
         int end
     )
     {
-        if (window.Take is FeatureTake.Last)
+        if (window.Take is FeatureAggregation.Last)
             return FindLast(events, at, start, end);
 
         HashSet<long>? numbers = null;
@@ -28,16 +28,16 @@ internal static class WindowScan
             count++;
             switch (window.Take)
             {
-                case FeatureTake.Sum or FeatureTake.Mean:
+                case FeatureAggregation.Sum or FeatureAggregation.Mean:
                     sum = sum.Add(new(window.NumberOf(events, i)));
                     break;
-                case FeatureTake.Min or FeatureTake.Max:
+                case FeatureAggregation.Min or FeatureAggregation.Max:
                     best = window.Choose(events, best, i);
                     break;
-                case FeatureTake.Distinct when window.Of is ColumnKind.Text:
+                case FeatureAggregation.Distinct when window.Of is ColumnKind.Text:
                     (texts ??= []).Add(Encoding.UTF8.GetString(events.TextOf(i, window.Value)));
                     break;
-                case FeatureTake.Distinct:
+                case FeatureAggregation.Distinct:
                     (numbers ??= []).Add(window.DistinctBitsOf(events, i));
                     break;
             }
@@ -45,9 +45,9 @@ internal static class WindowScan
 
         return window.Take switch
         {
-            FeatureTake.Count => count,
-            FeatureTake.Distinct => texts?.Count ?? numbers?.Count ?? 0,
-            FeatureTake.Sum or FeatureTake.Mean => window.ResultOf(sum, count),
+            FeatureAggregation.Count => count,
+            FeatureAggregation.Distinct => texts?.Count ?? numbers?.Count ?? 0,
+            FeatureAggregation.Sum or FeatureAggregation.Mean => window.ResultOf(sum, count),
             _ => best,
         };
     }

@@ -41,7 +41,7 @@ public sealed record FederatedDocument
     public static FederatedDocument Parse(string text) =>
         TryParse(text, out var document, out var errors)
             ? document
-            : throw DocumentError.RefuseAll("federated job", errors);
+            : throw DocumentError.ToExceptionListingAll("federated job", errors);
 
     /// <summary>Reads a definition; false with every error, in the document's order, when something is wrong.</summary>
     public static bool TryParse(

@@ -111,7 +111,7 @@ internal sealed class OpenRound
     public void Finish(long device, AcceptedUpdate update) => _devices[device] = update;
 
     /// <summary>What was accepted of the device here; null: nothing.</summary>
-    public AcceptedUpdate? AcceptedOf(long device) => _devices.GetValueOrDefault(device);
+    public AcceptedUpdate? FindAcceptedUpdate(long device) => _devices.GetValueOrDefault(device);
 
     private bool TryTakePlace()
     {

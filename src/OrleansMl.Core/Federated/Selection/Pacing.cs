@@ -24,7 +24,7 @@ public static class Pacing
     /// <param name="untilNextSeconds">To the next opening, as far as known; less than 0: it is due.</param>
     /// <param name="draw">Even over 0 to 1, drawn anew for each answer.</param>
     /// <returns>Seconds, 0.05 to a day.</returns>
-    public static double ComeBackSeconds(
+    public static double RetryAfterSeconds(
         long population,
         int target,
         double periodSeconds,

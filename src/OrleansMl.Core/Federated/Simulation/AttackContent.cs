@@ -4,7 +4,7 @@ using OrleansMl.Core.Documents;
 namespace OrleansMl.Core.Federated.Simulation;
 
 /// <summary>The keys under <c>attack</c>.</summary>
-internal sealed record AttackContent : IMakes
+internal sealed record AttackContent : IConvertibleSection
 {
     private const string Multiplies = "Factor applied to the update that is sent.";
     private const string FactorKey = "factor";

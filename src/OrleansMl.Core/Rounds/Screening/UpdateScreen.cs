@@ -18,7 +18,7 @@ public sealed class UpdateScreen(ScreeningSpec spec)
     /// <param name="lossRatio">Loss on the central dataset with the update, divided by that without; null: nobody asked.</param>
     public ScreenVerdict Judge(
         UpdateFacts facts,
-        FloatFigures figures,
+        VectorStatistics figures,
         double? cosine = null,
         double? medianNorm = null,
         double? lossRatio = null

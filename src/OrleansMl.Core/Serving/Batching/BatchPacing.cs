@@ -12,7 +12,12 @@ public static class BatchPacing
     /// <param name="running">Rows under way.</param>
     /// <param name="rules">The version's.</param>
     /// <param name="costs">The version's.</param>
-    public static bool Pays(long waiting, long running, BatchRules rules, BatchCostTable costs)
+    public static bool ShouldStartConcurrentRun(
+        long waiting,
+        long running,
+        BatchRules rules,
+        BatchCostTable costs
+    )
     {
         ArgumentNullException.ThrowIfNull(rules);
         ArgumentNullException.ThrowIfNull(costs);
@@ -30,7 +35,7 @@ public static class BatchPacing
     /// <param name="rules">The version's.</param>
     /// <param name="costs">The version's.</param>
     /// <param name="leastTicks">A run that takes less is not worth another thread.</param>
-    public static int Part(
+    public static int MaxRowsOfNextRun(
         long waiting,
         int runs,
         BatchRules rules,

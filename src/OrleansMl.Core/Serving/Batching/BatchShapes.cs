@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Serving.Batching;
 public static class BatchShapes
 {
     /// <summary>Why calls can't be put together at all, whatever the owner says; null: they can.</summary>
-    public static string? Obstacle(ModelSignature signature)
+    public static string? FindBatchingObstacle(ModelSignature signature)
     {
         ArgumentNullException.ThrowIfNull(signature);
         var inputs = signature.Inputs.Where(input => !input.Optional).ToList();
@@ -24,10 +24,10 @@ public static class BatchShapes
             if (!output.AnyRank && output.Shape is not [< 0, ..])
                 return Fixed("output", output);
         }
-        var (first, name) = (inputs[0], TrialShapes.NameOf(inputs[0], 0));
+        var (first, name) = (inputs[0], ProbeShapes.NameOf(inputs[0], 0));
         foreach (var tensor in inputs.Concat(signature.Outputs.Where(output => !output.AnyRank)))
         {
-            var other = TrialShapes.NameOf(tensor, 0);
+            var other = ProbeShapes.NameOf(tensor, 0);
             if (name.Length > 0 && other.Length > 0 && other != name)
                 return $"the first dimension of '{first.Name}' is '{name}', but that of '{tensor.Name}' is '{other}'";
         }
@@ -35,7 +35,7 @@ public static class BatchShapes
     }
 
     /// <summary>Why it isn't told that a row of the outputs belongs to the same row of the inputs; null: it is.</summary>
-    public static string? Doubt(ModelSignature signature)
+    public static string? FindRowAlignmentRisk(ModelSignature signature)
     {
         ArgumentNullException.ThrowIfNull(signature);
         foreach (var tensor in signature.Inputs.Concat(signature.Outputs))
@@ -45,7 +45,7 @@ public static class BatchShapes
             if (tensor.AnyRank)
                 return $"output '{tensor.Name}' has no shape in the model file";
             // Trained here, every first dimension is the rows.
-            if (tensor.Dimensions is not null && TrialShapes.NameOf(tensor, 0).Length == 0)
+            if (tensor.Dimensions is not null && ProbeShapes.NameOf(tensor, 0).Length == 0)
                 return $"the first dimension of '{tensor.Name}' is unnamed in the model file, so output rows cannot be matched to input rows";
         }
         return null;

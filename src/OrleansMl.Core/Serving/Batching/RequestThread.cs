@@ -24,7 +24,7 @@ public abstract class RequestThread
     /// <summary>Notes a call that this thread read.</summary>
     /// <param name="model">A number of the model's own.</param>
     /// <returns>Whether it has read this model's alone for a while, so that it may run them itself: nothing else waits for it.</returns>
-    public bool IsDevotedTo(int model)
+    public bool IsDedicatedTo(int model)
     {
         _inARow = _last == model ? Math.Min(_inARow + 1, DevotedAfter) : 0;
         _last = model;

@@ -3,7 +3,7 @@ using OrleansMl.Core.Documents;
 namespace OrleansMl.Core.Serving.Pipelines;
 
 /// <summary>A place in a pipeline that may run a model.</summary>
-internal abstract record ModelCall : IPlaced
+internal abstract record ModelCall : IHasDocumentPath
 {
     /// <summary>Of the model.</summary>
     protected const string ModelText = "The model.";

@@ -16,11 +16,11 @@ internal sealed class KnownValues
             Utf8Names.Comparer
         ).GetAlternateLookup<ReadOnlySpan<byte>>();
         // yes and no are truth values; 1 beside 2 and 3 is none.
-        if (values.Count > 2 || !values.All(value => TruthText.Read(value) is not null))
+        if (values.Count > 2 || !values.All(value => BooleanText.Read(value) is not null))
             return;
         foreach (var value in values)
         {
-            if (TruthText.Read(value) == true)
+            if (BooleanText.Read(value) == true)
                 _true ??= Encoding.UTF8.GetBytes(value);
             else
                 _false ??= Encoding.UTF8.GetBytes(value);

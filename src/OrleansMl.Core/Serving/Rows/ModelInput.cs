@@ -248,7 +248,7 @@ public sealed class ModelInput
                 || Signature.Kind is ColumnKind.Boolean
                 || bool.TryParse(word, out _)
             )
-            && TruthText.Read(word) is { } truth
+            && BooleanText.Read(word) is { } truth
             && TryWrite(truth ? 1L : 0L, target, out written);
     }
 

@@ -27,7 +27,7 @@ public static class CanaryRules
     }
 
     /// <summary>What happens next.</summary>
-    public static CanaryVerdict Judge(
+    public static CanaryVerdict Evaluate(
         CanaryPolicy policy,
         CanaryStatus status,
         CanaryEvidence evidence,

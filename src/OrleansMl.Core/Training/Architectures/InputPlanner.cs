@@ -49,7 +49,7 @@ internal static class InputPlanner
         };
         if (transform is null)
             return null;
-        if (then is not null && StartedTransforms.Continue(transform, then.Transform) is { } same)
+        if (then is not null && WarmStartTransforms.Continue(transform, then.Transform) is { } same)
             transform = same;
         else
             then = null;

@@ -29,14 +29,14 @@ internal static class RepresentationKeys
             var key = $"input_features[{i}].encoder.hidden";
             if (
                 inputs[i].Encoder is not ImageEncoder { Kind: EncoderKind.Cnn } cnn
-                || config.Says(key)
+                || config.HasKey(key)
             )
                 continue;
             inputs[i] = inputs[i] with { Encoder = cnn with { Hidden = [] } };
             chosen.Add(new ChosenKey(key, "[]"));
         }
         var trainer = config.Trainer;
-        if (!config.Says("trainer.augmentation"))
+        if (!config.HasKey("trainer.augmentation"))
         {
             var side = dataset
                 .Schema.Where(column => inputs.Any(input => input.Column == column.Name))

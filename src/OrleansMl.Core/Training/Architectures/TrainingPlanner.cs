@@ -42,7 +42,7 @@ public static class TrainingPlanner
     ) =>
         TryPlan(config, dataset, out var plan, out var errors, limits, dataDecides, start)
             ? plan!
-            : throw DocumentError.RefuseAll("training configuration", errors);
+            : throw DocumentError.ToExceptionListingAll("training configuration", errors);
 
     /// <summary>Plans; false with every error when the configuration does not fit the dataset.</summary>
     public static bool TryPlan(
@@ -66,7 +66,7 @@ public static class TrainingPlanner
         start = start is null ? null : FeatureMatching.Align(start, listed);
         StartRules.Check(listed, dataset, start, reading);
         var (completed, chosen) = dataDecides
-            ? OpenKeys.Decide(listed, dataset, start)
+            ? AutomaticSettings.Decide(listed, dataset, start)
             : (listed, []);
         plan =
             !hasRows
@@ -128,7 +128,7 @@ public static class TrainingPlanner
             .ToList();
         var combiner = new LayerStack(inputs.Sum(i => (long)(i?.Width ?? 1)), "combiner", reading);
         // What the configuration leaves open is as it was in the version that it goes on from.
-        if (start is not null && !config.Says("combiner"))
+        if (start is not null && !config.HasKey("combiner"))
             combiner.AddLike(start.Plan.Combiner);
         else
             combiner.AddDense(config.Combiner);
@@ -186,7 +186,7 @@ public static class TrainingPlanner
         {
             Checkpoints =
                 config.Workers is null
-                || config.Says("checkpoints.every_seconds")
+                || config.HasKey("checkpoints.every_seconds")
                 || config.Checkpoints.EverySteps is not null
                     ? config.Checkpoints
                     : config.Checkpoints with
@@ -230,7 +230,7 @@ public static class TrainingPlanner
                     config.Online is null ? "workers" : "online",
                     "this setting cannot be combined with the newton optimizer, which fits all rows at once on one slot; remove the setting, or use adam."
                 );
-            if (!OpenKeys.IsLinear(config))
+            if (!AutomaticSettings.IsLinear(config))
                 reading.ReportKey(
                     "trainer.optimizer",
                     "type",

@@ -43,8 +43,8 @@ public sealed record TrainingConfig
 
     /// <summary>What is put beside the rows.</summary>
     [Key("Features joined to the rows point-in-time, as additional input columns.", Unset = "none")]
-    [Form(typeof(ShortListRule), typeof(FeatureAsk), 1, TrainingSetDocument.MaxViews)]
-    public IReadOnlyList<FeatureAsk> Features { get; init; } = [];
+    [Form(typeof(ShortListRule), typeof(FeatureSelection), 1, TrainingSetDocument.MaxViews)]
+    public IReadOnlyList<FeatureSelection> Features { get; init; } = [];
 
     /// <summary>What the model gets: <see cref="Inputs"/>, or all columns but <see cref="InputsExcept"/>.</summary>
     [Key("The model's inputs: every suitable column, or an explicit list.")]
@@ -83,7 +83,7 @@ public sealed record TrainingConfig
     [Key(
         "Cross-validation for small datasets: each fold is scored by a model trained on the other folds. If omitted, the held-out rows are used."
     )]
-    [Form(typeof(ShortRule), typeof(CrossValidationConfig))]
+    [Form(typeof(ShorthandMappingRule), typeof(CrossValidationConfig))]
     public CrossValidationConfig? CrossValidation { get; init; }
 
     /// <summary>When progress is saved.</summary>
@@ -96,7 +96,7 @@ public sealed record TrainingConfig
 
     /// <summary>The version that the training goes on from; null: it begins with nothing.</summary>
     [Key("A model version to fine-tune. If omitted, training starts from scratch.")]
-    [Form(typeof(ShortRule), typeof(StartConfig))]
+    [Form(typeof(ShorthandMappingRule), typeof(StartConfig))]
     public StartConfig? StartFrom { get; init; }
 
     /// <summary>Which training rows are learnt from.</summary>
@@ -137,7 +137,7 @@ public sealed record TrainingConfig
     [Key(
         "Data-parallel training on several slots, each with a shard of the rows. If omitted, one slot is used."
     )]
-    [Form(typeof(ShortRule), typeof(WorkersConfig))]
+    [Form(typeof(ShorthandMappingRule), typeof(WorkersConfig))]
     public WorkersConfig? Workers { get; init; }
 
     /// <summary>When an alias moves; null: never.</summary>
@@ -182,7 +182,7 @@ public sealed record TrainingConfig
         new Dictionary<string, (int, int)>();
 
     /// <summary>Whether a key stands in the YAML, its value the default or not.</summary>
-    internal bool Says(string path) => Places.ContainsKey(path);
+    internal bool HasKey(string path) => Places.ContainsKey(path);
 
     /// <summary>The immutable ask for a run on an exact dataset version, which the caller resolved from <see cref="Dataset"/>.</summary>
     /// <exception cref="InvalidInputException">The version is not one that the configuration names.</exception>

@@ -12,7 +12,7 @@ public static class TrainingConfigParser
     public static TrainingConfig Parse(string yaml, TrainingConfigLimits? limits = null) =>
         TryParse(yaml, out var config, out var errors, limits)
             ? config
-            : throw DocumentError.RefuseAll("training configuration", errors);
+            : throw DocumentError.ToExceptionListingAll("training configuration", errors);
 
     /// <summary>Reads a configuration; false with every error, in the document's order, when something is wrong.</summary>
     public static bool TryParse(

@@ -6,7 +6,11 @@ namespace OrleansMl.Core.Training.Continuing;
 /// <param name="Start">The version.</param>
 /// <param name="Weights">What is taken of it.</param>
 /// <param name="Rates">Shares of the learning rate, and when frozen parts thaw.</param>
-public sealed record Continuation(ModelStart Start, WeightTransfer Weights, PartRates Rates)
+public sealed record Continuation(
+    ModelStart Start,
+    WeightTransfer Weights,
+    LearningRateMultipliers Rates
+)
 {
     /// <summary>Only rows of later dataset versions are learnt; null: all are.</summary>
     public int? Since { get; init; }

@@ -18,7 +18,7 @@ public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId
     {
         foreach (var (prefix, stored) in StoredPrefixes)
         {
-            if (PartRates.Covers(prefix, name))
+            if (LearningRateMultipliers.Covers(prefix, name))
                 return stored + name[prefix.Length..];
         }
         return name;

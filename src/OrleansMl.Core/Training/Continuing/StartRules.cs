@@ -71,7 +71,7 @@ internal static class StartRules
         var weights = WeightTransfer.Of(model, start.Plan, from.Take);
         if (model.Trees is not null)
             return CheckTrees(model, start, weights, reading)
-                ? new Continuation(start, weights, new PartRates(from))
+                ? new Continuation(start, weights, new LearningRateMultipliers(from))
                 {
                     Since = SinceOf(config, start),
                     Replay = config.Replay ?? 0,
@@ -85,14 +85,18 @@ internal static class StartRules
             );
         foreach (var part in from.Rates.Keys)
         {
-            if (!ParameterNames.Of(model).Any(p => p.Trained && PartRates.Covers(part, p.Name)))
+            if (
+                !ParameterNames
+                    .Of(model)
+                    .Any(p => p.Trained && LearningRateMultipliers.Covers(part, p.Name))
+            )
                 reading.ReportKey(
                     "start_from.rates",
                     part,
-                    $"the network has no trainable part '{part}'{NearestName.Hint(part, PartRates.NamesOf(model))}"
+                    $"the network has no trainable part '{part}'{NearestName.Hint(part, LearningRateMultipliers.NamesOf(model))}"
                 );
         }
-        var rates = new PartRates(from);
+        var rates = new LearningRateMultipliers(from);
         if (
             from.ThawAfter is null
             && ParameterNames.Of(model).Where(p => p.Trained).All(p => rates.Of(p.Name, 1) == 0)

@@ -110,7 +110,7 @@ public sealed class WeightTransfer
                     // Trees never split on the time of a date that was constant, so its scale is free to change.
                     (now.Transform, then.Transform)
                         is (DateTransform, DateTransform)
-                    || StartedTransforms.Continue(now.Transform, then.Transform) is not null
+                    || WarmStartTransforms.Continue(now.Transform, then.Transform) is not null
                 )
             );
             if (isThere)
@@ -172,9 +172,9 @@ public sealed class WeightTransfer
 
     private int[]? PlacesOf(InputPlan now, InputPlan then)
     {
-        if (StartedTransforms.Continue(now.Transform, then.Transform) is null)
+        if (WarmStartTransforms.Continue(now.Transform, then.Transform) is null)
             return null;
-        var places = StartedTransforms.Places(now.Transform, then.Transform);
+        var places = WarmStartTransforms.Places(now.Transform, then.Transform);
         // Without an encoder, or with one that only spreads an index, the features are those of the transform.
         var list = ParameterNames.Encoder(now.Name);
         if (

@@ -7,7 +7,7 @@ public interface ITrainingEvents
     /// <param name="position">What the last answer named; at first where the configuration begins.</param>
     /// <param name="most">The most events.</param>
     /// <param name="stop">Ends the wait.</param>
-    LearntEvents Next(string position, int most, CancellationToken stop);
+    TrainingEventBatch Next(string position, int most, CancellationToken stop);
 
     /// <summary>Registers a version; returns once that is done, so that no later checkpoint can outlive a version that was lost. Its files are the silo's from now on.</summary>
     /// <param name="outcome">The version.</param>

@@ -8,6 +8,6 @@ namespace OrleansMl.Core.Watching.Quality;
 /// <param name="Late">How many were of predictions older than the window.</param>
 public sealed record CheckedFeedback(
     IReadOnlyList<FeedbackEntry> Entries,
-    IReadOnlyList<TrueOutcome> Truths,
+    IReadOnlyList<GroundTruthOutcome> Truths,
     int Late
 );

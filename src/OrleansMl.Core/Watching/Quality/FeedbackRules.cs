@@ -33,7 +33,7 @@ public static class FeedbackRules
                 $"outcomes: expected 1 to {MaxOutcomes}, got {outcomes.Count}."
             );
         List<FeedbackEntry> entries = [];
-        List<TrueOutcome> truths = [];
+        List<GroundTruthOutcome> truths = [];
         var late = 0;
         var oldest = now - TimeSpan.FromSeconds(policy.FeedbackWindowSeconds);
         for (var i = 0; i < outcomes.Count; i++)
@@ -127,7 +127,7 @@ public static class FeedbackRules
             );
     }
 
-    private static TrueOutcome? Truth(OutcomeReport outcome, string place)
+    private static GroundTruthOutcome? Truth(OutcomeReport outcome, string place)
     {
         if (outcome is { Label: null, Actual: null })
             return null;
@@ -148,7 +148,7 @@ public static class FeedbackRules
             throw new InvalidInputException(
                 $"{place}.row: expected a row index from 0 to {MaxRow}, got {outcome.Row}."
             );
-        return new TrueOutcome(
+        return new GroundTruthOutcome(
             prediction.ToString(),
             outcome.Row,
             prediction.Version,

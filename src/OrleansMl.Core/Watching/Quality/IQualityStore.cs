@@ -29,7 +29,7 @@ public interface IQualityStore
     /// <param name="cancellationToken">Ends the wait.</param>
     Task<JoinResult> JoinAsync(
         string model,
-        IReadOnlyList<TrueOutcome> outcomes,
+        IReadOnlyList<GroundTruthOutcome> outcomes,
         long begin,
         int seconds,
         DateTimeOffset young,

@@ -30,7 +30,7 @@ public static class QualityAlerts
         ArgumentNullException.ThrowIfNull(windows);
         ArgumentNullException.ThrowIfNull(aliases);
         ArgumentNullException.ThrowIfNull(standing);
-        var judge = new AlertJudge(model, standing, streaks, now);
+        var judge = new AlertEvaluator(model, standing, streaks, now);
         var seconds = policy.Quality?.WindowSeconds ?? 0;
         foreach (var rule in policy.Alerts.Where(r => QualityMeasures.IsQuality(r.Measure)))
         {
@@ -40,7 +40,7 @@ public static class QualityAlerts
                 .GroupBy(window => window.Version)
                 .ToDictionary(
                     group => group.Key,
-                    group => group.Aggregate(QualityTally.Empty, (sum, w) => sum + w.Tally)
+                    group => group.Aggregate(QualityCounters.Empty, (sum, w) => sum + w.Tally)
                 );
             var versions = pooled
                 .Keys.Union(standing.Where(a => a.Rule == rule.Name).Select(a => a.Version))
@@ -66,7 +66,7 @@ public static class QualityAlerts
 
     private static double? Value(
         AlertRule rule,
-        Dictionary<int, QualityTally> pooled,
+        Dictionary<int, QualityCounters> pooled,
         int version,
         int? baseline
     )
@@ -80,7 +80,7 @@ public static class QualityAlerts
 
     private static double? Value(
         AlertRule rule,
-        Dictionary<int, QualityTally> pooled,
+        Dictionary<int, QualityCounters> pooled,
         int version
     ) =>
         pooled.TryGetValue(version, out var tally) && tally.Count >= rule.MinimumSamples

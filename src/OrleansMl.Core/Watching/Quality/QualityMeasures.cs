@@ -15,7 +15,7 @@ public static class QualityMeasures
         measure is >= WatchMeasure.Accuracy and <= WatchMeasure.RootMeanSquareError;
 
     /// <summary>The measures that are defined.</summary>
-    public static IReadOnlyList<QualityMetric> Of(QualityTally tally)
+    public static IReadOnlyList<QualityMetric> Of(QualityCounters tally)
     {
         ArgumentNullException.ThrowIfNull(tally);
         List<QualityMetric> metrics = [];
@@ -62,7 +62,7 @@ public static class QualityMeasures
     }
 
     /// <summary>One measure, or null where it is not defined.</summary>
-    public static double? Of(QualityTally tally, WatchMeasure measure) =>
+    public static double? Of(QualityCounters tally, WatchMeasure measure) =>
         Of(tally).FirstOrDefault(metric => metric.Measure == measure)?.Value;
 
     private static QualityMetric Share(long right, long count)

@@ -46,7 +46,7 @@ public static class QualityReports
                 (
                     group.Key.Begin,
                     group.Key.Seconds,
-                    Tally: group.Aggregate(QualityTally.Empty, (sum, w) => sum + w.Tally)
+                    Tally: group.Aggregate(QualityCounters.Empty, (sum, w) => sum + w.Tally)
                 )
             )
             .ToList();
@@ -56,13 +56,13 @@ public static class QualityReports
             Total = Report(
                 oldest.Begin,
                 newest.Begin + newest.Seconds,
-                byBegin.Aggregate(QualityTally.Empty, (sum, w) => sum + w.Tally)
+                byBegin.Aggregate(QualityCounters.Empty, (sum, w) => sum + w.Tally)
             ),
             Windows = [.. byBegin.Select(w => Report(w.Begin, w.Begin + w.Seconds, w.Tally))],
         };
     }
 
-    private static QualityReport Report(long from, long to, QualityTally tally) =>
+    private static QualityReport Report(long from, long to, QualityCounters tally) =>
         new()
         {
             From = DateTimeOffset.FromUnixTimeSeconds(from),

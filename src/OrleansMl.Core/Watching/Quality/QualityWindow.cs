@@ -11,5 +11,5 @@ public sealed record QualityWindow(
     string Reference,
     long Begin,
     int Seconds,
-    QualityTally Tally
+    QualityCounters Tally
 );

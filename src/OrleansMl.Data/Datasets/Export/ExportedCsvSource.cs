@@ -108,7 +108,10 @@ internal sealed class ExportedCsvSource : IRowSource
                 if (IsMissing(records, i))
                     continue;
                 kinds[i] ??= KindOf(records[i], records.IsQuoted(i));
-                if (kinds[i] is ColumnKind.Boolean && TruthWords.TryParse(records[i], out var flag))
+                if (
+                    kinds[i] is ColumnKind.Boolean
+                    && BooleanWords.TryParse(records[i], out var flag)
+                )
                     words[i][flag ? 1 : 0] ??= records[i].ToString();
             }
         }
@@ -171,7 +174,7 @@ internal sealed class ExportedCsvSource : IRowSource
                     out values.Numbers![row]
                 ) && double.IsFinite(values.Numbers[row]),
                 ColumnKind.Date => DatasetDates.TryParse(cell, out values.Integers![row]),
-                _ => TruthWords.TryParse(cell, out values.Booleans![row]),
+                _ => BooleanWords.TryParse(cell, out values.Booleans![row]),
             };
     }
 }

@@ -11,9 +11,9 @@ namespace OrleansMl.Data.Datasets.Json;
 internal sealed class JsonRecords(TextReader text, string name, int longest) : IDisposable
 {
     // UTF-8 has three bytes of a letter at the most.
-    private const int MostBytes = 3 * JsonLetters.Longest;
+    private const int MostBytes = 3 * JsonCharacterStream.Longest;
 
-    private readonly JsonLetters _text = new(text);
+    private readonly JsonCharacterStream _text = new(text);
     private readonly Encoder _encoder = Encoding.UTF8.GetEncoder();
     private byte[] _buffer = new byte[2 * MostBytes];
     private JsonReaderState _state = new(

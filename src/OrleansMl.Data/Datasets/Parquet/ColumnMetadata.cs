@@ -62,7 +62,7 @@ internal static class ColumnMetadata
     private static bool IsSpelledBoolean(DatasetColumn column, ColumnDescriptor stored) =>
         column is { Kind: ColumnKind.Boolean, TruthWords: [{ } no, { } yes] }
         && stored is { PhysicalType: PhysicalType.Boolean, MaxRepetitionLevel: 0 }
-        && TruthWords.Of(no, yes)?.True == yes;
+        && BooleanWords.Of(no, yes)?.True == yes;
 
     private static DatasetColumn?[] Parse(string? json)
     {

@@ -11,8 +11,8 @@ internal sealed class ColumnDecisions
     private const int LeastValues = 3;
     private const double MostStrays = 0.3;
 
-    private readonly IReadOnlyList<ColumnFacts> _facts;
-    private readonly TableQuestions _questions;
+    private readonly IReadOnlyList<ColumnTypeEvidence> _facts;
+    private readonly TableAmbiguityErrors _questions;
     private readonly char? _mark;
     private readonly char? _separatorsMark;
     private readonly bool? _dayFirst;
@@ -24,7 +24,7 @@ internal sealed class ColumnDecisions
     /// <param name="hasCommas">Whether commas part the values, as only where decimals have a point.</param>
     /// <param name="isWhole">Whether the facts are of all rows.</param>
     public ColumnDecisions(
-        IReadOnlyList<ColumnFacts> facts,
+        IReadOnlyList<ColumnTypeEvidence> facts,
         TableOptions options,
         TableOptions? before,
         bool hasCommas,
@@ -32,7 +32,7 @@ internal sealed class ColumnDecisions
     )
     {
         _facts = facts = [.. facts.Select(f => f.WithoutUnit)];
-        _questions = new TableQuestions(isWhole);
+        _questions = new TableAmbiguityErrors(isWhole);
         _mark =
             ParseMark(options.DecimalMark)
             ?? One(
@@ -92,11 +92,11 @@ internal sealed class ColumnDecisions
         return reading with { IsSet = set is not null };
     }
 
-    private ColumnKind Kind(ColumnFacts facts)
+    private ColumnKind Kind(ColumnTypeEvidence facts)
     {
         if (facts.Values == 0)
             return ColumnKind.Text;
-        if (!facts.HasMoreWords && TruthWords.Of(facts.FirstWord!, facts.SecondWord) is not null)
+        if (!facts.HasMoreWords && BooleanWords.Of(facts.FirstWord!, facts.SecondWord) is not null)
             return ColumnKind.Boolean;
         if (IsMostly(facts.Dates, facts.Values, othersAreCodes: false))
             return ColumnKind.Date;
@@ -113,7 +113,7 @@ internal sealed class ColumnDecisions
         fitting == values
         || (fitting >= LeastValues && !othersAreCodes && values - fitting <= values * MostStrays);
 
-    private ColumnReading Number(string name, ColumnFacts facts, ColumnKind? set)
+    private ColumnReading Number(string name, ColumnTypeEvidence facts, ColumnKind? set)
     {
         var mark = MarkOf(facts);
         var isPoint = mark == NumberText.Point;
@@ -153,7 +153,12 @@ internal sealed class ColumnDecisions
         };
     }
 
-    private Exception Stray(string name, ColumnFacts facts, long numbers, CellPlace? otherMark)
+    private Exception Stray(
+        string name,
+        ColumnTypeEvidence facts,
+        long numbers,
+        CellPlace? otherMark
+    )
     {
         var cell = facts.NoNumber ?? otherMark!;
         return _questions.Stray(name, cell, facts.Values - numbers, numbers, "numbers");
@@ -170,7 +175,7 @@ internal sealed class ColumnDecisions
     }
 
     // Numbers that lose something as numbers.
-    private static string? TextInstead(ColumnFacts facts, bool hasDecimals)
+    private static string? TextInstead(ColumnTypeEvidence facts, bool hasDecimals)
     {
         if (facts.OtherSign is { } other)
             return $"because it mixes {facts.Sign} with other currencies or units ('{other.Text}', line {other.Line})";
@@ -181,7 +186,7 @@ internal sealed class ColumnDecisions
         return facts.HasLongNumbers ? "because its numbers do not fit in 64 bits" : null;
     }
 
-    private ColumnReading Date(string name, ColumnFacts facts, ColumnKind? set)
+    private ColumnReading Date(string name, ColumnTypeEvidence facts, ColumnKind? set)
     {
         if (!IsOrderAsked && facts is { OnlyDayFirst: { } day, OnlyMonthFirst: { } month })
             throw _questions.Orders(name, day, month);
@@ -212,10 +217,10 @@ internal sealed class ColumnDecisions
         };
     }
 
-    private static ColumnReading Boolean(ColumnFacts facts)
+    private static ColumnReading Boolean(ColumnTypeEvidence facts)
     {
         var words = facts is { HasMoreWords: false, FirstWord: { } first }
-            ? TruthWords.Of(first, facts.SecondWord)
+            ? BooleanWords.Of(first, facts.SecondWord)
             : null;
         return new ColumnReading
         {
@@ -228,12 +233,12 @@ internal sealed class ColumnDecisions
         };
     }
 
-    private ColumnReading Text(string name, ColumnFacts facts, ColumnKind kind, bool isSet)
+    private ColumnReading Text(string name, ColumnTypeEvidence facts, ColumnKind kind, bool isSet)
     {
         if (
             !isSet
             && facts is { HasMoreWords: false, SecondWord: null, FirstWord: { } only }
-            && TruthWords.IsHalf(only)
+            && BooleanWords.IsHalf(only)
         )
             _questions.RequireWhole();
         var numbers = Math.Max(facts.NumbersWithPoint, facts.NumbersWithComma);
@@ -253,15 +258,15 @@ internal sealed class ColumnDecisions
         };
     }
 
-    private static bool IsMostlyMeasured(ColumnFacts facts, long others) =>
+    private static bool IsMostlyMeasured(ColumnTypeEvidence facts, long others) =>
         facts.Measured + others == facts.Values
             ? facts.Measured >= LeastValues
             : IsMostly(facts.Measured, facts.Values, othersAreCodes: false);
 
-    private bool HasDecimals(ColumnFacts facts) =>
+    private bool HasDecimals(ColumnTypeEvidence facts) =>
         MarkOf(facts) == NumberText.Point ? facts.HasDecimalsWithPoint : facts.HasDecimalsWithComma;
 
-    private char MarkOf(ColumnFacts facts)
+    private char MarkOf(ColumnTypeEvidence facts)
     {
         if (IsMarkAsked)
             return _mark!.Value;
@@ -272,13 +277,13 @@ internal sealed class ColumnDecisions
             : NumberText.Point;
     }
 
-    private static bool HasOwnMark(ColumnFacts facts) =>
+    private static bool HasOwnMark(ColumnTypeEvidence facts) =>
         facts.OnlyPoint is not null || facts.OnlyComma is not null;
 
-    private static bool IsNumeric(ColumnFacts facts) =>
+    private static bool IsNumeric(ColumnTypeEvidence facts) =>
         Math.Max(facts.NumbersWithPoint, facts.NumbersWithComma) * 4 >= facts.Values * 3;
 
-    private static bool IsDated(ColumnFacts facts) => facts.Dates * 4 >= facts.Values * 3;
+    private static bool IsDated(ColumnTypeEvidence facts) => facts.Dates * 4 >= facts.Values * 3;
 
     // What is told in one way alone.
     private static T? One<T>(bool isFirst, bool isSecond, T first, T second)

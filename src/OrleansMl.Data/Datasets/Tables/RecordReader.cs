@@ -145,7 +145,7 @@ internal sealed class RecordReader : IDisposable
             if (at < text.Length && text[at] == '"')
             {
                 field = new Field(at + 1, 0, IsQuoted: true, IsEscaped: false);
-                if (!FindEnd(text, ref field, ref lines))
+                if (!FindStopReason(text, ref field, ref lines))
                     return _ended ? Parsed.Malformed : Parsed.Cut;
                 at = SkipSpaces(text, field.Start + field.Length + 1);
                 if (at == text.Length ? !_ended : !EndsField(text, at))
@@ -203,7 +203,7 @@ internal sealed class RecordReader : IDisposable
     }
 
     // Finds a quoted field's closing quote, past the doubled ones.
-    private static bool FindEnd(ReadOnlySpan<char> text, ref Field field, ref int lines)
+    private static bool FindStopReason(ReadOnlySpan<char> text, ref Field field, ref int lines)
     {
         var at = field.Start;
         while (true)

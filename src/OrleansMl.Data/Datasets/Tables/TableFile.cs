@@ -73,7 +73,7 @@ internal sealed class TableFile : IDisposable
         while (_reader.Line < _layout.FirstLine || IsFence());
         if (_reader.Count != _layout.Names.Count)
             CheckCount();
-        return KeepsSums || !SumsRow.IsNamed(Label) || !IsSums();
+        return KeepsSums || !TotalsRow.IsNamed(Label) || !IsSums();
     }
 
     public void Dispose()
@@ -86,7 +86,7 @@ internal sealed class TableFile : IDisposable
     private bool IsSums()
     {
         KeepsSums = true;
-        var sums = SumsRow.Find(
+        var sums = TotalsRow.Find(
             () => new TableFile(_file, _layout, _options) { KeepsSums = true },
             _layout.Names.Count
         );

@@ -36,7 +36,7 @@ internal static class TextForms
         return Legacy(file.Name, letters);
     }
 
-    private static TextForm Legacy(string name, Utf8Letters letters)
+    private static TextForm Legacy(string name, Utf8ByteStatistics letters)
     {
         // A letter or two of an older encoding may happen to look like one of UTF-8; more of them means that a part is damaged.
         var isCut = letters.IsCut && letters.FirstBad is 0xC2 or 0xC3;
@@ -107,10 +107,10 @@ internal static class TextForms
             : null;
     }
 
-    private static Utf8Letters Count(DatasetSourceFile file, long most)
+    private static Utf8ByteStatistics Count(DatasetSourceFile file, long most)
     {
         using var stream = new SourceStream(file);
-        var letters = new Utf8Letters();
+        var letters = new Utf8ByteStatistics();
         var buffer = new byte[1 << 16];
         var kept = 0;
         while (stream.ContentRead < most)

@@ -15,7 +15,7 @@ internal sealed class TextSource : IRowSource
     private readonly DataOptions _options;
     private readonly byte?[] _splits;
     private readonly TextTable _table;
-    private readonly TableReading _reading;
+    private readonly TableImportSummary _reading;
     private readonly int[] _kept;
     private readonly CellReader[] _cells;
     private long _bytesBefore;
@@ -47,7 +47,7 @@ internal sealed class TextSource : IRowSource
         [
             .. readings.Select(r => new CellReader(r, _table.Missing, _table.QuotesTell, pool)),
         ];
-        _reading = new TableReading(_table, readings, _cells);
+        _reading = new TableImportSummary(_table, readings, _cells);
         Schema =
         [
             .. _kept.Select(c => new DatasetColumn

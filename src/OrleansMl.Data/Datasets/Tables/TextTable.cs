@@ -14,7 +14,7 @@ internal sealed class TextTable
     private readonly IReadOnlyList<DatasetSourceFile> _files;
     private readonly TableLayout[] _layouts;
     private readonly int[][] _places;
-    private readonly ColumnFacts[] _facts;
+    private readonly ColumnTypeEvidence[] _facts;
     private readonly DataOptions _limits;
     private readonly SortedDictionary<string, long> _sums = new(StringComparer.Ordinal);
     private bool _hasUnquoted;
@@ -46,7 +46,7 @@ internal sealed class TextTable
         _layouts = [.. files.Select(f => LayoutFinder.Find(f, options, expected, isWhole, limits))];
         Names = Union();
         _places = [.. _layouts.Select(Places)];
-        _facts = [.. Names.Select(_ => new ColumnFacts())];
+        _facts = [.. Names.Select(_ => new ColumnTypeEvidence())];
         AddFacts();
         Decisions = new ColumnDecisions(
             _facts,
@@ -72,7 +72,7 @@ internal sealed class TextTable
 
     public TableLayout Layout => _layouts[0];
 
-    public ColumnFacts FactsOf(int column) => _facts[column];
+    public ColumnTypeEvidence FactsOf(int column) => _facts[column];
 
     /// <summary>Opens a file; the places are those of <see cref="Names"/> in its rows, -1 where it lacks a column without a name.</summary>
     public (TableFile File, int[] Places) Open(int file) =>

@@ -130,13 +130,13 @@ internal sealed class SheetReader(
             switch (markup.LocalName)
             {
                 case "v":
-                    value = SharedTexts.Content(markup);
+                    value = WorkbookSharedStrings.Content(markup);
                     break;
                 case "is":
-                    return Finish(depth, new SheetCell(SharedTexts.ReadText(markup)));
+                    return Finish(depth, new SheetCell(WorkbookSharedStrings.ReadText(markup)));
                 case "f":
                     isFormula = true;
-                    SharedTexts.Content(markup);
+                    WorkbookSharedStrings.Content(markup);
                     break;
                 default:
                     break;

@@ -207,7 +207,7 @@ internal sealed class Workbook : IForeignTable
         if (book.SharedStringTablePart is not { } part)
             return [];
         using var markup = Markup(part);
-        return SharedTexts.Read(markup, _file.Name, _options.MaxWorkbookTexts);
+        return WorkbookSharedStrings.Read(markup, _file.Name, _options.MaxWorkbookTexts);
     }
 
     private XmlReader Markup(OpenXmlPart part) =>

@@ -233,7 +233,7 @@ internal sealed class DeviceGrpcService(
             await access.AdmitAsync(context, isOpen);
             return await run(context);
         }
-        catch (DeviceRefusal refusal)
+        catch (DeviceRejection refusal)
         {
             throw Describe(refusal);
         }
@@ -243,7 +243,7 @@ internal sealed class DeviceGrpcService(
         }
     }
 
-    private static RpcException Describe(DeviceRefusal refusal)
+    private static RpcException Describe(DeviceRejection refusal)
     {
         var trailers = new Metadata { { GrpcErrors.CodeTrailer, refusal.Code } };
         if (refusal.Reason is { } reason)

@@ -171,7 +171,7 @@ internal static class ScheduleEndpoints
     {
         var command = CommandIds.Take(QueryReading.Text(context.Request, "commandId"));
         var (grain, _) = await FindAsync(schedule, context);
-        return JsonAnswer.Of(
+        return JsonResults.Of(
             await grain.RunAsync(command, context.RequestAborted),
             StatusCodes.Status202Accepted
         );
@@ -190,7 +190,7 @@ internal static class ScheduleEndpoints
     {
         var text = await DocumentText.ReadAsync(context, "schedule");
         if (!ScheduleDocument.TryParse(text, out var spec, out var errors))
-            throw DocumentError.Refuse("schedule", errors);
+            throw DocumentError.ToException("schedule", errors);
         Caller.RequireModel(context, spec.Batch.Model);
         return spec;
     }

@@ -12,14 +12,14 @@ internal sealed class CsvRows : IRowFormat
     private const string Note = "note";
 
     private readonly TableInputs _inputs;
-    private readonly IReadOnlyList<AnswerColumn> _answers;
+    private readonly IReadOnlyList<PredictionColumn> _answers;
     private readonly List<string> _names;
     private readonly StringBuilder _text = new();
 
     public CsvRows(ModelSignature signature, TableInputs inputs)
     {
         _inputs = inputs;
-        _answers = AnswerColumn.Of(signature);
+        _answers = PredictionColumn.Of(signature);
         _names = [.. inputs.Columns.Skip(inputs.Written).Select(column => column.Name)];
         var taken = _names.ToHashSet();
         foreach (var name in _answers.Select(answer => answer.Name).Append(Note))
@@ -40,7 +40,7 @@ internal sealed class CsvRows : IRowFormat
         Flush(target);
     }
 
-    public void Write(IBufferWriter<byte> target, RowAnswers answers)
+    public void Write(IBufferWriter<byte> target, RowPredictions answers)
     {
         var outputs = answers.Response?.Outputs.Select(output => new TensorRows(output)).ToList();
         var columns = _answers.Select(column => outputs is null ? null : column.Find(outputs));

@@ -27,7 +27,7 @@ internal sealed class DatasetPredictions(
         // The route requires the permission to predict; the response also shows the dataset's rows.
         var caller = Caller.Of(context);
         if (!caller.Permissions.HasFlag(Permission.Read))
-            throw RequestException.TooLittle(
+            throw RequestException.InsufficientScope(
                 $"'{caller.Id}' is not allowed to read datasets. Predicting on a dataset requires a key with both read and predict permissions, such as a trainer key."
             );
 

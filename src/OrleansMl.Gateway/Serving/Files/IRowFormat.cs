@@ -12,5 +12,5 @@ internal interface IRowFormat
     void WriteHead(IBufferWriter<byte> target);
 
     /// <summary>Writes some rows.</summary>
-    void Write(IBufferWriter<byte> target, RowAnswers answers);
+    void Write(IBufferWriter<byte> target, RowPredictions answers);
 }

@@ -15,7 +15,7 @@ internal sealed class JsonRows(ModelSignature signature, TableInputs inputs) : I
 
     public void WriteHead(IBufferWriter<byte> target) { }
 
-    public void Write(IBufferWriter<byte> target, RowAnswers answers)
+    public void Write(IBufferWriter<byte> target, RowPredictions answers)
     {
         var predictions = answers.Response is null
             ? null

@@ -78,7 +78,7 @@ internal sealed class PredictionStream(
                     Begin(context, format, table, features);
                 format.Write(
                     output,
-                    new RowAnswers(
+                    new RowPredictions(
                         batch,
                         rows,
                         answered,

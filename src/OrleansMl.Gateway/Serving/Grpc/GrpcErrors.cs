@@ -51,7 +51,7 @@ internal sealed partial class GrpcErrors(
                     )
                     : new Status(StatusCode.Cancelled, "The caller cancelled the call.")
             );
-        var answer = ErrorAnswer.Of(
+        var answer = ErrorResult.Of(
             OfReading(error) ?? error,
             options.Value.RetryAfterBusySeconds,
             options.Value.RetryAfterUnavailableSeconds
@@ -98,7 +98,7 @@ internal sealed partial class GrpcErrors(
         {
             Answer(
                 context,
-                ErrorAnswer.Of(
+                ErrorResult.Of(
                     RequestException.TooLarge(
                         "The message",
                         options.Value.MaxInferenceBytes,
@@ -113,7 +113,7 @@ internal sealed partial class GrpcErrors(
                 ? new RpcException(call.Status)
                 : call.Status.DebugException ?? new RpcException(call.Status);
         if (OfReading(error) is { } unread)
-            Answer(context, ErrorAnswer.Of(unread));
+            Answer(context, ErrorResult.Of(unread));
         else
             LogInternal(error, call.Method);
     }
@@ -146,7 +146,7 @@ internal sealed partial class GrpcErrors(
         request.ContentType?.StartsWith(ContentType, StringComparison.OrdinalIgnoreCase) == true;
 
     /// <summary>Answers a call that no service took: refused before it, or unknown.</summary>
-    public static void Answer(HttpContext context, ErrorAnswer answer)
+    public static void Answer(HttpContext context, ErrorResult answer)
     {
         var response = context.Response;
         response.StatusCode = StatusCodes.Status200OK;
@@ -176,7 +176,7 @@ internal sealed partial class GrpcErrors(
     private static string Pushback(int seconds) =>
         Math.Min(MaxPushback, seconds * 1000L).ToString();
 
-    private static StatusCode StatusOf(ErrorAnswer answer) =>
+    private static StatusCode StatusOf(ErrorResult answer) =>
         answer.Body.Code == ErrorCodes.Timeout
             ? StatusCode.DeadlineExceeded
             : StatusOf(answer.Status);

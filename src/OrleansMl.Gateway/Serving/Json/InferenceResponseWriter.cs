@@ -49,7 +49,7 @@ internal static class InferenceResponseWriter
         {
             var wanted = Find(requested, output.Name);
             var tensor =
-                wanted.Classes > 0 ? BestClasses.Of(output, wanted.Classes, labels) : output;
+                wanted.Classes > 0 ? TopClasses.Of(output, wanted.Classes, labels) : output;
             if (wanted.IsBinary ?? isBinary)
             {
                 WriteBinary(writer, tensor);

@@ -70,7 +70,7 @@ internal static class PipelineEndpoints
         modelRoutes.Invalidate(pipeline);
         context.Response.Headers.Location =
             $"/api/v1/models/{pipeline}/versions/{version.Id.Version}";
-        return JsonAnswer.Of(version, StatusCodes.Status201Created);
+        return JsonResults.Of(version, StatusCodes.Status201Created);
     }
 
     private static async Task<ModelSignature> ValidateAsync(

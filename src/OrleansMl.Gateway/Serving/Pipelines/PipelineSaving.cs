@@ -59,5 +59,5 @@ internal sealed class PipelineSaving(
     }
 
     private static InvalidInputException Invalid(IReadOnlyList<DocumentError> errors) =>
-        DocumentError.Refuse("pipeline", errors);
+        DocumentError.ToException("pipeline", errors);
 }

@@ -51,7 +51,7 @@ internal sealed record ModelConfiguration(
     {
         var policy = snapshot.Serving.Policy;
         var batching = policy.Batching ?? BatchingPolicy.Default;
-        var obstacle = BatchShapes.Obstacle(version.Signature) ?? "";
+        var obstacle = BatchShapes.FindBatchingObstacle(version.Signature) ?? "";
         var unbatched =
             obstacle.Length > 0 || batching.AssumeIndependentRows
                 ? obstacle

@@ -12,7 +12,7 @@ internal sealed class OpenOffer(RoundOffer offer)
     public DateTimeOffset PublishedAt { get; set; }
 
     /// <summary>How many devices each silo may accept.</summary>
-    public OfferShares Shares { get; } = new(offer.Round.Target);
+    public SiloDeviceQuotas Shares { get; } = new(offer.Round.Target);
 
     /// <summary>
     /// Whether devices are admitted in arrival order under per-silo quotas. If false, only sampled devices are

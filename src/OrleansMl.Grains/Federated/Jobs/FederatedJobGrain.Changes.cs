@@ -202,7 +202,7 @@ internal sealed partial class FederatedJobGrain
     {
         var state = _state.Current;
         var done = CleanupTarget(state);
-        await _cleanup.TidyAsync(state, _options.KeepRounds);
+        await _cleanup.CleanUpAsync(state, _options.KeepRounds);
 
         if (done.Ended)
         {

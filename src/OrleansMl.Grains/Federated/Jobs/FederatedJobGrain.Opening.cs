@@ -114,7 +114,7 @@ internal sealed partial class FederatedJobGrain
         CancellationToken cancellationToken
     ) =>
         state.Succeeded
-        + await OwnThread.RunAsync(
+        + await DedicatedThread.RunAsync(
             () =>
                 FederatedPlanner.CountAffordable(
                     state.Spec!,

@@ -19,7 +19,7 @@ internal sealed partial class FederatedJobGrain
     private const string WaitingPrefix = "The job is waiting and will continue automatically:";
     private readonly Dictionary<int, int> _acceptedByLeaf = [];
     private readonly Dictionary<int, LeafResult> _sealed = [];
-    private readonly ToldDevices _deviceReports = new();
+    private readonly RoundDeviceReports _deviceReports = new();
     private readonly HashSet<int> _finishedSecureLeaves = [];
     private bool _opened;
     private bool _needsRecount;
@@ -61,7 +61,7 @@ internal sealed partial class FederatedJobGrain
             Spec = state.Spec!,
             Oldest = RoundPlans.Oldest(state.Spec!, plan.Round),
             PreviousBase = state.Bases.Count > 1 ? state.Bases[^2] : null,
-            MedianNorm = state.Newest?.DeviceMetrics.GetValueOrDefault(LeafFacts.MedianNorm) ?? 0,
+            MedianNorm = state.Newest?.DeviceMetrics.GetValueOrDefault(LeafTotals.MedianNorm) ?? 0,
         };
     }
 
@@ -136,7 +136,7 @@ internal sealed partial class FederatedJobGrain
             var error =
                 closed.Leaves.Select(result => result.Failure).OfType<string>().FirstOrDefault()
                 ?? $"only {updates} of the {state.Round.Quorum} required updates were received within {(state.SealedAt - state.Round.OpenedAt)?.TotalSeconds:0.#} s.";
-            var counts = RoundDecisions.CountsAbsence(RoundDecisions.Coming(state).Stop);
+            var counts = RoundDecisions.FailsWithoutDevices(RoundDecisions.Coming(state).Stop);
             if (!counts)
                 _missingDevicesMessage =
                     $"{WaitingPrefix} too few devices took part in round {state.Round.Round}: {error}";
@@ -162,7 +162,7 @@ internal sealed partial class FederatedJobGrain
         if (state.Round?.Round != round)
             return;
 
-        if (RoundDecisions.HasWeightsLeft(state))
+        if (RoundDecisions.HasUnregisteredWeights(state))
         {
             // Ignore the result of a round that was abandoned in the meantime.
             if (result.Onnx is not null && result.Base == state.Newest?.Base)
@@ -175,7 +175,9 @@ internal sealed partial class FederatedJobGrain
 
         await _references.AddAsync(Owner, RoundDecisions.Made(result), cancellationToken);
         // Without an ONNX file no version can be registered, so the job cannot end before the next round.
-        var end = result.Onnx is null ? null : RoundDecisions.FindEnd(state, result.Evaluations);
+        var end = result.Onnx is null
+            ? null
+            : RoundDecisions.FindStopReason(state, result.Evaluations);
         var due =
             end is not null
             || (
@@ -219,7 +221,7 @@ internal sealed partial class FederatedJobGrain
         var state = _state.Current;
         var preparing =
             round == 0 && state is { Spec: not null, Phase: FederatedJobPhase.Preparing };
-        var isLast = state.Round?.Round == round && RoundDecisions.HasWeightsLeft(state);
+        var isLast = state.Round?.Round == round && RoundDecisions.HasUnregisteredWeights(state);
         if (
             !preparing
             && !isLast
@@ -312,7 +314,7 @@ internal sealed partial class FederatedJobGrain
     /// </summary>
     private bool MayWait(FederatedJobState state) =>
         state is { Members.IsEmpty: true, NextSpec: null, PauseRequested: false, Spec.Secure: null }
-        && !RoundDecisions.CountsAbsence(state.Spec.Stop)
+        && !RoundDecisions.FailsWithoutDevices(state.Spec.Stop)
         && _offers.Selected < state.Round!.Target;
 
     /// <summary>Explains that the job is waiting for devices, or returns null if it is not.</summary>
@@ -441,7 +443,7 @@ internal sealed partial class FederatedJobGrain
             Oldest = RoundPlans.Oldest(state.Spec!, state.Round!.Round),
             PeriodSeconds = state.PeriodSeconds,
             Population = state.Population,
-            Resting = RoundPlans.Resting(state),
+            Resting = RoundPlans.GetExcludedDevices(state),
         };
 
     private void ResetRoundTracking()

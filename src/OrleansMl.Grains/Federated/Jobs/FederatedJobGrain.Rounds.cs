@@ -61,7 +61,7 @@ internal sealed partial class FederatedJobGrain
         state
             is { Phase: FederatedJobPhase.Preparing or FederatedJobPhase.Running }
                 or { CancelRequested: true, EndedAt: null }
-        || RoundDecisions.HasWeightsLeft(state);
+        || RoundDecisions.HasUnregisteredWeights(state);
 
     private async Task RunPendingStepAsync(CancellationToken cancellationToken)
     {
@@ -73,7 +73,7 @@ internal sealed partial class FederatedJobGrain
             if (TryBeginAttempt() && await FindStartAsync(state, cancellationToken) is { } spec)
                 _work.Prepare(new PreparationSpec { Job = Job, Spec = spec });
         }
-        else if (RoundDecisions.HasWeightsLeft(state))
+        else if (RoundDecisions.HasUnregisteredWeights(state))
         {
             if (TryBeginAttempt())
                 _work.Combine(CreateCombineRequest(state) with { Made = state.Newest });
@@ -138,8 +138,10 @@ internal sealed partial class FederatedJobGrain
             Leaves = state.Leaves,
             ServerState = state.ServerState,
             Start = state.Start!.Start,
-            Register = RoundDecisions.MayRegister(state) || RoundDecisions.HasWeightsLeft(state),
-            Evaluate = RoundDecisions.MustEvaluate(state) && !RoundDecisions.HasWeightsLeft(state),
+            Register =
+                RoundDecisions.MayRegister(state) || RoundDecisions.HasUnregisteredWeights(state),
+            Evaluate =
+                RoundDecisions.MustEvaluate(state) && !RoundDecisions.HasUnregisteredWeights(state),
             Population = state.Population,
             Privacy = state.Privacy,
         };
@@ -236,7 +238,7 @@ internal sealed partial class FederatedJobGrain
         if (state.Spec!.Privacy is not null && result.Privacy is null)
             result = result with
             {
-                Privacy = await OwnThread.RunAsync(
+                Privacy = await DedicatedThread.RunAsync(
                     () => FederatedPlanner.Spend(state.Spec, state.Privacy, 1),
                     cancellationToken
                 ),

@@ -48,7 +48,7 @@ internal sealed partial class FederatedJobGrain
     private readonly IRoundWork _work;
     private readonly RunSubmission _runs;
     private readonly CohortDraws _draws;
-    private readonly RoundTidying _cleanup;
+    private readonly RoundCleanup _cleanup;
     private readonly OfferPublisher _offers;
     private readonly IClusterMembershipService _membership;
     private readonly FederatedOptions _options;
@@ -87,7 +87,7 @@ internal sealed partial class FederatedJobGrain
         _work = work;
         _runs = runs;
         _draws = new CohortDraws(devices);
-        _cleanup = new RoundTidying(history, ledger, messages, references);
+        _cleanup = new RoundCleanup(history, ledger, messages, references);
         _offers = new OfferPublisher(
             GrainFactory.GetGrain<IFederatedDirectoryGrain>(IFederatedDirectoryGrain.Key),
             this.GetPrimaryKeyString(),
@@ -104,7 +104,7 @@ internal sealed partial class FederatedJobGrain
 
     private string Job => this.GetPrimaryKeyString();
 
-    private string Owner => RoundTidying.Owner(Job);
+    private string Owner => RoundCleanup.Owner(Job);
 
     private DateTimeOffset Now => _time.GetUtcNow();
 
@@ -152,7 +152,7 @@ internal sealed partial class FederatedJobGrain
 
         FederatedSpecs.Check(Job, spec, _options);
         if (spec.Privacy is not null)
-            spec = await OwnThread.RunAsync(
+            spec = await DedicatedThread.RunAsync(
                 () => FederatedPlanner.FindNoise(spec),
                 cancellationToken
             );

@@ -33,7 +33,7 @@ internal static class RoundDecisions
     /// Returns why the job ends after a successful round (empty if it reached its round count), or null if it
     /// continues.
     /// </summary>
-    public static string? FindEnd(FederatedJobState state, IReadOnlyList<Evaluation> scores)
+    public static string? FindStopReason(FederatedJobState state, IReadOnlyList<Evaluation> scores)
     {
         var stop = Coming(state).Stop;
         if (scores.Count > 0)
@@ -53,11 +53,11 @@ internal static class RoundDecisions
     /// Checks whether rounds with too few devices count towards failing the job. Definitions from the first release
     /// enable this by setting a non-default number of failed rounds.
     /// </summary>
-    public static bool CountsAbsence(StoppingSpec stop) =>
+    public static bool FailsWithoutDevices(StoppingSpec stop) =>
         stop.FailWithoutDevices || stop.FailedRounds != StoppingSpec.DefaultFailedRounds;
 
     /// <summary>Checks whether a failed or cancelled job has weights that still need to be registered as a version.</summary>
-    public static bool HasWeightsLeft(FederatedJobState state) =>
+    public static bool HasUnregisteredWeights(FederatedJobState state) =>
         state
             is {
                 Phase: FederatedJobPhase.Failed or FederatedJobPhase.Cancelled,

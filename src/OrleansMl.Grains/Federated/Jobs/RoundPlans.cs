@@ -83,7 +83,7 @@ internal static class RoundPlans
     /// <summary>
     /// Returns the packed devices that sit out the open round. Empty for a sampled cohort, which already excludes them.
     /// </summary>
-    public static ReadOnlyMemory<byte> Resting(FederatedJobState state) =>
+    public static ReadOnlyMemory<byte> GetExcludedDevices(FederatedJobState state) =>
         state.Members.IsEmpty && state.Earlier.Count > 0
             ? DeviceNumbers.Pack([
                 .. state

@@ -29,7 +29,7 @@ internal static class RoundVersions
         // The final weights need their own command ID: a failed round may have registered one model before another was
         // rejected.
         var command =
-            $"{RoundTidying.Owner(spec.Name)}/{state.Round!.Round}{(state.EndedAt is null ? "" : "/last")}";
+            $"{RoundCleanup.Owner(spec.Name)}/{state.Round!.Round}{(state.EndedAt is null ? "" : "/last")}";
         IReadOnlyList<ClusterModel> models =
             result.Clusters.Count > 0
                 ? result.Clusters
@@ -72,7 +72,7 @@ internal static class RoundVersions
                         Evaluations = model.Evaluations,
                         PromotionRules = spec.Promotion?.When ?? [],
                         PromotionAlias = spec.Promotion?.Alias ?? "champion",
-                        RegisteredBy = RoundTidying.Owner(spec.Name),
+                        RegisteredBy = RoundCleanup.Owner(spec.Name),
                     },
                     cancellationToken
                 );

@@ -123,7 +123,7 @@ internal sealed partial class RoundLeafGrain
             _reportedSteps = devices.Values.Sum();
             await Job.CountDevicesAsync(
                 _round,
-                ToldDevices.Leaf(_leaf),
+                RoundDeviceReports.Leaf(_leaf),
                 new DeviceCounts { Steps = devices }
             );
         }
@@ -159,7 +159,7 @@ internal sealed partial class RoundLeafGrain
             form.Plan.Durability is UpdateDurability.Each,
             cancellationToken
         );
-        if (answer is LedgerAnswer.Added or LedgerAnswer.Repeated)
+        if (answer is LedgerResult.Added or LedgerResult.Repeated)
             await steps.NoteUpdateAsync(update.Device);
         return ToResponse(update, answer);
     }
@@ -188,7 +188,7 @@ internal sealed partial class RoundLeafGrain
             Leaf = _leaf,
             Updates = updates,
             Sum = await StoreAsync(form, sum.WriteAsync),
-            Scalars = LeafFacts.OfWeight(sum.Weight),
+            Scalars = LeafTotals.OfWeight(sum.Weight),
             Steps = Steps(form).Devices,
         };
     }
@@ -220,7 +220,7 @@ internal sealed partial class RoundLeafGrain
         };
 
     private UpdateAnswer RoundClosedResponse() =>
-        UpdateCheck.Refuse(UpdateRefusals.RoundClosed, $"Round {_round} of '{_job}' has ended.");
+        UpdateCheck.Reject(UpdateRefusals.RoundClosed, $"Round {_round} of '{_job}' has ended.");
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -42,7 +42,7 @@ internal sealed partial class RoundLeafGrain(
     private string _job = "";
     private int _round;
     private int _leaf;
-    private UpdateTally? _tally;
+    private UpdateAccumulator? _tally;
     private IGrainTimer? _countTimer;
     private IGrainTimer? _repeatTimer;
     private long _countedAt;
@@ -95,14 +95,14 @@ internal sealed partial class RoundLeafGrain(
         return ToResponse(update, answer);
     }
 
-    private UpdateAnswer ToResponse(UpdateEntry update, LedgerAnswer answer) =>
+    private UpdateAnswer ToResponse(UpdateEntry update, LedgerResult answer) =>
         answer switch
         {
-            LedgerAnswer.Added or LedgerAnswer.Repeated => new UpdateAnswer
+            LedgerResult.Added or LedgerResult.Repeated => new UpdateAnswer
             {
                 Round = update.Round,
             },
-            LedgerAnswer.OtherContent => new UpdateAnswer
+            LedgerResult.OtherContent => new UpdateAnswer
             {
                 Refusal = UpdateRefusals.Duplicate,
                 Error =
@@ -125,12 +125,12 @@ internal sealed partial class RoundLeafGrain(
     private IFederatedRounds Job => GrainFactory.GetGrain<IFederatedRounds>(_job);
 
     /// <summary>Returns the leaf's running sum. On first use, starts adding the updates that earlier activations accepted.</summary>
-    private UpdateTally GetOrCreateTally(RoundForm form)
+    private UpdateAccumulator GetOrCreateTally(RoundForm form)
     {
         if (_tally is not null)
             return _tally;
 
-        _tally = new UpdateTally(form, _leaf, ledger, files, threads, logger);
+        _tally = new UpdateAccumulator(form, _leaf, ledger, files, threads, logger);
         _ = CatchUpAsync(form);
         return _tally;
     }
@@ -144,39 +144,39 @@ internal sealed partial class RoundLeafGrain(
             ReportCount(form, tally.Count);
     }
 
-    private void AddToSum(RoundForm form, UpdateEntry update, LedgerAnswer answer)
+    private void AddToSum(RoundForm form, UpdateEntry update, LedgerResult answer)
     {
         var tally = GetOrCreateTally(form);
-        if (answer is LedgerAnswer.Added)
+        if (answer is LedgerResult.Added)
         {
             tally.Add(update);
             ReportCount(form, tally.Count);
         }
-        else if (answer is LedgerAnswer.Repeated && !tally.Has(update))
+        else if (answer is LedgerResult.Repeated && !tally.Has(update))
             // The update was written by a failed activation, or by a call whose response was lost.
             _ = CatchUpAsync(form);
     }
 
-    private LedgerAnswer BufferInMemory(UpdateEntry update)
+    private LedgerResult BufferInMemory(UpdateEntry update)
     {
         if (_unwritten.TryGetValue((update.BaseRound, update.Device), out var first))
             return first.Content == update.Content
-                ? LedgerAnswer.Repeated
-                : LedgerAnswer.OtherContent;
+                ? LedgerResult.Repeated
+                : LedgerResult.OtherContent;
         if (_closing)
-            return LedgerAnswer.Closed;
+            return LedgerResult.Closed;
 
         _unwritten.Add((update.BaseRound, update.Device), update);
-        return LedgerAnswer.Added;
+        return LedgerResult.Added;
     }
 
-    private async Task<LedgerAnswer> WriteAsync(
+    private async Task<LedgerResult> WriteAsync(
         UpdateEntry update,
         bool alone,
         CancellationToken cancellationToken
     )
     {
-        var answer = LedgerAnswer.Closed;
+        var answer = LedgerResult.Closed;
         await WriteAsync(async () =>
             answer = await ledger.AddAsync(update, alone, cancellationToken)
         );
@@ -321,7 +321,7 @@ internal sealed partial class RoundLeafGrain(
             Leaf = _leaf,
             Updates = rows.Count,
             Sum = sumId,
-            Scalars = LeafFacts.Sum(rows, form.Brief.Spec.Work.MaxExamples, form.Plan.ClipNorm),
+            Scalars = LeafTotals.Sum(rows, form.Brief.Spec.Work.MaxExamples, form.Plan.ClipNorm),
         };
     }
 

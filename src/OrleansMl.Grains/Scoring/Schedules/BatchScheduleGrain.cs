@@ -117,8 +117,10 @@ internal sealed class BatchScheduleGrain(
             cancellationToken
         );
 
-    protected override Task<bool> GoesOnAsync(string? job, CancellationToken cancellationToken) =>
-        batches.GoesOnAsync(job, cancellationToken);
+    protected override Task<bool> IsJobActiveAsync(
+        string? job,
+        CancellationToken cancellationToken
+    ) => batches.IsJobActiveAsync(job, cancellationToken);
 
     protected override Task CancelAsync(string job, CancellationToken cancellationToken) =>
         batches.CancelAsync(job, cancellationToken);

@@ -121,7 +121,7 @@ internal sealed partial class ModelTrafficGrain
 
             var model = await FindModelAsync(cancellationToken);
             var stable = Arm(state.StepArms, status.Stable);
-            var verdict = CanaryRules.Judge(
+            var verdict = CanaryRules.Evaluate(
                 policy,
                 status,
                 new CanaryEvidence(

@@ -100,11 +100,11 @@ internal sealed partial class ModelTrafficGrain(
         await _state.CommitAsync(
             state with
             {
-                Arms = ArmTallies.Merge(state.Arms, report.Arms),
+                Arms = ArmStatisticsSums.Merge(state.Arms, report.Arms),
                 StepArms = isCurrentStep
-                    ? ArmTallies.Merge(state.StepArms, report.Arms)
+                    ? ArmStatisticsSums.Merge(state.StepArms, report.Arms)
                     : state.StepArms,
-                Shadows = ArmTallies.Merge(state.Shadows, report.Shadows),
+                Shadows = ArmStatisticsSums.Merge(state.Shadows, report.Shadows),
                 Sources =
                 [
                     .. state

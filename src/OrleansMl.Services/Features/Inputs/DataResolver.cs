@@ -49,7 +49,7 @@ public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = nul
     {
         var source = await FindSourceAsync(config, cancellationToken);
         return config.Features.Count == 0
-            ? [Things.Of(source.Id)]
+            ? [LineageNodeIds.Of(source.Id)]
             : await Joins.FindSourcesAsync(JoinOf(config, source), cancellationToken);
     }
 

@@ -10,7 +10,7 @@ namespace OrleansMl.Services.Features.Inputs;
 /// <param name="features">The feature columns, all with the same keys.</param>
 internal sealed class OfflineViewReader(
     FeatureViews views,
-    MetView view,
+    ResolvedFeatureView view,
     IReadOnlyList<DatasetColumn> features
 ) : IViewReader
 {
@@ -37,7 +37,7 @@ internal sealed class OfflineViewReader(
 
     public void Dispose() => _joined?.Dispose();
 
-    private AskedRows Ask(LookupRows rows)
+    private FeatureRequestRows Ask(LookupRows rows)
     {
         var kinds = ViewLookup.KeyKindsOf(view);
         ColumnBatch[] keys =
@@ -51,13 +51,18 @@ internal sealed class OfflineViewReader(
             ),
         ];
         if (rows.OwnTimes is not { } ownTimes)
-            return new AskedRows(_keys, keys, rows.Count, rows.Times);
+            return new FeatureRequestRows(_keys, keys, rows.Count, rows.Times);
 
         var ownTime = new DatasetColumn
         {
             Name = features[0].Feature!.OwnEventTime!,
             Kind = ColumnKind.Date,
         };
-        return new AskedRows([.. _keys, ownTime], [.. keys, ownTimes], rows.Count, rows.Times);
+        return new FeatureRequestRows(
+            [.. _keys, ownTime],
+            [.. keys, ownTimes],
+            rows.Count,
+            rows.Times
+        );
     }
 }

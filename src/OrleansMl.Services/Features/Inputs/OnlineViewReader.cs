@@ -48,14 +48,14 @@ internal sealed class OnlineViewReader(FeatureStore store, IReadOnlyList<Feature
     // The store owns the snapshot.
     public void Dispose() { }
 
-    private static FeatureMoment MomentOf(FeatureOrigin feature, LookupRows rows, int row)
+    private static FeatureReadTime MomentOf(FeatureOrigin feature, LookupRows rows, int row)
     {
         var at = rows.Times.Integers![row];
         if (feature.OwnEventTime is null)
-            return new FeatureMoment(at);
+            return new FeatureReadTime(at);
 
         var own =
             rows.OwnTimes is { } times && times.Missing?[row] != true ? times.Integers![row] : at;
-        return FeatureMoment.Before(own, at);
+        return FeatureReadTime.Before(own, at);
     }
 }

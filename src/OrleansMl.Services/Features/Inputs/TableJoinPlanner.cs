@@ -128,18 +128,25 @@ internal sealed class TableJoinPlanner(
         return root.Tail is null ? null : served;
     }
 
-    private async Task<MetView> FindOfflineAsync(string view, CancellationToken cancellationToken)
+    private async Task<ResolvedFeatureView> FindOfflineAsync(
+        string view,
+        CancellationToken cancellationToken
+    )
     {
         var pinned = table
-            .FeatureSources?.SkipWhile(source => source != Things.OfView(view))
+            .FeatureSources?.SkipWhile(source => source != LineageNodeIds.OfView(view))
             .ToList();
         var pins = new FeaturePins(pinned is { Count: > 0 } ? pinned : null);
-        var found = await views.FindAsync(new FeatureAsk { View = view }, pins, cancellationToken);
+        var found = await views.FindAsync(
+            new FeatureSelection { View = view },
+            pins,
+            cancellationToken
+        );
         _sources.AddRange(pins.Things);
         return found;
     }
 
-    private static DatasetColumn ColumnOf(InputSource feature, MetView view) =>
+    private static DatasetColumn ColumnOf(InputSource feature, ResolvedFeatureView view) =>
         new()
         {
             Name = feature.Column,

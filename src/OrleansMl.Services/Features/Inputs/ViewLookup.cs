@@ -15,6 +15,6 @@ internal sealed record ViewLookup(
 )
 {
     /// <summary>Returns the types of a view's keys in its table.</summary>
-    public static IReadOnlyList<ColumnKind> KeyKindsOf(MetView view) =>
+    public static IReadOnlyList<ColumnKind> KeyKindsOf(ResolvedFeatureView view) =>
         view.Of is { } source ? KeyKindsOf(source) : [.. view.Plan!.Keys.Select(key => key.Kind)];
 }

@@ -51,7 +51,7 @@ internal sealed class RoundCounts(
     /// <param name="book">The rounds that are open.</param>
     public void Settle(OfferBook book)
     {
-        Tell(all: true);
+        Report(all: true);
         var open = book.Offers.Select(static share =>
             (share.Offer.Round.Job, share.Offer.Round.Round)
         );
@@ -78,7 +78,7 @@ internal sealed class RoundCounts(
             change(tally);
             tally.Changed = true;
             _timer ??= time.CreateTimer(
-                _ => Tell(all: false),
+                _ => Report(all: false),
                 null,
                 Period,
                 Timeout.InfiniteTimeSpan
@@ -86,7 +86,7 @@ internal sealed class RoundCounts(
         }
     }
 
-    private void Tell(bool all)
+    private void Report(bool all)
     {
         List<(string Job, int Round, DeviceCounts Counts)> told = [];
         lock (_gate)

@@ -39,7 +39,7 @@ internal sealed class RoundFiles(
     }
 
     /// <summary>What the last round did to the weights; null where the job doesn't compare directions, or there was none.</summary>
-    public async Task<LastStep?> OpenLastStepAsync(
+    public async Task<PreviousRoundDelta?> OpenLastStepAsync(
         RoundForm form,
         CancellationToken cancellationToken
     )
@@ -51,7 +51,7 @@ internal sealed class RoundFiles(
         {
             leases.Add(await artifacts.AcquireAsync(form.Plan.Base, cancellationToken));
             leases.Add(await artifacts.AcquireAsync(before, cancellationToken));
-            return new LastStep(form.Layout, leases[0].Path, leases[1].Path, leases);
+            return new PreviousRoundDelta(form.Layout, leases[0].Path, leases[1].Path, leases);
         }
         catch
         {

@@ -54,7 +54,7 @@ internal sealed class RoundModels(RoundFiles files, StartModel models, RoundEval
         if (form.Strategy.Sums > 1 || form.Clusters > 1)
         {
             own = folder.File($"weights-{cluster}.safetensors");
-            await OwnThread.RunAsync(
+            await DedicatedThread.RunAsync(
                 () =>
                 {
                     WeightsFile.WriteModel(weights, own, cluster);

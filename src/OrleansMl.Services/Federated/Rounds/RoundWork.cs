@@ -9,7 +9,7 @@ namespace OrleansMl.Services.Federated.Rounds;
 internal sealed partial class RoundWork(
     IGrainFactory grains,
     ModelPreparation preparation,
-    RoundEnding ending,
+    RoundFinalizer ending,
     ILogger<RoundWork> logger
 ) : IRoundWork, IDisposable
 {

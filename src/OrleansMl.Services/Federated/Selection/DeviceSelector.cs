@@ -89,7 +89,7 @@ public sealed class DeviceSelector : IOfferSink
         Volatile.Read(ref _shortage).Task.WaitAsync(cancellationToken);
 
     /// <summary>Assigns the device a task or tells it when to retry. A device that has a task but sent no update gets the same task again.</summary>
-    public SelectorAnswer CheckIn(in DeviceRequest request)
+    public SelectionResult CheckIn(in DeviceRequest request)
     {
         var book = Book;
         OpenRound? best = null;
@@ -107,7 +107,7 @@ public sealed class DeviceSelector : IOfferSink
             best ??= round;
             if (!round.IsEligible(request))
                 continue;
-            if (round.AcceptedOf(request.Device.Number) is not null)
+            if (round.FindAcceptedUpdate(request.Device.Number) is not null)
             {
                 isFinished = true;
                 continue;
@@ -125,7 +125,7 @@ public sealed class DeviceSelector : IOfferSink
             return RetryAtNextRound(best!, isFinished ? Finished : NotEligible);
 
         if (best!.TryAdmit(request.Device.Number, out var isShortage))
-            return new SelectorAnswer(best.Plan, 0, "");
+            return new SelectionResult(best.Plan, 0, "");
         if (isShortage)
             Volatile.Read(ref _shortage).TrySetResult();
         return RetryAtNextRound(best, Full);
@@ -135,7 +135,7 @@ public sealed class DeviceSelector : IOfferSink
     /// <param name="request">The device's check-in request.</param>
     /// <param name="timeout">The maximum time to wait.</param>
     /// <param name="cancellationToken">Cancelled when the device disconnects.</param>
-    public ValueTask<SelectorAnswer> WaitAsync(
+    public ValueTask<SelectionResult> WaitAsync(
         DeviceRequest request,
         TimeSpan timeout,
         CancellationToken cancellationToken
@@ -151,17 +151,19 @@ public sealed class DeviceSelector : IOfferSink
     public RoundPlan? Find(string job, int round) => Book.Find(job, round)?.Plan;
 
     /// <summary>Determines whether a task's round still accepts its update.</summary>
-    public TaskStanding Judge(in TaskClaims task)
+    public DeviceTaskStatus Judge(in TaskClaims task)
     {
         var book = Book;
         if (SelectorBook.Newest(book.Open, task.Job) is { } open)
         {
             var offer = open.Offer;
             if (task.Round > open.Plan.Round)
-                return TaskStanding.Unknown;
+                return DeviceTaskStatus.Unknown;
             if (task.Round >= offer.Oldest || task.Round == open.Plan.Round)
-                return TaskStanding.Open;
-            return offer.Oldest < open.Plan.Round ? TaskStanding.Outdated : TaskStanding.Closed;
+                return DeviceTaskStatus.Open;
+            return offer.Oldest < open.Plan.Round
+                ? DeviceTaskStatus.Outdated
+                : DeviceTaskStatus.Closed;
         }
 
         // A closed buffered round counts as unknown: the next round opens immediately and may accept the update.
@@ -169,11 +171,11 @@ public sealed class DeviceSelector : IOfferSink
             SelectorBook.Newest(book.Closed, task.Job) is { } closed
             && task.Round <= closed.Plan.Round
             && closed.Offer.Oldest >= closed.Plan.Round;
-        return isClosed ? TaskStanding.Closed : TaskStanding.Unknown;
+        return isClosed ? DeviceTaskStatus.Closed : DeviceTaskStatus.Unknown;
     }
 
     /// <summary>Returns how long a device whose update was not accepted should wait: until the job's next round opens.</summary>
-    public TimeSpan WaitAfter(in TaskClaims task)
+    public TimeSpan GetRetryDelay(in TaskClaims task)
     {
         var book = Book;
         var open = SelectorBook.Newest(book.Open, task.Job);
@@ -192,10 +194,10 @@ public sealed class DeviceSelector : IOfferSink
     }
 
     /// <summary>Returns the update accepted for a task through this silo; null if this silo knows of none.</summary>
-    public AcceptedUpdate? AcceptedOf(in TaskClaims task) =>
-        Book.Find(task.Job, task.Round)?.AcceptedOf(task.Device);
+    public AcceptedUpdate? FindAcceptedUpdate(in TaskClaims task) =>
+        Book.Find(task.Job, task.Round)?.FindAcceptedUpdate(task.Device);
 
-    private SelectorAnswer RetryAtNextRound(OpenRound round, string reason)
+    private SelectionResult RetryAtNextRound(OpenRound round, string reason)
     {
         var (offer, plan) = (round.Offer, round.Plan);
         var now = _time.GetUtcNow();
@@ -204,7 +206,7 @@ public sealed class DeviceSelector : IOfferSink
         // The next round is expected after the usual period. If there is no usual period or the round is overdue, assume that the
         // delay so far will repeat.
         var expectedSeconds = round.ClosedAt is null ? offer.PeriodSeconds : 0;
-        var seconds = Pacing.ComeBackSeconds(
+        var seconds = Pacing.RetryAfterSeconds(
             offer.Population,
             plan.Target,
             offer.PeriodSeconds > 0
@@ -213,11 +215,11 @@ public sealed class DeviceSelector : IOfferSink
             Math.Abs(expectedSeconds - elapsedSeconds),
             _random.NextUnit()
         );
-        return new SelectorAnswer(null, Math.Max(_minRetrySeconds, seconds), reason);
+        return new SelectionResult(null, Math.Max(_minRetrySeconds, seconds), reason);
     }
 
     // Briefly, no round is open between two rounds. Devices then retry sooner than if there were no job, with a growing delay.
-    private SelectorAnswer RetryWhenIdle(SelectorBook book, string? job)
+    private SelectionResult RetryWhenIdle(SelectorBook book, string? job)
     {
         OpenRound? last = null;
         if (job is not null)
@@ -228,7 +230,7 @@ public sealed class DeviceSelector : IOfferSink
         var reason = job is null ? NoRound : NoSuchRound;
         var idleSeconds = Pacing.IdleSeconds(_idleSeconds, _random.NextUnit());
         if (last is null)
-            return new SelectorAnswer(null, idleSeconds, reason);
+            return new SelectionResult(null, idleSeconds, reason);
 
         var nextRound = RetryAtNextRound(last, reason);
         // Keep a large population's check-ins spread out, whether or not the job continues.
@@ -237,6 +239,6 @@ public sealed class DeviceSelector : IOfferSink
             || Pacing.IsCrowd(last.Offer.Population, last.Plan.Target)
         )
             return nextRound;
-        return new SelectorAnswer(null, idleSeconds, reason);
+        return new SelectionResult(null, idleSeconds, reason);
     }
 }

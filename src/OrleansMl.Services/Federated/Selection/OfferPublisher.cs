@@ -51,10 +51,10 @@ internal sealed partial class OfferPublisher(
     private void Begin()
     {
         if (_telling.IsCompleted)
-            _telling = TellAsync();
+            _telling = PushOffersAsync();
     }
 
-    private async Task TellAsync()
+    private async Task PushOffersAsync()
     {
         while (_changed)
         {

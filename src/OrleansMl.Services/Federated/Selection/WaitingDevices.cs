@@ -11,7 +11,7 @@ namespace OrleansMl.Services.Federated.Selection;
 /// <param name="time">The clock.</param>
 /// <param name="most">Devices at a time.</param>
 internal sealed class WaitingDevices(
-    Func<DeviceRequest, SelectorAnswer> select,
+    Func<DeviceRequest, SelectionResult> select,
     TimeProvider time,
     int most
 )
@@ -29,7 +29,7 @@ internal sealed class WaitingDevices(
     }
 
     /// <summary>Waits until there is work or the time is over.</summary>
-    public async Task<SelectorAnswer> WaitAsync(
+    public async Task<SelectionResult> WaitAsync(
         DeviceRequest ask,
         TimeSpan longest,
         CancellationToken cancellationToken

@@ -63,7 +63,7 @@ public sealed class FederatedSubmission(IGrainFactory grains, RunSubmission runs
     private static FederatedDocument Read(string text) =>
         FederatedDocument.TryParse(text, out var document, out var errors)
             ? document
-            : throw DocumentError.Refuse("federated job", errors);
+            : throw DocumentError.ToException("federated job", errors);
 
     private async Task<FederatedSpec> ResolveAsync(
         FederatedDocument document,
@@ -123,7 +123,7 @@ public sealed class FederatedSubmission(IGrainFactory grains, RunSubmission runs
         catch (InvalidInputException refusal) when (refusal.Details is { } details)
         {
             var (line, column) = document.ConfigPlace;
-            throw DocumentError.Refuse(
+            throw DocumentError.ToException(
                 "federated job",
                 [
                     .. details.Select(error => new DocumentError(

@@ -71,7 +71,7 @@ internal sealed class ModelPreparation(
         {
             using var folder = new RoundFolder();
             var path = folder.File("base.safetensors");
-            await OwnThread.RunAsync(
+            await DedicatedThread.RunAsync(
                 () =>
                 {
                     if (sets > 1)

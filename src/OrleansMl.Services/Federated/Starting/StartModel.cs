@@ -52,7 +52,7 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
         using var folder = new RoundFolder();
         using var model = await files.AcquireAsync(version.Onnx, cancellationToken);
         var copy = folder.File("model.onnx");
-        var same = await OwnThread.RunAsync(
+        var same = await DedicatedThread.RunAsync(
             () =>
             {
                 OnnxWeights.Write(model.Path, weights, layout.Tensors, copy);
@@ -83,7 +83,7 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
     )
     {
         using var model = await files.AcquireAsync(version.Onnx, cancellationToken);
-        await OwnThread.RunAsync(
+        await DedicatedThread.RunAsync(
             () =>
             {
                 OnnxWeights.Write(model.Path, weights, layout.Tensors, to);

@@ -99,7 +99,7 @@ internal sealed partial class SecureLeaf : IDisposable
         }
         catch (InvalidDataException error)
         {
-            return UpdateCheck.Refuse(UpdateRefusals.Format, error.Message);
+            return UpdateCheck.Reject(UpdateRefusals.Format, error.Message);
         }
         if (outcome is StepOutcome.Accepted)
         {
@@ -116,8 +116,8 @@ internal sealed partial class SecureLeaf : IDisposable
                 cancellationToken
             ) switch
             {
-                LedgerAnswer.Added or LedgerAnswer.Repeated => StepOutcome.Accepted,
-                LedgerAnswer.OtherContent => StepOutcome.OtherContent,
+                LedgerResult.Added or LedgerResult.Repeated => StepOutcome.Accepted,
+                LedgerResult.OtherContent => StepOutcome.OtherContent,
                 _ => StepOutcome.Closed,
             };
             if (outcome is StepOutcome.Accepted)
@@ -230,15 +230,15 @@ internal sealed partial class SecureLeaf : IDisposable
             {
                 Round = _form.Plan.Round,
             },
-            StepOutcome.OtherContent => UpdateCheck.Refuse(
+            StepOutcome.OtherContent => UpdateCheck.Reject(
                 UpdateRefusals.Duplicate,
                 $"Device {device} already sent a different message for step {step} of {_group.Name}; the first message is kept."
             ),
-            StepOutcome.TooEarly => UpdateCheck.Refuse(
+            StepOutcome.TooEarly => UpdateCheck.Reject(
                 UpdateRefusals.Format,
                 $"Step {step} of {_group.Name} is not open yet, or is not used in this secure aggregation mode. Request the step's input first."
             ),
-            _ => UpdateCheck.Refuse(
+            _ => UpdateCheck.Reject(
                 UpdateRefusals.RoundClosed,
                 $"Device {device} is too late for step {step} of {_group.Name}, or missed the previous step; the other devices continue without it."
             ),

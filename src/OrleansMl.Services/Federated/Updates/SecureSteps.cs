@@ -20,7 +20,7 @@ internal sealed class SecureSteps(IGrainFactory grains, RoundForms forms) : ISec
             leaf =>
                 // The gateway's memory is used again after this call; the leaf keeps what came.
                 leaf.StepAsync((int)Parse(step), task.Device, message.ToArray(), cancellationToken),
-            over => UpdateCheck.Refuse(UpdateRefusals.RoundClosed, over),
+            over => UpdateCheck.Reject(UpdateRefusals.RoundClosed, over),
             cancellationToken
         );
 

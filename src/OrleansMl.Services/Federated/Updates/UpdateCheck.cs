@@ -32,11 +32,11 @@ internal static class UpdateCheck
     /// <param name="last">What the last round did, where the job compares directions; else null.</param>
     /// <param name="lossRatio">By what it multiplies the loss on the central dataset; null: it wasn't tried.</param>
     /// <returns>Its facts, or why it doesn't count.</returns>
-    public static (UpdateFacts? Facts, UpdateAnswer? Refusal) Judge(
+    public static (UpdateFacts? Facts, UpdateAnswer? Refusal) Validate(
         RoundForm form,
         int baseRound,
         UpdateFile file,
-        LastStep? last,
+        PreviousRoundDelta? last,
         double? lossRatio = null
     )
     {
@@ -47,9 +47,9 @@ internal static class UpdateCheck
         }
         catch (InvalidDataException error)
         {
-            return (null, Refuse(UpdateRefusals.Facts, error.Message));
+            return (null, Reject(UpdateRefusals.Facts, error.Message));
         }
-        var figures = UpdateFigures.Of(file, 0);
+        var figures = UpdateStatistics.Of(file, 0);
         var verdict = form.Screen.Judge(
             facts,
             figures,
@@ -58,27 +58,27 @@ internal static class UpdateCheck
             lossRatio
         );
         if (verdict.Refusal is { } refusal)
-            return (null, Refuse(refusal, verdict.Message));
+            return (null, Reject(refusal, verdict.Message));
         if (form.SeesClusters)
         {
             try
             {
-                facts = facts with { Metrics = TellChosen(facts, file, form.Clusters) };
+                facts = facts with { Metrics = AddChosenCluster(facts, file, form.Clusters) };
             }
             catch (InvalidDataException error)
             {
-                return (null, Refuse(UpdateRefusals.Format, error.Message));
+                return (null, Reject(UpdateRefusals.Format, error.Message));
             }
         }
         return Weigh(form, baseRound, file, facts, figures, verdict);
     }
 
     /// <summary>An answer that refuses.</summary>
-    public static UpdateAnswer Refuse(string refusal, string error) =>
+    public static UpdateAnswer Reject(string refusal, string error) =>
         new() { Refusal = refusal, Error = error };
 
     /// <summary>What the device told, and which model it chose: seen here, not told, so that none can count for a model that it didn't train.</summary>
-    private static Dictionary<string, double> TellChosen(
+    private static Dictionary<string, double> AddChosenCluster(
         UpdateFacts facts,
         UpdateFile file,
         int clusters
@@ -96,7 +96,7 @@ internal static class UpdateCheck
         int baseRound,
         UpdateFile file,
         UpdateFacts facts,
-        FloatFigures figures,
+        VectorStatistics figures,
         ScreenVerdict verdict
     )
     {
@@ -117,17 +117,17 @@ internal static class UpdateCheck
         }
         catch (InvalidDataException error)
         {
-            return (null, Refuse(UpdateRefusals.Facts, error.Message));
+            return (null, Reject(UpdateRefusals.Facts, error.Message));
         }
         if (!Fits(form, figures, facts.Coefficient))
             return (null, TooLarge(figures));
         if (file.Sets == 1)
             return (facts, null);
-        var second = UpdateFigures.Of(file, 1);
+        var second = UpdateStatistics.Of(file, 1);
         return !second.Finite
                 ? (
                     null,
-                    Refuse(
+                    Reject(
                         UpdateRefusals.NotFinite,
                         "The update's control variate contains infinite or NaN values."
                     )
@@ -136,7 +136,7 @@ internal static class UpdateCheck
             : (null, TooLarge(second));
     }
 
-    private static bool Fits(RoundForm form, FloatFigures figures, double coefficient) =>
+    private static bool Fits(RoundForm form, VectorStatistics figures, double coefficient) =>
         FixedPointScale.Fits(
             figures.Largest,
             coefficient,
@@ -144,8 +144,8 @@ internal static class UpdateCheck
             RoundScale.Updates(form.Brief.Spec.Cohort)
         );
 
-    private static UpdateAnswer TooLarge(FloatFigures figures) =>
-        Refuse(
+    private static UpdateAnswer TooLarge(VectorStatistics figures) =>
+        Reject(
             UpdateRefusals.OutOfRange,
             $"The update changes a value by {figures.Largest:G4}, which is too large for the round to aggregate. Check whether training diverged on the device."
         );

@@ -23,7 +23,7 @@ internal sealed class UpdateIntake(
     UpdateBuffers buffers,
     RoundCounts counts,
     DeviceNotes refused,
-    UpdateTrials trials,
+    UpdateValidation trials,
     IOptions<FederatedOptions> options
 ) : IUpdateIntake
 {
@@ -66,7 +66,7 @@ internal sealed class UpdateIntake(
             if (open?.Strategy.Name == FedBuff.Type)
             {
                 if (task.Round < open.Brief.Oldest)
-                    return UpdateCheck.Refuse(
+                    return UpdateCheck.Reject(
                         UpdateRefusals.PlanOutdated,
                         $"The update is based on the weights of round {task.Round}, but round {open.Plan.Round} only accepts updates based on round {open.Brief.Oldest} or later."
                     );
@@ -133,7 +133,7 @@ internal sealed class UpdateIntake(
         {
             return (
                 null,
-                UpdateCheck.Refuse(
+                UpdateCheck.Reject(
                     IsFile(body) ? UpdateRefusals.Shape : UpdateRefusals.Format,
                     error.Message
                 )
@@ -146,7 +146,7 @@ internal sealed class UpdateIntake(
                 using var last = await files.OpenLastStepAsync(form, cancellationToken);
                 var judged = await threads.CheckAsync(
                     form.Layout.Elements,
-                    () => UpdateCheck.Judge(form, task.Round, file, last)
+                    () => UpdateCheck.Validate(form, task.Round, file, last)
                 );
                 if (judged.Facts is null || form.Brief.Spec.Screening.MaxLossRatio <= 0)
                     return judged;
@@ -154,12 +154,12 @@ internal sealed class UpdateIntake(
                 var ratio = await trials.FindLossRatioAsync(form, file, cancellationToken);
                 return await threads.CheckAsync(
                     form.Layout.Elements,
-                    () => UpdateCheck.Judge(form, task.Round, file, last, ratio)
+                    () => UpdateCheck.Validate(form, task.Round, file, last, ratio)
                 );
             }
             catch (InvalidDataException error)
             {
-                return (null, UpdateCheck.Refuse(UpdateRefusals.Format, error.Message));
+                return (null, UpdateCheck.Reject(UpdateRefusals.Format, error.Message));
             }
         }
     }
@@ -181,7 +181,7 @@ internal sealed class UpdateIntake(
         {
             return (
                 null,
-                UpdateCheck.Refuse(
+                UpdateCheck.Reject(
                     IsFile(body) ? UpdateRefusals.Shape : UpdateRefusals.Format,
                     error.Message
                 )
@@ -267,7 +267,7 @@ internal sealed class UpdateIntake(
         var stored = await store.PutAsync(content, cancellationToken);
         return stored.Id == body.Content
             ? null
-            : UpdateCheck.Refuse(
+            : UpdateCheck.Reject(
                 UpdateRefusals.Checksum,
                 $"The update's SHA-256 is {stored.Id}; expected {body.Content}."
             );

@@ -25,7 +25,7 @@ internal sealed class ScheduledBatches(IGrainFactory grains, ScoringPlanner plan
     }
 
     /// <summary>Whether the job waits or runs.</summary>
-    public async Task<bool> GoesOnAsync(string? job, CancellationToken cancellationToken) =>
+    public async Task<bool> IsJobActiveAsync(string? job, CancellationToken cancellationToken) =>
         job is not null
         && await grains.GetGrain<IInferenceJobGrain>(job).GetAsync(cancellationToken)
             is { Phase: InferenceJobPhase.Queued or InferenceJobPhase.Running };

@@ -20,12 +20,12 @@ internal sealed class BatchedCall(
 ) : IBatchItem, IThreadPoolWorkItem
 {
     private readonly RequestThread? _reader = RequestThread.Current;
-    private readonly TaskCompletionSource<BatchAnswer> _done = new(
+    private readonly TaskCompletionSource<BatchResult> _done = new(
         ofBurst || RequestThread.Current is not null
             ? TaskCreationOptions.None
             : TaskCreationOptions.RunContinuationsAsynchronously
     );
-    private BatchAnswer _answer;
+    private BatchResult _answer;
     private Exception? _error;
     private int _taken;
 
@@ -48,16 +48,16 @@ internal sealed class BatchedCall(
 
     public bool TryTake() => Interlocked.Exchange(ref _taken, 1) == 0;
 
-    public void Answer(BatchAnswer answer)
+    public void Answer(BatchResult answer)
     {
         _answer = answer;
-        Tell();
+        Signal();
     }
 
     public void Fail(Exception error)
     {
         _error = error;
-        Tell();
+        Signal();
     }
 
     /// <summary>Lets whoever asked go on, within this call.</summary>
@@ -72,7 +72,7 @@ internal sealed class BatchedCall(
     }
 
     /// <summary>The answer; given up when the token says so before the call was taken.</summary>
-    public async Task<BatchAnswer> WaitAsync(CancellationToken cancellationToken)
+    public async Task<BatchResult> WaitAsync(CancellationToken cancellationToken)
     {
         await using var given = cancellationToken.UnsafeRegister(
             static (call, token) =>
@@ -85,7 +85,7 @@ internal sealed class BatchedCall(
         return await _done.Task;
     }
 
-    private void Tell()
+    private void Signal()
     {
         if (_reader is null || _reader == RequestThread.Current)
             Execute();

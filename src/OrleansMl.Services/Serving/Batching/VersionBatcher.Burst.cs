@@ -133,7 +133,7 @@ internal sealed partial class VersionBatcher
         }
     }
 
-    private Task<BatchAnswer> JoinBurstAsync(
+    private Task<BatchResult> JoinBurstAsync(
         RequestBurst burst,
         BatchedCall call,
         CancellationToken cancellationToken

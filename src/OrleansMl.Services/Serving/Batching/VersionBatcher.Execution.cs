@@ -55,7 +55,7 @@ internal sealed partial class VersionBatcher
         var outputs = _session.Run(call.Inputs, call.Outputs, memory);
         var ended = _time.GetTimestamp();
         RecordRun(1, call.Rows, closing, 0, ended - startedAt, 0);
-        Complete(call, new BatchAnswer(outputs, memory), 1, startedAt, ended);
+        Complete(call, new BatchResult(outputs, memory), 1, startedAt, ended);
     }
 
     private void ExecuteBatch(List<BatchedCall> batch, BatchClosing closing)
@@ -98,12 +98,12 @@ internal sealed partial class VersionBatcher
         // The callers share one output buffer, and each releases its own reference.
         memory.Hold(batch.Count - 1);
         for (var i = 0; i < batch.Count; i++)
-            Complete(batch[i], new BatchAnswer(split[i], memory), batch.Count, startedAt, ended);
+            Complete(batch[i], new BatchResult(split[i], memory), batch.Count, startedAt, ended);
     }
 
     private void Complete(
         BatchedCall call,
-        BatchAnswer answer,
+        BatchResult answer,
         int calls,
         long startedAt,
         long ended

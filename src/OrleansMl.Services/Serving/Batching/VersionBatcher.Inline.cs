@@ -37,7 +37,7 @@ internal sealed partial class VersionBatcher
         }
     }
 
-    private BatchAnswer RunInline(
+    private BatchResult RunInline(
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<string> outputs,
         int rows,
@@ -47,7 +47,7 @@ internal sealed partial class VersionBatcher
         try
         {
             var memory = new TensorMemory();
-            var result = new BatchAnswer(_session.Run(inputs, outputs, memory), memory);
+            var result = new BatchResult(_session.Run(inputs, outputs, memory), memory);
             var ended = _time.GetTimestamp();
             var spent = ended - arrived;
 

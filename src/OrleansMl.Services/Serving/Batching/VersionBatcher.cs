@@ -104,7 +104,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
     /// <summary>Runs a request whose inputs are already validated and in signature order.</summary>
     /// <exception cref="OverloadedException">The queue is full.</exception>
     /// <exception cref="UnavailableException">The request timed out, or cannot finish within its timeout.</exception>
-    public ValueTask<BatchAnswer> RunAsync(
+    public ValueTask<BatchResult> RunAsync(
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<string> outputs,
         InferenceParameters parameters,
@@ -114,7 +114,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         cancellationToken.ThrowIfCancellationRequested();
         var arrived = _time.GetTimestamp();
         var rows = _hasRows ? (int)Math.Clamp(inputs[0].Shape[0], 1, int.MaxValue) : 1;
-        var isDedicated = RequestThread.Current?.IsDevotedTo(_id) ?? false;
+        var isDedicated = RequestThread.Current?.IsDedicatedTo(_id) ?? false;
 
         var burst = RequestBurst.Current;
         if (burst is not null && !ShouldJoinBurst(rows, isDedicated))
@@ -158,7 +158,13 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
                 return;
             }
 
-            var maxRows = BatchPacing.Part(_queue.Rows, _running, Rules, _costs, _minSplitTicks);
+            var maxRows = BatchPacing.MaxRowsOfNextRun(
+                _queue.Rows,
+                _running,
+                Rules,
+                _costs,
+                _minSplitTicks
+            );
             closing = _queue.Take(now, maxRows, batch, expired);
             if (closing == BatchClosing.Idle && ended is { } reason)
                 closing = reason;
@@ -202,7 +208,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
             Fail(call, CreateStoppingError());
     }
 
-    private async Task<BatchAnswer> EnqueueAsync(
+    private async Task<BatchResult> EnqueueAsync(
         BatchedCall call,
         CancellationToken cancellationToken
     )
@@ -231,7 +237,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         }
     }
 
-    private async Task<BatchAnswer> WaitForResultAsync(
+    private async Task<BatchResult> WaitForResultAsync(
         BatchedCall call,
         CancellationToken cancellationToken
     )
@@ -355,7 +361,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         && (
             _running == 0
             || _queue.NextDeadline < long.MaxValue
-            || BatchPacing.Pays(_queue.Rows, _runningRows, Rules, _costs)
+            || BatchPacing.ShouldStartConcurrentRun(_queue.Rows, _runningRows, Rules, _costs)
         );
 
     private void BeginRun(long now, int rows)

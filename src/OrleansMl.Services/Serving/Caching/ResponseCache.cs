@@ -18,7 +18,7 @@ public sealed class ResponseCache : IDisposable
     private readonly ServingCounters _counters;
     private readonly TimeProvider _time;
     private readonly Lock _gate = new();
-    private readonly AnswerStore _store;
+    private readonly PredictionCacheStore _store;
     private readonly Dictionary<RequestDigest, TaskCompletionSource> _runs = [];
     private readonly CacheInstruments _instruments;
     private long _drops;
@@ -32,7 +32,7 @@ public sealed class ResponseCache : IDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         (_counters, _time) = (counters, time);
-        _store = new AnswerStore(options.Value.MaxBytes);
+        _store = new PredictionCacheStore(options.Value.MaxBytes);
         _instruments = new CacheInstruments(
             () => Read(store => store.Bytes),
             () => Read(store => store.Count),
@@ -52,7 +52,7 @@ public sealed class ResponseCache : IDisposable
     {
         var began = _time.GetTimestamp();
         var key = RequestDigest.Of(request, route.Version, route.Snapshot.Serving.Revision);
-        CachedAnswer? kept;
+        CachedPrediction? kept;
         TaskCompletionSource? run;
         long drops;
         var leads = false;
@@ -144,7 +144,7 @@ public sealed class ResponseCache : IDisposable
         if (bytes > policy.MaxEntryBytes)
             return;
         // The copy is made before the lock is taken.
-        var answer = CachedAnswer.Copy(
+        var answer = CachedPrediction.Copy(
             key,
             version,
             response.Outputs,
@@ -187,7 +187,7 @@ public sealed class ResponseCache : IDisposable
         }
     }
 
-    private long Read(Func<AnswerStore, long> what)
+    private long Read(Func<PredictionCacheStore, long> what)
     {
         lock (_gate)
             return what(_store);

@@ -63,7 +63,7 @@ public sealed class UpdateScreenTests
 
         Assert.Equal(
             UpdateRefusals.NotFinite,
-            screen.Judge(Facts, new FloatFigures(false, 0, 0)).Refusal
+            screen.Judge(Facts, new VectorStatistics(false, 0, 0)).Refusal
         );
         UpdateFacts[] impossible =
         [
@@ -90,5 +90,5 @@ public sealed class UpdateScreenTests
         );
     }
 
-    private static FloatFigures Norm(double norm) => new(true, (float)norm, norm * norm);
+    private static VectorStatistics Norm(double norm) => new(true, (float)norm, norm * norm);
 }

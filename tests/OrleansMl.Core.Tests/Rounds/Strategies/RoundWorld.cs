@@ -91,7 +91,7 @@ internal sealed class RoundWorld : IDisposable
         var sums = new Dictionary<int, FixedPointSum[]>();
         foreach (var (sent, leaf) in updates.Zip(leaves))
         {
-            var figures = UpdateFigures.Of(sent.Delta);
+            var figures = UpdateStatistics.Of(sent.Delta);
             var part = _strategy.Weigh(
                 new UpdateFacts
                 {

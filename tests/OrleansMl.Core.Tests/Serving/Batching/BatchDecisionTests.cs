@@ -164,9 +164,12 @@ public sealed class BatchDecisionTests
     [Fact]
     public void A_model_whose_rows_see_each_other_is_not_batched()
     {
-        Assert.Null(BatchTrial.Run(new Rowwise([-1, 2], sum: false)));
-        Assert.Contains("differs", BatchTrial.Run(new Rowwise([-1, 2], sum: true))!);
-        Assert.Contains("no variable first", BatchTrial.Run(new Rowwise([1, 2], sum: false))!);
+        Assert.Null(BatchSafetyCheck.Run(new Rowwise([-1, 2], sum: false)));
+        Assert.Contains("differs", BatchSafetyCheck.Run(new Rowwise([-1, 2], sum: true))!);
+        Assert.Contains(
+            "no variable first",
+            BatchSafetyCheck.Run(new Rowwise([1, 2], sum: false))!
+        );
     }
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class BatchPacingTests
         costs.Record(1, 250);
         costs.Record(8, 400);
 
-        Assert.Equal(pays, BatchPacing.Pays(waiting, running, Rules, costs));
+        Assert.Equal(pays, BatchPacing.ShouldStartConcurrentRun(waiting, running, Rules, costs));
     }
 
     [Theory]
@@ -65,7 +65,16 @@ public sealed class BatchPacingTests
 
         Assert.Equal(
             rows,
-            BatchPacing.Part(waiting, runs, Rules with { Instances = instances }, costs, 300)
+            BatchPacing.MaxRowsOfNextRun(
+                waiting,
+                runs,
+                Rules with
+                {
+                    Instances = instances,
+                },
+                costs,
+                300
+            )
         );
     }
 
@@ -76,15 +85,15 @@ public sealed class BatchPacingTests
         costs.Record(1, 25);
         costs.Record(4, 40);
 
-        Assert.Equal(32, BatchPacing.Part(32, 0, Rules, costs, 300));
-        Assert.Equal(16, BatchPacing.Part(32, 0, Rules, costs, 30));
-        Assert.Equal(1, BatchPacing.Part(32, 0, Rules with { MaxRows = 1 }, costs, 30));
+        Assert.Equal(32, BatchPacing.MaxRowsOfNextRun(32, 0, Rules, costs, 300));
+        Assert.Equal(16, BatchPacing.MaxRowsOfNextRun(32, 0, Rules, costs, 30));
+        Assert.Equal(1, BatchPacing.MaxRowsOfNextRun(32, 0, Rules with { MaxRows = 1 }, costs, 30));
     }
 
     [Fact]
     public void While_nothing_was_measured_nothing_is_shared_out()
     {
-        Assert.Equal(32, BatchPacing.Part(32, 0, Rules, new BatchCostTable(), 300));
+        Assert.Equal(32, BatchPacing.MaxRowsOfNextRun(32, 0, Rules, new BatchCostTable(), 300));
     }
 
     [Fact]
@@ -94,7 +103,7 @@ public sealed class BatchPacingTests
         costs.Record(1, 250);
         costs.Record(64, 640);
 
-        Assert.True(BatchPacing.Pays(4, 4, Rules with { MaxRows = 4 }, costs));
-        Assert.False(BatchPacing.Pays(3, 5, Rules with { MaxRows = 4 }, costs));
+        Assert.True(BatchPacing.ShouldStartConcurrentRun(4, 4, Rules with { MaxRows = 4 }, costs));
+        Assert.False(BatchPacing.ShouldStartConcurrentRun(3, 5, Rules with { MaxRows = 4 }, costs));
     }
 }

@@ -151,7 +151,7 @@ public sealed class CanaryRulesTests
         double maxErrorRate = 0.05,
         double? maxWait = null
     ) =>
-        CanaryRules.Judge(
+        CanaryRules.Evaluate(
             Policy with
             {
                 MaxErrorRate = maxErrorRate,

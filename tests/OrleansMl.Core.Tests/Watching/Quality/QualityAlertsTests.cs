@@ -171,7 +171,7 @@ public sealed class QualityAlertsTests
             "",
             begin,
             Seconds,
-            new QualityTally
+            new QualityCounters
             {
                 Count = count,
                 Classes = count,

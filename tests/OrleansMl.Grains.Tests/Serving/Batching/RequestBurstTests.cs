@@ -52,7 +52,7 @@ public sealed class RequestBurstTests : IDisposable
         Assert.DoesNotContain(1f, _session.Firsts.Skip(1));
 
         // Of one thread: nothing may be awaited in it.
-        (Task Left, Task Refused, Task<BatchAnswer> Fine) Burst()
+        (Task Left, Task Refused, Task<BatchResult> Fine) Burst()
         {
             var burst = new RequestBurst();
             burst.Begin();
@@ -95,7 +95,7 @@ public sealed class RequestBurstTests : IDisposable
     {
         using var batcher = await QuickAsync(8, microseconds: 700);
         var reader = new ManualRequestThread();
-        Task<BatchAnswer>? call = null;
+        Task<BatchResult>? call = null;
         reader.Run(() => call = Call(batcher, 1));
 
         var answer = reader.Next();
@@ -110,7 +110,7 @@ public sealed class RequestBurstTests : IDisposable
     {
         using var batcher = await QuickAsync(8, microseconds: 700);
         var reader = new ManualRequestThread();
-        var calls = new List<Task<BatchAnswer>>();
+        var calls = new List<Task<BatchResult>>();
         var thread = 0;
         reader.Run(() =>
         {
@@ -135,7 +135,7 @@ public sealed class RequestBurstTests : IDisposable
         using var batcher = await QuickAsync(8, microseconds: 700);
         using var other = await QuickAsync(8, microseconds: 700);
         var reader = new ManualRequestThread();
-        Task<BatchAnswer>? call = null;
+        Task<BatchResult>? call = null;
         var thread = 0;
         reader.Run(() =>
         {
@@ -165,7 +165,7 @@ public sealed class RequestBurstTests : IDisposable
         using var gone = new CancellationTokenSource();
         var reader = new ManualRequestThread();
         Task? left = null;
-        Task<BatchAnswer>? next = null;
+        Task<BatchResult>? next = null;
         reader.Run(() =>
         {
             Devote(reader, batcher);
@@ -222,12 +222,12 @@ public sealed class RequestBurstTests : IDisposable
         return batcher;
     }
 
-    private static Task<BatchAnswer> Call(VersionBatcher batcher, float value) =>
+    private static Task<BatchResult> Call(VersionBatcher batcher, float value) =>
         batcher.RunAsync([Row(value)], [], new(), Cancel).AsTask();
 
     private static InferenceTensor Row(float value) =>
         TestModels.Request([value, value + 1]).Inputs[0];
 
-    private static float First(BatchAnswer answer) =>
+    private static float First(BatchResult answer) =>
         MemoryMarshal.Cast<byte, float>(answer.Outputs[0].Data.Span)[0];
 }

@@ -84,7 +84,7 @@ public sealed class VersionBatcherTests : IDisposable
     {
         using var batcher = Batcher(new BatchingPolicy { MaxBatchSize = 4 });
         _session.Gated = true;
-        var calls = new List<Task<BatchAnswer>> { Call(batcher, 0) };
+        var calls = new List<Task<BatchResult>> { Call(batcher, 0) };
         await _session.Began.WaitAsync(Cancel);
         for (var i = 1; i < 8; i++)
             calls.Add(Call(batcher, i));
@@ -190,7 +190,7 @@ public sealed class VersionBatcherTests : IDisposable
     {
         using var batcher = Batcher(new BatchingPolicy { Enabled = false });
         _session.Gated = true;
-        var calls = new List<Task<BatchAnswer>> { Call(batcher, 0) };
+        var calls = new List<Task<BatchResult>> { Call(batcher, 0) };
         await _session.Began.WaitAsync(Cancel);
         calls.Add(Call(batcher, 1));
         calls.Add(Call(batcher, 2));
@@ -406,7 +406,7 @@ public sealed class VersionBatcherTests : IDisposable
         );
     }
 
-    private static Task<BatchAnswer> Call(
+    private static Task<BatchResult> Call(
         VersionBatcher batcher,
         float value,
         InferenceParameters? parameters = null
@@ -417,6 +417,6 @@ public sealed class VersionBatcherTests : IDisposable
     private static InferenceTensor Rows(float first, int rows) =>
         TestModels.Request([.. Enumerable.Range(0, 2 * rows).Select(i => first + i)]).Inputs[0];
 
-    private static float First(BatchAnswer answer) =>
+    private static float First(BatchResult answer) =>
         MemoryMarshal.Cast<byte, float>(answer.Outputs[0].Data.Span)[0];
 }

@@ -54,7 +54,7 @@ internal sealed class StoredWindows : IDisposable
     {
         int[] all = [.. Enumerable.Range(0, WindowFeature.All.Count)];
         var sink = new Sink(new object?[all.Length]);
-        var moment = new FeatureMoment(DatasetDates.Of(read.At), read.IsExclusive);
+        var moment = new FeatureReadTime(DatasetDates.Of(read.At), read.IsExclusive);
         if (TryFind(Encoding.UTF8.GetBytes($"{read.Shop}"), out var events))
             _plan.Reader.Read(events, moment, all, ref sink, timelines?.Find(events));
         else

@@ -155,14 +155,14 @@ internal sealed class FaultyRound(Database database, int seed)
             var update = Update(device, changes && time > 0 ? (byte)1 : (byte)0);
             var late = _fenced;
             var answer = await AskAsync(ledger => ledger.AddAsync(update, alone: time == 2, token));
-            if (late && answer == LedgerAnswer.Added)
+            if (late && answer == LedgerResult.Added)
                 _wrong.Add($"device {device} was added after the fence");
-            if (answer is LedgerAnswer.Added or LedgerAnswer.Repeated)
+            if (answer is LedgerResult.Added or LedgerResult.Repeated)
             {
                 if (_acknowledged.GetOrAdd(device, update.Content) != update.Content)
                     _wrong.Add($"two contents of device {device} were acknowledged");
             }
-            else if (answer == LedgerAnswer.Closed)
+            else if (answer == LedgerResult.Closed)
                 _closed.TryAdd(device, 0);
             else if (!changes)
                 _wrong.Add($"device {device} sent the same and was told that it was another");

@@ -21,7 +21,7 @@ internal static class ModelKindRules
 
     public static void Check(TrainingConfig config, DocumentReading reading)
     {
-        if (config.ModelType is not ModelKind.Trees && config.Says("trees"))
+        if (config.ModelType is not ModelKind.Trees && config.HasKey("trees"))
             reading.ReportKey(
                 "",
                 "trees",
@@ -104,7 +104,7 @@ internal static class ModelKindRules
             var path = $"members[{i}]";
             if (member.ModelType is ModelKind.Trees)
                 CheckTrees(MemberConfigs.Of(config, i), member.Trees, path, reading);
-            else if (config.Says($"{path}.trees"))
+            else if (config.HasKey($"{path}.trees"))
                 reading.ReportKey(
                     path,
                     "trees",
@@ -120,7 +120,7 @@ internal static class ModelKindRules
         DocumentReading reading
     )
     {
-        if (config.Says("combiner"))
+        if (config.HasKey("combiner"))
             reading.ReportKey(
                 path,
                 "combiner",
@@ -152,7 +152,7 @@ internal static class ModelKindRules
                     "type",
                     "boosted trees do not support image inputs; remove the input, or use model_type: network."
                 );
-            else if (config.Says($"input_features[{i}].encoder") && path.Length == 0)
+            else if (config.HasKey($"input_features[{i}].encoder") && path.Length == 0)
                 reading.ReportKey(
                     $"input_features[{i}]",
                     "encoder",

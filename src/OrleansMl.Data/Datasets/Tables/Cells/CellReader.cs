@@ -190,7 +190,7 @@ internal sealed class CellReader(
     private bool TryTruth(ReadOnlySpan<char> cell, out bool value)
     {
         if (reading.IsSet)
-            return TruthWords.TryParse(cell, out value);
+            return BooleanWords.TryParse(cell, out value);
         if (reading.TruthWords is not [var no, var yes])
             return bool.TryParse(cell, out value);
         value = cell.Equals(yes, StringComparison.OrdinalIgnoreCase);

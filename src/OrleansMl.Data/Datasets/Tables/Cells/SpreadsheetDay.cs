@@ -52,7 +52,7 @@ internal static class SpreadsheetDay
     /// <summary>Says that a column of numbers may be one of dates; null when neither its name nor all of its numbers speak for it.</summary>
     /// <param name="name">The column's name.</param>
     /// <param name="facts">Of its cells.</param>
-    public static string? Note(string name, ColumnFacts facts) =>
+    public static string? Note(string name, ColumnTypeEvidence facts) =>
         facts.FirstWord is { } first
         && TryRead(first, out var day)
         && day is > FirstDay and < LastDay

@@ -1,0 +1,171 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Metrics.Intervals;
+
+namespace OrleansMl.Cli.Serving;
+
+/// <summary>Scores answers with the metrics of training.</summary>
+/// <param name="output">The output that is scored.</param>
+/// <param name="trained">What training stored about it; null for an imported model or one from an earlier release.</param>
+/// <param name="keys">Collects the groups and times of the scored rows.</param>
+internal sealed class EvaluationAccumulator(
+    ScoredOutput output,
+    OutputSummary? trained,
+    ExampleKeys keys
+)
+{
+    private static readonly string[] Truths = ["false", "true"];
+
+    private readonly GroundTruthValues _truths = new(
+        output.Output,
+        output.Type is FeatureType.Category ? output.Labels : []
+    );
+    private readonly BinaryMetrics _binary = new();
+
+    /// <summary>Whether each label was right: gives accuracy its interval where there are no probabilities.</summary>
+    private readonly BinaryMetrics _hits = new();
+    private readonly NumberMetrics _number = new(OutputBaseline.Of(trained), trained?.Quantile);
+    private readonly CategoryMetrics? _category =
+        output.Type is FeatureType.Category && output.Labels.Count > 1 && output.Scores is not null
+            ? new CategoryMetrics(output.Labels.Count)
+            {
+                Positive = trained?.PositiveClass == output.Labels[0] ? 0 : 1,
+            }
+            : null;
+    private readonly Dictionary<string, int> _classes = output
+        .Labels.Select((label, i) => (label, i))
+        .DistinctBy(pair => pair.label)
+        .ToDictionary(pair => pair.label, pair => pair.i);
+
+    /// <summary>Classifiers: true against predicted classes, unknown ones among them.</summary>
+    public ConfusionCounter? Confusion { get; } =
+        output.Type is FeatureType.Number
+            ? null
+            : new ConfusionCounter(output.Type is FeatureType.Binary ? Truths : output.Labels);
+
+    /// <summary>Examples that were scored.</summary>
+    public long Examples => Confusion?.Examples ?? _number.Total;
+
+    /// <summary>Examples whose true value is missing or can't be the output's.</summary>
+    public long WithoutTruth { get; private set; }
+
+    /// <summary>The output that is scored.</summary>
+    public TensorSignature Output => output.Output;
+
+    /// <summary>Whether the baseline is the training rows'. Otherwise it is the best constant for the evaluated rows.</summary>
+    private bool HasTrainedBaseline => OutputBaseline.Of(trained) is not null;
+
+    /// <summary>The accumulator of the output; null when only its accuracy is known.</summary>
+    private OutputMetrics? Metrics =>
+        output.Type switch
+        {
+            FeatureType.Number => _number,
+            FeatureType.Binary => _binary,
+            // Rows of a class that the model doesn't know are errors, which the metrics of known classes would leave out.
+            _ => _category?.Confusion.Total == Examples ? _category : null,
+        };
+
+    public void Add(ScoredExample example)
+    {
+        if (TryAdd(example))
+            keys.Add(example);
+        else
+            WithoutTruth++;
+    }
+
+    /// <summary>Every metric by its name.</summary>
+    public IReadOnlyDictionary<string, double> Compute() =>
+        Metrics?.Compute() ?? AccuracyOnly(Confusion!.Accuracy);
+
+    /// <summary>Computes the metrics of the baseline on the evaluated rows.</summary>
+    public IReadOnlyDictionary<string, double> ComputeBaseline()
+    {
+        if (Confusion is null)
+            return HasTrainedBaseline ? _number.ComputeBaseline() : _number.ComputeConstant();
+
+        long[] counts = [.. Confusion.Matrix.Select(row => row.Sum())];
+        var baseline = OutputBaseline.Of(trained) ?? OutputBaseline.OfClasses(counts);
+        if (Metrics is ClassMetrics classes)
+            return classes.Compute(baseline);
+
+        var label = (HasTrainedBaseline ? trained!.Classes : Confusion.Labels)[
+            baseline.MostFrequent
+        ];
+        var right = Confusion.Labels.Zip(counts).FirstOrDefault(pair => pair.First == label).Second;
+        return AccuracyOnly((double)right / Examples);
+    }
+
+    /// <summary>Computes the 95% confidence intervals of the metrics, and states what they allow for.</summary>
+    public (
+        IReadOnlyDictionary<string, ConfidenceInterval> Intervals,
+        string? Method
+    ) ComputeIntervals(IReadOnlyDictionary<string, double> metrics)
+    {
+        var estimator = new MetricIntervals(keys.ToDependence());
+        var intervals = (Metrics ?? _hits).ComputeIntervals(estimator, metrics);
+        return (intervals, intervals.Count > 0 ? estimator.Method : null);
+    }
+
+    /// <summary>Returns what a reader needs to interpret the metrics.</summary>
+    public IEnumerable<string> Notes()
+    {
+        if (
+            Confusion is { } confusion
+            && ClassImbalance.Describe(
+                Output.Name,
+                confusion.Labels,
+                [.. confusion.Matrix.Select(row => row.Sum())],
+                "evaluated"
+            )
+                is { } imbalance
+        )
+            yield return imbalance;
+        if (Output.Threshold is { } threshold)
+            yield return ThresholdTuning.Describe(Output.Name, threshold);
+        if (!HasTrainedBaseline)
+            yield return "This version stores no baseline, so the baseline predicts the most frequent class or the mean of the evaluated rows.";
+    }
+
+    private static Dictionary<string, double> AccuracyOnly(double accuracy) =>
+        new() { [MetricNames.Accuracy] = accuracy };
+
+    private bool TryAdd(ScoredExample example)
+    {
+        switch (output.Type)
+        {
+            case FeatureType.Number:
+                if (_truths.Number(example.Truth) is not { } number)
+                    return false;
+                _number.Add(example.Value!.Value, number);
+                return true;
+            case FeatureType.Binary:
+                if (_truths.Truth(example.Truth) is not { } truth)
+                    return false;
+                _binary.Add(example.Scores[0], example.Label == Truths[1], truth);
+                Confusion!.Add(Truths[truth ? 1 : 0], example.Label!);
+                return true;
+            default:
+                if (_truths.Label(example.Truth) is not { } label)
+                    return false;
+                var predicted =
+                    example.Label
+                    ?? throw new InvalidInputException(
+                        $"the model returned no label for '{output.Output.Name}' to compare with the ground truth."
+                    );
+                Confusion!.Add(label, predicted);
+                _hits.Add(1, label == predicted, target: true);
+                if (
+                    _category is not null
+                    && _classes.TryGetValue(label, out var right)
+                    && _classes.TryGetValue(predicted, out var given)
+                    && example.Scores.Length == output.Labels.Count
+                )
+                    _category.Add(example.Scores, [given], [right]);
+                return true;
+        }
+    }
+}

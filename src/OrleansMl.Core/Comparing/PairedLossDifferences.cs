@@ -1,0 +1,62 @@
+using OrleansMl.Core.Training.Metrics.Intervals;
+
+namespace OrleansMl.Core.Comparing;
+
+/// <summary>The differences between two models' losses on the same rows, and their sampling noise. Not thread-safe.</summary>
+internal sealed class PairedLossDifferences
+{
+    private readonly List<double> _gains = [];
+    private readonly RowKeys _keys = new();
+    private long _count;
+    private double _sum;
+    private double _squares;
+
+    /// <summary>The mean gain; null without rows.</summary>
+    public double? Mean => _count == 0 ? null : _sum / _count;
+
+    /// <summary>Adds a row.</summary>
+    /// <param name="gain">The other model's loss minus this one's.</param>
+    /// <param name="key">The row's group and time; null when the dataset has neither column.</param>
+    public void Add(double gain, RowKey? key)
+    {
+        _count++;
+        _sum += gain;
+        _squares += gain * gain;
+        if (key is not { } known)
+            return;
+
+        _gains.Add(gain);
+        _keys.Add(known.Group, known.Time);
+    }
+
+    /// <summary>
+    /// Returns the half-width of the mean gain's 95% confidence interval; null for fewer than two rows. It is the widest of those that take
+    /// rows, whole groups and consecutive periods as the independent units.
+    /// </summary>
+    public double? Noise()
+    {
+        if (_count < 2)
+            return null;
+
+        // The spread of the differences, not of the losses: rows that are hard for both weigh nothing.
+        var mean = _sum / _count;
+        var spread = Math.Max(0, (_squares / _count) - (mean * mean));
+        List<Variance?> variances = [new Variance(spread / (_count - 1), _count - 1)];
+
+        var dependence = _keys.ToDependence();
+        double[] influence = [.. _gains.Select(gain => (gain - mean) / _count)];
+        if (dependence.Groups is not null)
+            variances.Add(
+                Variance.OfClusters(
+                    dependence.SumByGroup(influence, [.. Enumerable.Range(0, influence.Length)])
+                )
+            );
+        if (dependence.Times is { } times)
+            variances.Add(
+                Variance.OfClusters(
+                    TimeBlocks.Of(times).ConvertAll(rows => rows.Sum(row => influence[row]))
+                )
+            );
+        return variances.Max(variance => variance?.Margin);
+    }
+}

@@ -1,8 +1,0 @@
-namespace OrleansMl.Core.Documents;
-
-/// <summary>Keys that make up something else, which the property above them holds.</summary>
-internal interface IMakes
-{
-    /// <summary>Makes it.</summary>
-    object Make();
-}

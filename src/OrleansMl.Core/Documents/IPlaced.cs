@@ -1,8 +1,0 @@
-namespace OrleansMl.Core.Documents;
-
-/// <summary>A mapping's instance that knows where it stands, for errors that come out later.</summary>
-internal interface IPlaced
-{
-    /// <summary>Its key: <c>steps[2]</c>.</summary>
-    string Path { get; set; }
-}

@@ -1,0 +1,117 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
+
+namespace OrleansMl.Core.Flows;
+
+/// <summary>Makes a flow of a training configuration that proved itself: its parameters become the flow's values.</summary>
+public static class TrainingFlowGenerator
+{
+    /// <summary>Where a configuration has what people turn.</summary>
+    private static readonly string[] Sections = ["trainer", "trees"];
+
+    /// <summary>A flow that checks new rows of the dataset, trains on them, and lets the new version take over if it is better.</summary>
+    /// <param name="configuration">The training configuration.</param>
+    /// <param name="model">The model.</param>
+    /// <param name="dataset">The dataset.</param>
+    /// <exception cref="InvalidInputException">The configuration can't be read.</exception>
+    public static string Write(string configuration, string model, string dataset)
+    {
+        ArgumentNullException.ThrowIfNull(configuration);
+        var limits = new DocumentLimits();
+        var reading = new DocumentReading(limits);
+        if (
+            DocumentReader.Read(configuration, limits, reading) is not MappingNode read
+            || reading.Failed
+        )
+            throw new InvalidInputException("The training run's configuration could not be read.");
+        // Its own rule would move the alias before the flow's step has compared anything.
+        DocumentNode trained = read with
+        {
+            Entries = [.. read.Entries.Where(entry => entry.Key.Text != "promotion")],
+        };
+        List<KeyValuePair<ScalarNode, DocumentNode>> values = [];
+        foreach (var (section, inner) in read.Entries)
+        {
+            if (!Sections.Contains(section.Text) || inner is not MappingNode turned)
+                continue;
+            foreach (var (key, value) in turned.Entries)
+            {
+                if (value is not ScalarNode { IsNull: false })
+                    continue;
+                var name = values.Exists(other => other.Key.Text == key.Text)
+                    ? $"{section.Text}_{key.Text}"
+                    : key.Text;
+                values.Add(KeyValuePair.Create(Word(name), value));
+                trained = DocumentWriter.Put(
+                    trained,
+                    $"{section.Text}.{key.Text}",
+                    Word($"${{values.{name}}}")
+                );
+            }
+        }
+        trained = DocumentWriter.Put(trained, "model", Word(model));
+        trained = DocumentWriter.Put(trained, "dataset", Word("${dataset}"));
+        var steps = Map(
+            (
+                "check",
+                Map(
+                    ("do", Word("validate")),
+                    ("with", Map(("dataset", Word("${dataset}")), ("mark", Word("true"))))
+                )
+            ),
+            (
+                "train",
+                Map(
+                    ("do", Word("train")),
+                    ("after", new SequenceNode(1, 1, [Word("check")])),
+                    ("with", trained)
+                )
+            ),
+            ("champion", Map(("do", Word("promote")), ("with", PromotionOf(read))))
+        );
+        var triggers = new SequenceNode(1, 1, [Map(("dataset", Word(dataset)))]);
+        return DocumentWriter.Write(
+            values.Count == 0
+                ? Map(("triggers", triggers), ("steps", steps))
+                : Map(
+                    ("triggers", triggers),
+                    ("values", new MappingNode(1, 1, values)),
+                    ("steps", steps)
+                )
+        );
+    }
+
+    /// <summary>Keeps the configuration's rules on warnings: a comparison would favor a version with leakage.</summary>
+    private static MappingNode PromotionOf(MappingNode configuration)
+    {
+        DocumentNode[] rules =
+        [
+            .. (
+                Find(Find(configuration, "promotion"), "when") is SequenceNode list
+                    ? list.Items
+                    : []
+            ).Where(item =>
+                item is ScalarNode rule
+                && PromotionRule.TryParse(rule.Text, out var parsed, out _)
+                && parsed.TestsWarnings
+            ),
+        ];
+        (string, DocumentNode)[] keys =
+        [
+            ("model", Word("${train.version}")),
+            ("if", Word("not_worse")),
+        ];
+        return rules.Length == 0
+            ? Map(keys)
+            : Map([.. keys, ("when", new SequenceNode(1, 1, rules))]);
+
+        static DocumentNode? Find(DocumentNode? node, string key) =>
+            (node as MappingNode)?.Entries.FirstOrDefault(entry => entry.Key.Text == key).Value;
+    }
+
+    private static ScalarNode Word(string text) => new(1, 1, text, Quoted: false);
+
+    private static MappingNode Map(params (string Key, DocumentNode Value)[] entries) =>
+        new(1, 1, [.. entries.Select(entry => KeyValuePair.Create(Word(entry.Key), entry.Value))]);
+}

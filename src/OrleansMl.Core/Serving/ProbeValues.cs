@@ -1,0 +1,115 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+
+namespace OrleansMl.Core.Serving;
+
+/// <summary>Values to try a model with, the same for the same seed.</summary>
+internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
+{
+    // Half precision ends at 65,504, which products reach soon.
+    private const double MostHalf = 10;
+    private readonly Random _random = new(seed);
+
+    /// <summary>The same tensor with ones in it.</summary>
+    public static InferenceTensor Ones(InferenceTensor tensor)
+    {
+        var data = tensor.Data.ToArray();
+        var size = TensorDatatypes.SizeOf(tensor.Datatype) ?? 0;
+        // A text of one character: its length, then the character.
+        var step = size == 0 ? sizeof(uint) + 1 : size;
+        for (var at = 0; at < data.Length; at += step)
+        {
+            if (size == 0)
+                data[at + sizeof(uint)] = (byte)'1';
+            else
+                TensorValues.Write(tensor.Datatype, data.AsSpan(at, size), 1, 1);
+        }
+        return tensor with { Data = data };
+    }
+
+    /// <summary>An input of a call.</summary>
+    /// <param name="input">Which.</param>
+    /// <param name="shape">Its shape.</param>
+    /// <param name="kind">What its values look like.</param>
+    /// <param name="scale">How large its numbers are.</param>
+    /// <param name="rows">The call's.</param>
+    public InferenceTensor Of(
+        TensorSignature input,
+        long[] shape,
+        ProbeKind kind,
+        double scale,
+        int rows
+    )
+    {
+        var elements = shape.Aggregate(1L, (product, dimension) => product * dimension);
+        return new InferenceTensor
+        {
+            Name = input.Name,
+            Datatype = input.Datatype,
+            Shape = shape,
+            Data =
+                input.Datatype == TensorDatatypes.Bytes
+                    ? TensorValues.OfTexts(
+                        Enumerable.Range(0, checked((int)elements)).Select(_ => Text(kind))
+                    )
+                    : Numbers(input.Datatype, elements, kind, scale, rows),
+        };
+    }
+
+    private byte[] Numbers(string datatype, long elements, ProbeKind kind, double scale, int rows)
+    {
+        var size = TensorDatatypes.SizeOf(datatype) ?? 1;
+        var data = new byte[checked(elements * size)];
+        var limited = datatype is "FP16" or "BF16" ? Math.Min(scale, MostHalf) : scale;
+        for (var at = 0; at < data.Length; at += size)
+            TensorValues.Write(
+                datatype,
+                data.AsSpan(at, size),
+                Number(kind) * limited,
+                Whole(datatype, kind, rows)
+            );
+        return data;
+    }
+
+    private double Number(ProbeKind kind) =>
+        kind switch
+        {
+            ProbeKind.Known => _random.NextDouble(),
+            ProbeKind.Digits => _random.Next(10),
+            // Normal, by Box and Muller.
+            _ => Math.Sqrt(-2 * Math.Log(1 - _random.NextDouble()))
+                * Math.Cos(2 * Math.PI * _random.NextDouble()),
+        };
+
+    private long Whole(string datatype, ProbeKind kind, int rows) =>
+        (datatype, kind) switch
+        {
+            (_, ProbeKind.Zeros) => 0,
+            ("BOOL", _) or (_, ProbeKind.Digits) => _random.Next(2),
+            // Pictures.
+            ("UINT8", _) => _random.Next(256),
+            ("INT8", _) => _random.Next(-128, 128),
+            (_, ProbeKind.Known) => facts.Integers.Count > 0
+                ? facts.Integers[_random.Next(facts.Integers.Count)]
+                : _random.Next(10),
+            _ => _random.Next(rows),
+        };
+
+    private string Text(ProbeKind kind) =>
+        kind switch
+        {
+            ProbeKind.Zeros => "0",
+            ProbeKind.Rows when facts.Texts.Count > 0 => facts.Texts[
+                _random.Next(facts.Texts.Count)
+            ],
+            ProbeKind.Rows => string.Join(
+                ' ',
+                Enumerable
+                    .Range(0, 1 + _random.Next(4))
+                    .Select(_ => Words[_random.Next(Words.Length)])
+            ),
+            _ => _random.Next(10).ToString(),
+        };
+
+    private static readonly string[] Words = ["good", "bad", "the", "not", "a", "year", "7", "Red"];
+}

@@ -1,0 +1,356 @@
+using System.Globalization;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Architectures.Regression;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Continuing;
+
+namespace OrleansMl.Core.Training.Architectures;
+
+/// <summary>Decides, by the dataset's rows and columns, the keys that a configuration leaves open.</summary>
+internal static class AutomaticSettings
+{
+    /// <summary>Most multiplications of a pass over the rows with which a linear model is still solved; a solution takes some hundred passes.</summary>
+    private const long MostSolvedWork = 250_000_000;
+
+    /// <summary>What a row costs beside its inputs; so rows × outputs, which are kept in memory, are bounded too.</summary>
+    private const long LeastWidth = 8;
+
+    /// <summary>Earlier rows that are learnt again beside new ones: as many, between these.</summary>
+    private const int LeastReplay = 5_000;
+
+    private const int MostReplay = 100_000;
+
+    /// <summary>Keys that only steps have: who writes one wants steps.</summary>
+    private static readonly string[] StepKeys =
+    [
+        "trainer.optimizer",
+        "trainer.schedule",
+        "trainer.epochs",
+        "trainer.max_steps",
+        "trainer.batch_size",
+        "trainer.gradient_clipping",
+        "trainer.early_stopping",
+        "trainer.augmentation",
+        "workers",
+    ];
+
+    /// <summary>The configuration with all of them, and what was chosen.</summary>
+    public static (TrainingConfig Config, IReadOnlyList<ChosenKey> Chosen) Decide(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart? start = null
+    )
+    {
+        if (config.ModelType is not ModelKind.Network)
+            return
+                config is { ModelType: ModelKind.Trees, Rows: LearntRows.New } && start is not null
+                ? Replay(config, dataset, start)
+                : (config, []);
+        var (shaped, shape) = config.LearnsRepresentation
+            ? RepresentationKeys.Decide(config, dataset, start)
+            : (config, []);
+        var (decided, chosen) = DecideSteps(shaped, dataset, start);
+        return (decided, [.. shape, .. chosen]);
+    }
+
+    private static (TrainingConfig Config, IReadOnlyList<ChosenKey> Chosen) DecideSteps(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart? start
+    )
+    {
+        if (config.Online is not null)
+            return Online(config);
+        if (start is not null)
+            return WarmStart(config, dataset, start);
+        var newton = config.Trainer.Optimizer.Kind is OptimizerKind.Newton;
+        var solved =
+            newton
+            || (
+                IsLinear(config)
+                && !StepKeys.Any(config.Says)
+                && WorkOf(config, dataset) <= MostSolvedWork
+            );
+        return solved ? Solve(config, dataset, newton) : Step(config, dataset);
+    }
+
+    private static (TrainingConfig, IReadOnlyList<ChosenKey>) WarmStart(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart start
+    )
+    {
+        if (config.StartFrom?.Take is not StartPart.All)
+            return Step(config, dataset);
+        if (!NewTargets.AreIn(config, dataset, start))
+            return config.Rows is LearntRows.New
+                ? Continue(config, dataset, start)
+                : Step(config, dataset);
+
+        // A new class starts from random weights and must outweigh the trained ones, which takes as many steps as a first training.
+        var all = RowsOf(dataset, "train");
+        var rows = all;
+        List<ChosenKey> replay = [];
+        if (config.Rows is LearntRows.New)
+        {
+            (config, replay) = Replay(config, dataset, start);
+            rows = Math.Min(all, NewTrainingRows(dataset, start) + (config.Replay ?? 0));
+        }
+        var (decided, chosen) = Step(
+            config,
+            dataset,
+            rows,
+            StepDefaults.NewClassRate(start.Plan, rows)
+        );
+        return (decided, [.. replay, .. chosen]);
+    }
+
+    /// <summary>Whether nothing but weighted sums stands between the inputs and the outputs, and the losses are those that Newton's method is for.</summary>
+    public static bool IsLinear(TrainingConfig config) =>
+        config.Combiner.Hidden.Count == 0
+        && config
+            .Inputs.Select((input, i) => (input, i))
+            .All(p =>
+                p.input.Encoder.Kind
+                    is EncoderKind.Passthrough
+                        or EncoderKind.OneHot
+                        or EncoderKind.Flatten
+                || IsOpen(config, p.i)
+            )
+        && config.Outputs.All(output =>
+            output.Loss.Kind
+                is LossKind.CrossEntropy
+                    or LossKind.BinaryCrossEntropy
+                    or LossKind.MeanSquared
+        );
+
+    private static (TrainingConfig, IReadOnlyList<ChosenKey>) Solve(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        bool newton
+    )
+    {
+        var (inputs, chosen) = SpreadCategories(config);
+        var optimizer = newton
+            ? config.Trainer.Optimizer
+            : new OptimizerConfig { Kind = OptimizerKind.Newton };
+        if (!newton && TargetPrecision.NeedsExactFit(config, dataset))
+            optimizer = optimizer with { Penalty = TargetPrecision.NegligiblePenalty };
+        if (!newton)
+            chosen.Add(
+                new ChosenKey(
+                    "trainer.optimizer",
+                    $"{{ type: newton, penalty: {Write(optimizer.Penalty)} }}"
+                )
+            );
+        return (
+            config with
+            {
+                InputFeatures = new() { Listed = inputs, Except = null },
+                Trainer = config.Trainer with { Optimizer = optimizer },
+            },
+            chosen
+        );
+    }
+
+    private static (TrainingConfig, IReadOnlyList<ChosenKey>) Step(
+        TrainingConfig config,
+        DatasetManifest dataset
+    ) =>
+        Step(
+            config,
+            dataset,
+            RowsOf(dataset, "train"),
+            StepDefaults.LearningRate(RowsOf(dataset, "train"))
+        );
+
+    private static (TrainingConfig, IReadOnlyList<ChosenKey>) Step(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        long rows,
+        double learningRate
+    )
+    {
+        var chosen = new List<ChosenKey>();
+        var trainer = config.Trainer;
+        if (!config.HasKey("trainer.batch_size"))
+        {
+            trainer = trainer with
+            {
+                BatchSize = StepDefaults.BatchSize(rows, config.LearnsRepresentation),
+            };
+            chosen.Add(new ChosenKey("trainer.batch_size", Write(trainer.BatchSize)));
+        }
+        if (!config.HasKey("trainer.epochs"))
+        {
+            trainer = trainer with
+            {
+                Epochs = StepDefaults.Epochs(rows, trainer.BatchSize, config.LearnsRepresentation),
+            };
+            chosen.Add(new ChosenKey("trainer.epochs", Write(trainer.Epochs)));
+            if (
+                trainer.EarlyStopping is null
+                && StepDefaults.EarlyStopping(trainer.Epochs, RowsOf(dataset, "validation"))
+                    is { } stopping
+            )
+            {
+                trainer = trainer with { EarlyStopping = stopping };
+                chosen.Add(
+                    new ChosenKey(
+                        "trainer.early_stopping",
+                        $"{{ metric: {stopping.Metric}, patience: {Write(stopping.Patience)} }}"
+                    )
+                );
+            }
+        }
+        if (!config.HasKey("trainer.optimizer.learning_rate"))
+        {
+            // The mean of several slots' steps may go further than one slot's.
+            var rate = learningRate * Math.Min(2, Math.Sqrt(config.Workers?.Count ?? 1));
+            rate = Math.Round(rate, 5);
+            trainer = trainer with { Optimizer = trainer.Optimizer with { LearningRate = rate } };
+            chosen.Add(new ChosenKey("trainer.optimizer.learning_rate", Write(rate)));
+        }
+        return (config with { Trainer = trainer }, chosen);
+    }
+
+    /// <summary>The inputs of a linear model: a category is as many of them as it has values, unless somebody said otherwise.</summary>
+    private static (List<InputFeatureConfig> Inputs, List<ChosenKey> Chosen) SpreadCategories(
+        TrainingConfig config
+    )
+    {
+        var chosen = new List<ChosenKey>();
+        var inputs = config.Inputs.ToList();
+        for (var i = 0; i < inputs.Count; i++)
+        {
+            if (!IsOpen(config, i))
+                continue;
+            inputs[i] = inputs[i] with
+            {
+                Encoder = new CategoryEncoder { Kind = EncoderKind.OneHot },
+            };
+            chosen.Add(new ChosenKey($"input_features[{i}].encoder", "{ type: one_hot }"));
+        }
+        return (inputs, chosen);
+    }
+
+    /// <summary>Each event is learnt from as it comes.</summary>
+    private static (TrainingConfig, IReadOnlyList<ChosenKey>) Online(TrainingConfig config)
+    {
+        List<ChosenKey> chosen = [];
+        var rate = StepDefaults.OnlineRate(IsLinear(config));
+        if (config.StartFrom is null && IsLinear(config))
+        {
+            (var inputs, chosen) = SpreadCategories(config);
+            config = config with
+            {
+                InputFeatures = new() { Listed = inputs, Except = null },
+            };
+        }
+        var trainer = config.Trainer;
+        if (!config.HasKey("trainer.batch_size"))
+        {
+            trainer = trainer with { BatchSize = 1 };
+            chosen.Add(new ChosenKey("trainer.batch_size", "1"));
+        }
+        if (!config.HasKey("trainer.optimizer.learning_rate"))
+        {
+            trainer = trainer with { Optimizer = trainer.Optimizer with { LearningRate = rate } };
+            chosen.Add(new ChosenKey("trainer.optimizer.learning_rate", Write(rate)));
+        }
+        return (config with { Trainer = trainer }, chosen);
+    }
+
+    /// <summary>A model that only learns what is new has little to learn: the training is short and careful.</summary>
+    private static (TrainingConfig, IReadOnlyList<ChosenKey>) Continue(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart start
+    )
+    {
+        (config, var chosen) = Replay(config, dataset, start);
+        var rows = NewTrainingRows(dataset, start) + (config.Replay ?? 0);
+        var trainer = config.Trainer;
+        if (!config.HasKey("trainer.batch_size"))
+        {
+            trainer = trainer with { BatchSize = StepDefaults.BatchSize(rows) };
+            chosen.Add(new ChosenKey("trainer.batch_size", Write(trainer.BatchSize)));
+        }
+        if (!config.HasKey("trainer.epochs"))
+        {
+            trainer = trainer with { Epochs = StepDefaults.ContinuedEpochs };
+            chosen.Add(new ChosenKey("trainer.epochs", Write(trainer.Epochs)));
+        }
+        if (!config.HasKey("trainer.optimizer.learning_rate"))
+        {
+            trainer = trainer with
+            {
+                Optimizer = trainer.Optimizer with { LearningRate = StepDefaults.ContinuedRate },
+            };
+            chosen.Add(
+                new ChosenKey(
+                    "trainer.optimizer.learning_rate",
+                    Write(trainer.Optimizer.LearningRate)
+                )
+            );
+        }
+        return (config with { Trainer = trainer }, chosen);
+    }
+
+    /// <summary>Earlier rows are learnt again beside new ones, unless something else keeps what they taught.</summary>
+    private static (TrainingConfig Config, List<ChosenKey> Chosen) Replay(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart start
+    )
+    {
+        if (config is not { Replay: null, Consolidation: 0, Distillation: 0 })
+            return (config, []);
+        var rows = (int)Math.Clamp(NewTrainingRows(dataset, start), LeastReplay, MostReplay);
+        return (config with { Replay = rows }, [new ChosenKey("replay", Write(rows))]);
+    }
+
+    private static long NewTrainingRows(DatasetManifest dataset, ModelStart start) =>
+        (long)(
+            start.NewRowsOf(dataset)
+            * ((double)RowsOf(dataset, "train") / Math.Max(1, dataset.Rows))
+        );
+
+    /// <summary>Whether the input is a category of which nobody said how it becomes features.</summary>
+    private static bool IsOpen(TrainingConfig config, int input) =>
+        config.Inputs[input].Type is FeatureType.Category
+        && !config.HasKey($"input_features[{input}].encoder");
+
+    private static long WorkOf(TrainingConfig config, DatasetManifest dataset)
+    {
+        var columns = dataset.Schema.ToDictionary(column => column.Name);
+        var width = config.Inputs.Sum(input =>
+            input.Type is FeatureType.Image or FeatureType.Vector
+            && columns.TryGetValue(input.Column, out var column)
+                ? column.Shape.Aggregate(1L, (product, side) => product * side)
+            : input.Preprocessing is TextPreprocessing words ? words.Places
+            : input.Preprocessing is TagPreprocessing tags ? tags.MaxValues
+            : 1
+        );
+        var outputs = config.Outputs.Sum(output =>
+            output.Preprocessing is TagPreprocessing tags ? tags.MaxValues
+            : output.Type is FeatureType.Category or FeatureType.Ordinal
+                ? dataset
+                    .Statistics.SelectMany(split => split.Columns)
+                    .Where(column => column.Column == output.Column)
+                    .Select(column => column.Values.Count)
+                    .DefaultIfEmpty()
+                    .Max()
+            : 1
+        );
+        return RowsOf(dataset, "train") * Math.Max(width, LeastWidth) * outputs;
+    }
+
+    private static long RowsOf(DatasetManifest dataset, string split) =>
+        dataset.Statistics.FirstOrDefault(s => s.Split == split)?.Rows ?? 0;
+
+    private static string Write(IFormattable value) =>
+        value.ToString(null, CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,10 @@
+using OrleansMl.Core.Training.Sharing;
+
+namespace OrleansMl.Core.Training.Workers;
+
+/// <summary>Silo to worker: another slot leads; a round begins.</summary>
+public sealed record RoundStarted : WorkerMessage
+{
+    /// <summary>The round; null: the training is over.</summary>
+    public RoundStart? Round { get; init; }
+}

@@ -1,8 +1,0 @@
-namespace OrleansMl.Core.Training.Workers;
-
-/// <summary>Worker to silo: a version to be registered while the training goes on.</summary>
-public sealed record VersionMade : WorkerMessage
-{
-    /// <summary>Its files and scores.</summary>
-    public required TrainingOutcome Outcome { get; init; }
-}

@@ -1,0 +1,47 @@
+namespace OrleansMl.Data.Datasets.Json;
+
+/// <summary>JSON as text, a piece at a time, with <c>null</c> for the <c>NaN</c> that Python writes for missing numbers. Not thread-safe.</summary>
+/// <param name="text">The text; disposed with this.</param>
+internal sealed class JsonCharacterStream(TextReader text) : IDisposable
+{
+    /// <summary>Letters of a piece at the most.</summary>
+    public const int Longest = 1 << 17;
+
+    private readonly char[] _read = new char[Longest / 2];
+    private readonly char[] _letters = new char[Longest];
+    private bool _isInText;
+    private bool _isEscaped;
+    private int _passedOver;
+
+    /// <summary>The next piece, good until the next call; false at the end.</summary>
+    public bool TryRead(out ReadOnlySpan<char> letters)
+    {
+        var count = 0;
+        var read = text.Read(_read);
+        foreach (var letter in _read.AsSpan(0, read))
+        {
+            if (_passedOver > 0)
+                _passedOver--;
+            else if (letter == 'N' && !_isInText)
+            {
+                "null".CopyTo(_letters.AsSpan(count));
+                count += 4;
+                _passedOver = 2;
+            }
+            else
+            {
+                _letters[count++] = letter;
+                if (_isEscaped)
+                    _isEscaped = false;
+                else if (letter == '"')
+                    _isInText = !_isInText;
+                else
+                    _isEscaped = letter == '\\';
+            }
+        }
+        letters = _letters.AsSpan(0, count);
+        return read > 0;
+    }
+
+    public void Dispose() => text.Dispose();
+}

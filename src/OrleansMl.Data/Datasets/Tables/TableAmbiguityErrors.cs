@@ -1,0 +1,64 @@
+using OrleansMl.Contracts;
+using OrleansMl.Data.Datasets.Tables.Cells;
+
+namespace OrleansMl.Data.Datasets.Tables;
+
+/// <summary>What only a person can settle, asked with both readings and the options that settle it.</summary>
+/// <param name="isWhole">Whether the whole file was looked at; else the answer may stand further down.</param>
+internal sealed class TableAmbiguityErrors(bool isWhole)
+{
+    public Exception Number(string column, CellPlace cell)
+    {
+        var point = NumberText.ValueOf(cell.Text, NumberText.Point);
+        var comma = NumberText.ValueOf(cell.Text, NumberText.Comma);
+        return Ask(
+            FormattableString.Invariant(
+                $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {point} or {comma}. Set decimal-mark=. to read {point}, or decimal-mark=, to read {comma}."
+            )
+        );
+    }
+
+    public Exception Date(string column, CellPlace cell)
+    {
+        _ = DateText.TryRead(cell.Text, out var date);
+        var (day, month) = (Day(date.DayFirst), Day(date.MonthFirst));
+        return Ask(
+            $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {day} or {month}. Set date-order=dmy to read {day}, or date-order=mdy to read {month}."
+        );
+    }
+
+    public Exception Orders(string column, CellPlace day, CellPlace month) =>
+        Ask(
+            $"{day.File}, column '{column}': {day.Text} (line {day.Line}) has the day first, but {month.Text} (line {month.Line}) has the month first. Use one date format, or read the column as text (column {column}=text)."
+        );
+
+    public Exception Percent(string column, long with, long without) =>
+        Ask(
+            $"Column '{column}': {with} numbers have a percent sign and {without} do not. Use one format, or set column {column}=number to drop the sign, or column {column}=text to keep the values unchanged."
+        );
+
+    public Exception Unit(string column, string unit, long with, long without) =>
+        Ask(
+            $"Column '{column}': {with} numbers have the unit '{unit}' and {without} values do not. Use one format, or set column {column}=number to drop the unit, or column {column}=text to keep the values unchanged."
+        );
+
+    public Exception Stray(string column, CellPlace cell, long others, long values, string kind) =>
+        Ask(
+            $"{cell.File}, line {cell.Line}, column '{column}': found '{cell.Text}'{(others > 1 ? $" and {others - 1} more invalid {(others == 2 ? "value" : "values")}" : "")} among {values} {kind}. Set missing='{cell.Text}' to treat it as missing, or column {column}=text to read the column as text."
+        );
+
+    /// <summary>Has the whole file looked at, where more of it may tell more.</summary>
+    public void RequireWhole()
+    {
+        if (!isWhole)
+            throw new ReadAgainException();
+    }
+
+    private static string Day(long? microseconds) =>
+        DateTime
+            .UnixEpoch.AddTicks((microseconds ?? 0) * TimeSpan.TicksPerMicrosecond)
+            .ToString("d MMMM yyyy", System.Globalization.CultureInfo.InvariantCulture);
+
+    private Exception Ask(string question) =>
+        isWhole ? new InvalidInputException(question) : new ReadAgainException(question);
+}

@@ -1,0 +1,113 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Data.Datasets.Tables.Cells;
+
+namespace OrleansMl.Data.Datasets.Tables;
+
+/// <summary>Says in a few sentences how a table was read.</summary>
+/// <param name="table">The table.</param>
+/// <param name="readings">Its columns'.</param>
+/// <param name="cells">What counted their cells.</param>
+internal sealed class TableImportSummary(
+    TextTable table,
+    IReadOnlyList<ColumnReading> readings,
+    IReadOnlyList<CellReader> cells
+)
+{
+    private const int MostColumns = 12;
+    private const int MostNotes = 10;
+
+    /// <summary>Rows read so far.</summary>
+    public long Rows { get; set; }
+
+    /// <summary>The first text of the last of them, and its line.</summary>
+    public (string? Label, long Line) Last { get; set; }
+
+    /// <summary>The sentences: the file, its columns, and what was left out or assumed.</summary>
+    public IReadOnlyList<string> ToSentences()
+    {
+        var kept = Enumerable.Range(0, readings.Count).Where(c => !readings[c].IsLeftOut).ToList();
+        // Of a wide table, those of which something is to be said.
+        var shown = kept.Where((c, i) => i < MostColumns || readings[c].Note is not null)
+            .Take(MostColumns + MostNotes)
+            .ToList();
+        var columns = shown.GroupBy(Kind).SelectMany(Columns).ToList();
+        if (kept.Count > shown.Count)
+            columns.Add($"and {kept.Count - shown.Count} more columns");
+        return
+        [
+            string.Join("; ", File()),
+            string.Join("; ", columns),
+            .. Notes(kept).Take(MostNotes),
+        ];
+    }
+
+    private IEnumerable<string> File()
+    {
+        yield return $"{Count(Rows)} {(Rows == 1 ? "row" : "rows")}";
+        var separator = table.Layout.Separator;
+        if (separator is not (',' or RecordReader.None))
+            yield return $"separated by {SeparatorFinder.ToWords(separator)}";
+        if (readings.Any(r => IsNumeric(r) && r is { IsMarkSettled: true, Mark: NumberText.Comma }))
+            yield return "decimal comma";
+        if (!table.Layout.Text.IsUtf8)
+            yield return $"encoded as {table.Layout.Text.Name}";
+    }
+
+    // Those of which nothing else is to be said are told together.
+    private IEnumerable<string> Columns(IGrouping<string, int> kind)
+    {
+        var plain = kind.Where(c => cells[c].Missing == 0 && readings[c].Note is null)
+            .Select(c => $"'{table.Names[c]}'")
+            .ToList();
+        if (plain is [var only])
+            yield return $"{only} is {kind.Key}";
+        else if (plain is [.. var first, var last])
+            yield return $"{string.Join(", ", first)} and {last} are each {kind.Key}";
+        foreach (var c in kind)
+        {
+            var (note, missing) = (readings[c].Note, cells[c].Missing);
+            if (note is null && missing == 0)
+                continue;
+            yield return $"'{table.Names[c]}' is {kind.Key}{(note is null ? "" : $", {note}")}{(missing == 0 ? "" : $", {Count(missing)} missing")}";
+        }
+    }
+
+    private string Kind(int column) =>
+        readings[column].Kind switch
+        {
+            ColumnKind.Number => "a number",
+            ColumnKind.Integer => "an integer",
+            ColumnKind.Boolean => readings[column].TruthWords is [var no, var yes]
+                ? $"a boolean ('{yes}' or '{no}')"
+                : "a boolean",
+            ColumnKind.Date => "a date",
+            _ => "text",
+        };
+
+    private IEnumerable<string> Notes(List<int> kept)
+    {
+        foreach (var note in table.Notes())
+            yield return note;
+        if (Last is ({ } label, var line) && TotalsRow.IsNamed(label))
+            yield return $"line {line} is labelled '{label}' and was imported as a row; delete it from the file if it is a totals row";
+        for (var c = 0; c < readings.Count; c++)
+            if (readings[c].IsLeftOut && table.FactsOf(c).Values > 0)
+                yield return $"column {c + 1} is an unnamed row index and was skipped";
+            else if (!readings[c].IsLeftOut && table.IsUnnamed(c))
+                yield return $"column {c + 1} has no header and was named '{table.Names[c]}'";
+        foreach (var c in kept.Where(c => cells[c].Spaced > 0))
+            yield return $"'{table.Names[c]}' has leading or trailing spaces inside quotes {Times(cells[c].Spaced)} ('{cells[c].SpacedText}'); they are kept as part of the value, so remove them if they are unintended";
+        foreach (var c in kept.Where(c => readings[c].Kind == ColumnKind.Text))
+            if (cells[c].MissingText is { } word)
+                yield return $"'{word}' in '{table.Names[c]}' was treated as missing {Times(cells[c].MissingTexts)} (set keep-words=true to keep it as text)";
+            else if (table.FactsOf(c).KeptWord is { } value)
+                yield return $"'{value}' in '{table.Names[c]}' was kept as text (set missing='{value}' to treat it as missing)";
+    }
+
+    private static string Times(long count) => count == 1 ? "once" : $"{Count(count)} times";
+
+    private static string Count(long count) => count.ToString("N0");
+
+    private static bool IsNumeric(ColumnReading reading) =>
+        reading.Kind is ColumnKind.Number or ColumnKind.Integer;
+}

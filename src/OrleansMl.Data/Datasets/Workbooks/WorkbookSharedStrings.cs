@@ -1,0 +1,92 @@
+using System.Text;
+using System.Xml;
+using OrleansMl.Contracts;
+
+namespace OrleansMl.Data.Datasets.Workbooks;
+
+/// <summary>The texts that a workbook keeps once for all cells.</summary>
+internal static class WorkbookSharedStrings
+{
+    /// <summary>Reads them all.</summary>
+    /// <param name="reader">The part's markup.</param>
+    /// <param name="name">The workbook's name.</param>
+    /// <param name="most">Bytes of memory that they may take.</param>
+    public static List<string> Read(XmlReader reader, string name, long most)
+    {
+        var texts = new List<string>();
+        var bytes = 0L;
+        while (reader.Read())
+        {
+            if (reader.NodeType != XmlNodeType.Element || reader.LocalName != "si")
+                continue;
+            var text = ReadText(reader);
+            texts.Add(text);
+            // A string's own 22 bytes and its place in the list.
+            bytes += (2 * text.Length) + 30;
+            if (bytes > most)
+                throw new InvalidInputException(
+                    $"{name}: the workbook's strings exceed the memory limit of {most} bytes (Data:{nameof(DataOptions.MaxWorkbookTexts)}). Save the sheet as CSV, which is streamed."
+                );
+        }
+        return texts;
+    }
+
+    /// <summary>The text of an element and its runs, without how it is pronounced; the reader ends at the element's end.</summary>
+    public static string ReadText(XmlReader reader)
+    {
+        if (reader.IsEmptyElement)
+            return "";
+        string? only = null;
+        StringBuilder? runs = null;
+        var depth = reader.Depth;
+        while (reader.Read() && reader.Depth > depth)
+        {
+            if (reader.NodeType != XmlNodeType.Element)
+                continue;
+            if (reader.LocalName == "rPh")
+            {
+                PassOver(reader);
+                continue;
+            }
+            if (reader.LocalName != "t")
+                continue;
+            var text = Content(reader);
+            if (only is not null)
+                runs ??= new StringBuilder(only);
+            runs?.Append(text);
+            only ??= text;
+        }
+        return Unescape(runs?.ToString() ?? only ?? "");
+    }
+
+    /// <summary>The text right in an element; the reader ends at its end.</summary>
+    public static string Content(XmlReader reader)
+    {
+        if (reader.IsEmptyElement)
+            return "";
+        var depth = reader.Depth;
+        var text = "";
+        while (reader.Read() && reader.Depth > depth)
+            if (
+                reader.NodeType
+                is XmlNodeType.Text
+                    or XmlNodeType.CDATA
+                    or XmlNodeType.Whitespace
+                    or XmlNodeType.SignificantWhitespace
+            )
+                text += reader.Value;
+        return text;
+    }
+
+    // Letters that XML can't hold stand as _x000D_.
+    private static string Unescape(string text) =>
+        text.Contains("_x", StringComparison.Ordinal) ? XmlConvert.DecodeName(text) : text;
+
+    private static void PassOver(XmlReader reader)
+    {
+        if (reader.IsEmptyElement)
+            return;
+        var depth = reader.Depth;
+        while (reader.Read() && reader.Depth > depth) { }
+    }
+}

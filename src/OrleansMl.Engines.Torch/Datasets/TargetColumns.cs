@@ -1,0 +1,16 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+
+namespace OrleansMl.Engines.Torch.Datasets;
+
+/// <summary>What a plan learns from beside its inputs.</summary>
+internal static class TargetColumns
+{
+    /// <summary>The heads that predict a column: all but a representation.</summary>
+    public static IReadOnlyList<HeadPlan> Predicting(this ModelPlan plan) =>
+        [.. plan.Heads.Where(head => head.Type is not FeatureType.Representation)];
+
+    /// <summary>Whether it learns from two altered pictures of each row.</summary>
+    public static bool LearnsFromPairs(this ModelPlan plan) =>
+        plan.Heads.Any(head => head.Type is FeatureType.Representation);
+}

@@ -1,0 +1,77 @@
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Export.Trees;
+using OrleansMl.Engines.Torch.Fitting.Trees;
+using OrleansMl.Engines.Torch.Solving;
+using OrleansMl.Engines.Torch.Training;
+using TorchSharp;
+
+namespace OrleansMl.Engines.Torch.Fitting;
+
+/// <summary>Lets models learn as parts of a training.</summary>
+internal sealed class NetworkTrainer(
+    AttemptInput job,
+    ITrainingObserver observer,
+    TimeProvider time,
+    Func<torch.Device> device
+)
+{
+    /// <summary>Of fewer, threads would wait for each other longer than they work.</summary>
+    private const long ManyValues = 250_000;
+
+    private static readonly TrainingProgress Nothing = new()
+    {
+        Step = 0,
+        TotalSteps = 0,
+        Epoch = 0,
+        Epochs = 0,
+    };
+
+    /// <summary>Lets one learn.</summary>
+    /// <param name="plan">What it is, and how it learns.</param>
+    /// <param name="rows">Learnt from.</param>
+    /// <param name="judge">Rows that tell when it is enough.</param>
+    public IFittedModel Learn(TrainingPlan plan, SplitTable rows, SplitTable judge)
+    {
+        if (plan.Model.Trees is null)
+            return LearnNetwork(plan, rows, judge);
+        return new TreeTrainer(plan, ThreadsOf(rows), new TreesState()).Learn(
+            rows,
+            plan.Model.Trees.EarlyStoppingRounds is null ? null : judge,
+            (_, _) =>
+            {
+                observer.Stop.ThrowIfCancellationRequested();
+                observer.OnProgress(Nothing, []);
+                return true;
+            }
+        )!;
+    }
+
+    /// <summary>Threads that trees learn with: the same comes of it on any number.</summary>
+    public int ThreadsOf(SplitTable rows) =>
+        (long)rows.Rows * ((FeatureColumn.Dense)rows.Features[0]).Values.Width < ManyValues
+            ? 1
+            : job.Cores;
+
+    private FittedNetwork LearnNetwork(TrainingPlan plan, SplitTable rows, SplitTable judge)
+    {
+        var none = judge.Take([]);
+        var tables = new TrainingTables(
+            rows,
+            plan.Trainer.EarlyStopping is null ? none : judge,
+            none,
+            [],
+            none
+        );
+        var alone = plan with { Checkpoints = new CheckpointConfig { EverySteps = long.MaxValue } };
+        var part = job with { ResumeFrom = null };
+        TrainingAttempt training =
+            plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
+                ? new NewtonTrainer(part, alone, tables, observer, time, device())
+                : new Trainer(part, alone, tables, observer, time, device());
+        training.Run();
+        return new FittedNetwork(training, (training as Trainer)?.BestEpoch ?? 1);
+    }
+}

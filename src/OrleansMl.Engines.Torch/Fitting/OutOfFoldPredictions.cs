@@ -1,0 +1,168 @@
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Training;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Engines.Torch.Fitting;
+
+/// <summary>Answers to all rows of a table, each by a model that hadn't learnt it, as far as they are there.</summary>
+internal sealed class OutOfFoldPredictions
+{
+    /// <summary>The split that their scores are of.</summary>
+    public const string Split = "cross_validation";
+
+    private readonly SplitTable _table;
+    private readonly FoldPlan _folds;
+    private readonly IReadOnlyList<OutputBaseline> _baselines;
+    private readonly float[][] _values;
+    private IReadOnlyList<HeadPlan> _heads;
+
+    public OutOfFoldPredictions(IReadOnlyList<HeadPlan> heads, SplitTable table, FoldPlan folds)
+    {
+        (_heads, _table, _folds) = (heads, table, folds);
+        _baselines = TargetBaselines.Of(heads, table);
+        _values =
+        [
+            .. heads.Select(head => new float[table.Rows * Math.Max(1, head.Classes.Count)]),
+        ];
+        foreach (var values in _values)
+            values.AsSpan().Fill(float.NaN);
+    }
+
+    /// <summary>Puts in the answers to one part.</summary>
+    public void Add(int fold, IReadOnlyList<HeadPrediction> answers)
+    {
+        var rows = _folds.HeldOut(fold);
+        for (var i = 0; i < _heads.Count; i++)
+        {
+            var width = Math.Max(1, _heads[i].Classes.Count);
+            for (var place = 0; place < rows.Length; place++)
+                answers[i]
+                    .Values.AsSpan(place * width, width)
+                    .CopyTo(_values[i].AsSpan(rows[place] * width));
+        }
+    }
+
+    /// <summary>The scores of one part.</summary>
+    public IReadOnlyDictionary<string, double> ScoresOf(int fold)
+    {
+        var metrics = new ModelMetrics(_heads);
+        AddTo(fold, metrics);
+        return metrics.Compute();
+    }
+
+    /// <summary>Tunes a model's decision thresholds on the predictions of the first folds, and scores with them from now on.</summary>
+    public ModelPlan TuneThresholds(ModelPlan model, int folds)
+    {
+        var metrics = new ModelMetrics(_heads);
+        for (var fold = 0; fold < folds; fold++)
+            AddTo(fold, metrics);
+
+        var tuned = ThresholdTuning.Tune(model, metrics, "out-of-fold predictions");
+        _heads = tuned.Heads;
+        return tuned;
+    }
+
+    /// <summary>The scores of the first parts: their means, and how far they lie apart.</summary>
+    public Evaluation ToEvaluation(int folds, bool withIntervals)
+    {
+        var all = new ModelMetrics(_heads, _baselines);
+        var each = new List<IReadOnlyDictionary<string, double>>();
+        for (var fold = 0; fold < folds; fold++)
+        {
+            AddTo(fold, all);
+            each.Add(ScoresOf(fold));
+        }
+        var means = new Dictionary<string, double>();
+        var spread = new Dictionary<string, double>();
+        foreach (var metric in each.SelectMany(scores => scores.Keys).Distinct())
+        {
+            double[] values =
+            [
+                .. each.Where(scores => scores.ContainsKey(metric))
+                    .Select(scores => scores[metric]),
+            ];
+            means[metric] = values.Average();
+            spread[metric] = Math.Sqrt(
+                values.Sum(value => Math.Pow(value - means[metric], 2))
+                    / Math.Max(1, values.Length - 1)
+            );
+        }
+        var evaluation = all.ToEvaluation(Split) with { Metrics = means, Spread = spread };
+        if (!withIntervals)
+            return evaluation;
+
+        int[] rows = [.. Enumerable.Range(0, folds).SelectMany(_folds.HeldOut)];
+        return all.WithIntervals(
+            evaluation,
+            SplitEvaluations.DependenceOf(_table, rows) with
+            {
+                FoldOverlap = (double)folds / Math.Max(1, _folds.Folds - 1),
+            }
+        );
+    }
+
+    /// <summary>The answers as arrays; NaN where there is none.</summary>
+    public IEnumerable<SafetensorsTensor> ToArrays() =>
+        _heads.Select(
+            (head, i) =>
+                SafetensorsTensor.Of(
+                    $"answers.{head.Name}",
+                    [_table.Rows, _values[i].Length / Math.Max(1, _table.Rows)],
+                    _values[i]
+                )
+        );
+
+    /// <summary>What is true, as arrays: a class, 0 or 1, or a number.</summary>
+    public IEnumerable<SafetensorsTensor> TruthsToArrays() =>
+        _heads.Select(
+            (head, i) =>
+                SafetensorsTensor.Of(
+                    $"truths.{head.Name}",
+                    [_table.Rows],
+                    [
+                        .. Enumerable
+                            .Range(0, _table.Rows)
+                            .Select(row =>
+                                _table.Targets[i] switch
+                                {
+                                    TargetColumn.Category category => category.Classes[row][0],
+                                    TargetColumn.Binary binary => binary.Flags[row][0],
+                                    var number => ((TargetColumn.Number)number).Values[row][0],
+                                }
+                            ),
+                    ]
+                )
+        );
+
+    /// <summary>Takes over the arrays of <see cref="ToArrays"/>.</summary>
+    public void Restore(SafetensorsFile file)
+    {
+        for (var i = 0; i < _heads.Count; i++)
+            file.Get($"answers.{_heads[i].Name}").AsSingles().CopyTo(_values[i]);
+    }
+
+    private void AddTo(int fold, ModelMetrics metrics)
+    {
+        var rows = _folds.HeldOut(fold);
+        PredictionScorer.Add(
+            _heads,
+            [.. _heads.Select((head, i) => Answers(head, _values[i], rows))],
+            _table.Take(rows),
+            0,
+            [metrics]
+        );
+    }
+
+    private static HeadPrediction Answers(HeadPlan head, float[] values, int[] rows)
+    {
+        var width = Math.Max(1, head.Classes.Count);
+        var taken = new float[rows.Length * width];
+        for (var place = 0; place < rows.Length; place++)
+            values.AsSpan(rows[place] * width, width).CopyTo(taken.AsSpan(place * width));
+        return HeadPrediction.Of(head, taken);
+    }
+}

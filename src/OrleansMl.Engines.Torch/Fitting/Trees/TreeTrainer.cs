@@ -1,0 +1,161 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Trees;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Training;
+
+namespace OrleansMl.Engines.Torch.Fitting.Trees;
+
+/// <summary>Learns the trees of each output, one after the other.</summary>
+/// <param name="plan">What is learnt, and how.</param>
+/// <param name="threads">That it may use.</param>
+/// <param name="state">Where an earlier attempt had got to.</param>
+/// <param name="start">By output, the trees of the version that it goes on from; null: it begins with nothing.</param>
+internal sealed class TreeTrainer(
+    TrainingPlan plan,
+    int threads,
+    TreesState state,
+    IReadOnlyDictionary<string, HeadTrees>? start = null
+)
+{
+    private readonly int _most = plan.Model.Trees!.NumIterations;
+    private readonly HeadPrediction?[] _learnt = new HeadPrediction?[plan.Model.Heads.Count];
+
+    /// <summary>Iterations of all outputs that are done here.</summary>
+    public int Done { get; private set; }
+
+    /// <summary>Learns.</summary>
+    /// <param name="rows">Learnt from.</param>
+    /// <param name="judge">Rows that tell when it is enough; null: the configuration does.</param>
+    /// <param name="next">Told after each iteration, with the loss where it was asked for; false: it is enough for now.</param>
+    /// <returns>The model, or null when <paramref name="next"/> ended it; the state has what was learnt.</returns>
+    public FittedTrees? Learn(
+        SplitTable rows,
+        SplitTable? judge,
+        Func<Func<TreesState>, Func<double>, bool> next
+    )
+    {
+        LightGbm.Require();
+        var parameters = TreeParameters.Of(plan.Model, plan.Trainer, threads);
+        var boosters = new List<Booster>();
+        Done = state.Heads.Select((head, i) => IterationsOf(head) - BegunOf(i)).Sum();
+        for (var i = 0; i < plan.Model.Heads.Count; i++)
+        {
+            var isDone = i < state.Heads.Count - (state.IsUnderWay ? 1 : 0);
+            var booster = isDone
+                ? Booster.Read(state.Heads[i].Text)
+                : Learn(i, rows, judge, parameters, next);
+            if (booster is null)
+            {
+                boosters.ForEach(learnt => learnt.Dispose());
+                return null;
+            }
+            boosters.Add(booster);
+        }
+        return new FittedTrees(plan.Model, state.Heads, boosters)
+        {
+            LearntRows = rows,
+            LearntAnswers = _learnt,
+        };
+    }
+
+    private Booster? Learn(
+        int index,
+        SplitTable rows,
+        SplitTable? judge,
+        string parameters,
+        Func<Func<TreesState>, Func<double>, bool> next
+    )
+    {
+        var head = plan.Model.Heads[index];
+        var target = new TreeTarget(head, rows.Targets[index], rows.Rows);
+        // Not shared between outputs: a booster goes on reading the targets that it began with.
+        using var binned = new TreeRows(rows, parameters);
+        binned.SetTargets(target.Values);
+        if (target.Weights is { } weights)
+            binned.SetWeights(weights);
+        var (before, isNew) = (state.Heads.LastOrDefault(), !state.IsUnderWay);
+        var started = start?.GetValueOrDefault(head.Name);
+        if (isNew || before is null)
+        {
+            before = started is null
+                ? new HeadTrees(target.Begin, "")
+                : NewClasses.Initialize(started, rows, target);
+            state.Heads.Add(before);
+        }
+        if (started is not null && NewClasses.AreIn(started))
+            parameters += NewClasses.Parameters;
+        state.IsUnderWay = true;
+        var first = IterationsOf(before);
+        binned.SetBegin(before.AnswerByClass(rows));
+        using var earlier = first > 0 ? Booster.Read(before.Text) : null;
+        var booster = new Booster(binned, parameters + TreeParameters.Of(head));
+        var judged = judge is null ? null : new TreeValidationScorer(head, before, judge, index);
+        // More trees must be better than those that are there.
+        if (isNew && first > 0)
+            (state.Best, state.BestIterations) = (judged?.Loss, first);
+        var stop = judge is null ? null : plan.Model.Trees!.EarlyStoppingRounds;
+        var count = first;
+        while (count < _most + BegunOf(index) && !(count - state.BestIterations >= stop))
+        {
+            if (TreeParameters.Drawn(plan.Model.Trees!, plan.Trainer.Seed, count) is { } drawn)
+                booster.Change(drawn);
+            if (!booster.Learn())
+                break;
+            (count, Done) = (count + 1, Done + 1);
+            if (
+                judged?.Next(booster, count - first - 1) is { } loss
+                && (state.Best is not { } best || loss < best)
+            )
+                (state.Best, state.BestIterations) = (loss, count);
+            if (
+                next(
+                    () => Keep(booster, earlier, before, count - first),
+                    () => judged?.Loss ?? booster.Loss
+                )
+            )
+                continue;
+            booster.Dispose();
+            return null;
+        }
+        if (stop is null)
+            _learnt[index] = FittedTrees.AnswerLearnt(head, booster);
+        if (earlier is not null)
+            booster.Follow(earlier);
+        state.Heads[^1] = new HeadTrees(
+            before.Begin,
+            booster.Write(stop is null ? count : state.BestIterations)
+        );
+        (state.IsUnderWay, state.Best, state.BestIterations) = (false, null, 0);
+        return booster;
+    }
+
+    private static int IterationsOf(HeadTrees trees) =>
+        trees.Trees.Count / Math.Max(1, trees.Begin.Length);
+
+    /// <summary>Iterations that an output began with.</summary>
+    private int BegunOf(int index) =>
+        start?.GetValueOrDefault(plan.Model.Heads[index].Name) is { } begun
+            ? IterationsOf(begun)
+            : 0;
+
+    /// <summary>The state with what was learnt since.</summary>
+    private TreesState Keep(Booster booster, Booster? earlier, HeadTrees before, int count)
+    {
+        var text = booster.Write(count);
+        if (earlier is not null)
+        {
+            using var whole = Booster.Read(text);
+            whole.Follow(earlier);
+            text = whole.Write(-1);
+        }
+        return new TreesState
+        {
+            Heads = [.. state.Heads[..^1], new HeadTrees(before.Begin, text)],
+            IsUnderWay = true,
+            Best = state.Best,
+            BestIterations = state.BestIterations,
+        };
+    }
+}

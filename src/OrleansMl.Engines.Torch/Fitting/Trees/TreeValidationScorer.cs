@@ -1,0 +1,35 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Trees;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Fitting;
+
+namespace OrleansMl.Engines.Torch.Fitting.Trees;
+
+/// <summary>Answers rows that aren't learnt from, tree by tree, to tell when more of them make it no better.</summary>
+internal sealed class TreeValidationScorer
+{
+    private readonly HeadPlan _head;
+    private readonly SplitTable _rows;
+    private readonly int _index;
+    private readonly double[] _scores;
+
+    public TreeValidationScorer(HeadPlan head, HeadTrees before, SplitTable rows, int index)
+    {
+        (_head, _rows, _index) = (head, rows, index);
+        _scores = before.Answer(rows);
+        Loss = Score();
+    }
+
+    /// <summary>The loss after the last tree.</summary>
+    public double Loss { get; private set; }
+
+    /// <summary>Adds an iteration's trees, and gives the loss.</summary>
+    public double Next(Booster booster, int iteration)
+    {
+        FittedTrees.Add(booster, _rows, 0, _rows.Rows, iteration, 1, _scores);
+        return Loss = Score();
+    }
+
+    private double Score() =>
+        PredictionScorer.Loss(_head, FittedTrees.Answer(_head, _scores), _rows.Targets[_index], 0);
+}

@@ -1,0 +1,109 @@
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Engines.Torch.Datasets;
+
+namespace OrleansMl.Engines.Torch.Training;
+
+/// <summary>
+/// A split's scores by the dataset versions that brought its rows: each for itself, and, where a training went on from an earlier one,
+/// those of before and since together.
+/// </summary>
+internal sealed class PerVersionScores
+{
+    /// <summary>Versions that have scores of their own; older ones are scored together.</summary>
+    private const int MostParts = 100;
+
+    private readonly List<(int From, int Until, ModelMetrics Metrics)> _parts = [];
+
+    private PerVersionScores(ModelMetrics all) => All = all;
+
+    /// <summary>Scores of all rows.</summary>
+    public ModelMetrics All { get; }
+
+    /// <summary>Scores a table.</summary>
+    /// <param name="table">One or more rows.</param>
+    /// <param name="plan">The network's.</param>
+    /// <param name="since">The dataset version that a training went on from; null: none.</param>
+    /// <param name="baselines">What is scored beside the network.</param>
+    /// <param name="evaluate">Adds the scores of a part of the rows.</param>
+    public static PerVersionScores Of(
+        SplitTable table,
+        ModelPlan plan,
+        int? since,
+        IReadOnlyList<OutputBaseline> baselines,
+        Action<RowPart, IReadOnlyList<ModelMetrics>> evaluate
+    )
+    {
+        var scores = new PerVersionScores(new ModelMetrics(plan.Heads, baselines));
+        var parts = table.Parts;
+        if (parts.Count > 1)
+        {
+            var first = parts[Math.Max(0, parts.Count - MostParts)].Version;
+            scores.Add(parts[0].Version, first, plan);
+            foreach (var part in parts.Where(part => part.Version > first))
+                scores.Add(part.Version, part.Version, plan);
+            if (since is { } last)
+            {
+                scores.Add(
+                    parts[0].Version,
+                    parts.LastOrDefault(p => p.Version <= last)?.Version,
+                    plan
+                );
+                scores.Add(
+                    parts.FirstOrDefault(p => p.Version > last)?.Version,
+                    parts[^1].Version,
+                    plan
+                );
+            }
+        }
+        foreach (var part in parts)
+            evaluate(
+                part,
+                [
+                    scores.All,
+                    .. scores
+                        ._parts.Where(p => p.From <= part.Version && part.Version <= p.Until)
+                        .Select(p => p.Metrics),
+                ]
+            );
+        return scores;
+    }
+
+    /// <summary>The scores of the rows that some versions brought, or null.</summary>
+    public IReadOnlyDictionary<string, double>? Find(int from, int until) =>
+        _parts.FirstOrDefault(part => part.From == from && part.Until == until).Metrics?.Compute();
+
+    /// <summary>All parts.</summary>
+    /// <param name="before">The same of an earlier version; null: there was none.</param>
+    public IReadOnlyList<EvaluationPart> ToParts(PerVersionScores? before) =>
+        [
+            .. _parts
+                .OrderBy(part => part.From)
+                .ThenBy(part => part.Until)
+                .Select(part => new EvaluationPart
+                {
+                    From = part.From,
+                    Until = part.Until,
+                    Examples = part.Metrics.Examples,
+                    Metrics = Finite(part.Metrics.Compute()),
+                    Before = Finite(
+                        before?.Find(part.From, part.Until) ?? new Dictionary<string, double>()
+                    ),
+                }),
+        ];
+
+    private void Add(int? from, int? until, ModelPlan plan)
+    {
+        if (
+            from is { } first
+            && until is { } last
+            && !_parts.Any(part => part.From == first && part.Until == last)
+        )
+            _parts.Add((first, last, new ModelMetrics(plan.Heads)));
+    }
+
+    /// <summary>JSON knows no infinity.</summary>
+    private static Dictionary<string, double> Finite(IReadOnlyDictionary<string, double> metrics) =>
+        metrics.Where(metric => double.IsFinite(metric.Value)).ToDictionary();
+}

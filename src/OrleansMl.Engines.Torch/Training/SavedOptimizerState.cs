@@ -1,0 +1,76 @@
+using System.Globalization;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Engines.Torch.Models;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Engines.Torch.Training;
+
+/// <summary>An optimizer's state beside a version's weights, in the same file.</summary>
+internal static class SavedOptimizerState
+{
+    private const string StepsKey = "optimizer_steps";
+
+    /// <summary>Its arrays, and the steps that led to them as metadata.</summary>
+    public static (IEnumerable<SafetensorsTensor> Arrays, KeyValuePair<string, string> Steps) Write(
+        Optimizer optimizer,
+        NetworkParameters parameters,
+        long steps
+    ) =>
+        (
+            optimizer.Slots.SelectMany(slot =>
+                parameters.Trained.Zip(
+                    optimizer.Read(slot),
+                    (parameter, values) =>
+                        SafetensorsTensor.Of(
+                            NameOf(slot, parameter.Spec.Name),
+                            parameter.Spec.Shape,
+                            values
+                        )
+                )
+            ),
+            new(StepsKey, steps.ToString(CultureInfo.InvariantCulture))
+        );
+
+    /// <summary>Goes on from what a version has; new places begin with 0.</summary>
+    /// <returns>The steps that led to it; 0 where the version has none for this optimizer.</returns>
+    public static long Read(
+        Optimizer optimizer,
+        NetworkParameters parameters,
+        Continuation continuation,
+        string path
+    )
+    {
+        var file = SafetensorsFile.Read(path);
+        // Not the first parameter: that may belong to a new input.
+        var first = parameters
+            .Trained.Select(parameter => parameter.Spec.Name)
+            .FirstOrDefault(continuation.Weights.Parameters.ContainsKey);
+        if (
+            first is null
+            || !file.Metadata.TryGetValue(StepsKey, out var steps)
+            || optimizer.Slots.Any(slot =>
+                file.Find(NameOf(slot, continuation.Start.StoredName(first))) is null
+            )
+        )
+            return 0;
+        foreach (var slot in optimizer.Slots)
+        {
+            float[][] arrays = [.. parameters.Trained.Select(p => new float[p.Spec.Elements])];
+            continuation.Weights.Apply(
+                [.. parameters.Trained.Select(parameter => parameter.Spec)],
+                arrays,
+                name =>
+                {
+                    var tensor = file.Get(NameOf(slot, continuation.Start.StoredName(name)));
+                    return (tensor.Shape, tensor.AsSingles().ToArray());
+                }
+            );
+            optimizer.Write(slot, arrays);
+        }
+        return long.Parse(steps, CultureInfo.InvariantCulture);
+    }
+
+    private static string NameOf(string slot, string parameter) =>
+        $"{ParameterNames.OptimizerPrefix}{slot}.{parameter}";
+}

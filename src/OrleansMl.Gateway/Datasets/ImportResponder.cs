@@ -1,0 +1,111 @@
+using System.Threading.Channels;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Trust;
+
+namespace OrleansMl.Gateway.Datasets;
+
+/// <summary>Answers an import: with its manifest, or, where the caller takes an event stream, with its progress and then the manifest.</summary>
+internal sealed partial class ImportResponder(
+    DatasetImports imports,
+    EventStreams streams,
+    ILogger<ImportResponder> logger
+)
+{
+    public async Task WriteAsync(HttpContext context, ImportSpec ask)
+    {
+        var options = ask.Options;
+        ask = ask with
+        {
+            Options = options with { CommandId = CommandIds.Take(options.CommandId) },
+        };
+        var name = ask.Dataset;
+        var by = Caller.Name(context);
+        if (!WantsEvents(context.Request))
+        {
+            var manifest = await imports.ImportAsync(ask, by, tell: null, context.RequestAborted);
+            context.Response.Headers.Location =
+                $"/api/v1/datasets/{name}/versions/{manifest.Id.Version}";
+            await JsonResults.Of(manifest, StatusCodes.Status201Created).ExecuteAsync(context);
+            return;
+        }
+        using var stream = streams.Open(context);
+        // Only the newest progress matters to a slow reader.
+        var progress = Channel.CreateBounded<DatasetImportProgress>(
+            new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest }
+        );
+        await stream.StartAsync(context.RequestAborted);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
+        var import = RunAsync(ask, by, progress.Writer, stop.Token);
+        try
+        {
+            await stream.PumpAsync(
+                progress.Reader,
+                item => stream.WriteEventAsync("progress", item, stop.Token),
+                stop.Token
+            );
+        }
+        finally
+        {
+            // Whatever ended the pump, nobody waits for the import any more.
+            if (!import.IsCompleted)
+                await stop.CancelAsync();
+            await ((Task)import).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        try
+        {
+            var manifest = await import;
+            await stream.WriteEventAsync("done", new { manifest }, context.RequestAborted);
+        }
+        catch (Exception exception) when (!context.RequestAborted.IsCancellationRequested)
+        {
+            var answer = ErrorResult.Of(exception);
+            if (answer.IsInternal)
+                LogFailed(exception, name);
+            await stream.WriteEventAsync(
+                "error",
+                answer.IsInternal
+                    ? answer.Body with
+                    {
+                        TraceId = ErrorMiddleware.TraceId(context),
+                    }
+                    : answer.Body,
+                context.RequestAborted
+            );
+        }
+    }
+
+    private async Task<Contracts.Datasets.DatasetManifest> RunAsync(
+        ImportSpec ask,
+        string by,
+        ChannelWriter<DatasetImportProgress> progress,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await imports.ImportAsync(
+                ask,
+                by,
+                newest => progress.TryWrite(newest),
+                cancellationToken
+            );
+        }
+        finally
+        {
+            progress.Complete();
+        }
+    }
+
+    private static bool WantsEvents(HttpRequest request) =>
+        request
+            .GetTypedHeaders()
+            .Accept.Any(type =>
+                type.MediaType.Equals("text/event-stream", StringComparison.OrdinalIgnoreCase)
+            );
+
+    [LoggerMessage(LogLevel.Error, "The import of dataset {Name} failed.")]
+    private partial void LogFailed(Exception exception, string name);
+}

@@ -1,0 +1,122 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Gateway.Serving.Json;
+
+namespace OrleansMl.Gateway.Serving.Files;
+
+/// <summary>One output of a model as a column of a table: a value as it is, the likeliest class of scores, the probability of the predicted class.</summary>
+internal sealed class PredictionColumn
+{
+    private const string ProbabilitiesSuffix = "_probabilities";
+
+    private readonly string _output;
+    private readonly IReadOnlyList<string> _labels;
+    private readonly bool _isProbability;
+
+    private PredictionColumn(
+        string name,
+        string output,
+        IReadOnlyList<string> labels,
+        bool isProbability
+    ) => (Name, _output, _labels, _isProbability) = (name, output, labels, isProbability);
+
+    /// <summary>The column's name.</summary>
+    public string Name { get; }
+
+    /// <summary>The decision threshold of the class whose probability this column shows; null: the likeliest class is predicted.</summary>
+    private DecisionThreshold? Threshold { get; init; }
+
+    /// <summary>The columns of a model's answers.</summary>
+    public static IReadOnlyList<PredictionColumn> Of(ModelSignature signature) =>
+        [
+            .. signature.Outputs.Select(output =>
+            {
+                var isProbability =
+                    output.Name.EndsWith(ProbabilitiesSuffix, StringComparison.Ordinal)
+                    && signature.Outputs.Any(o =>
+                        o.Name == output.Name[..^ProbabilitiesSuffix.Length]
+                    );
+                var isScore = output.Datatype.StartsWith("FP", StringComparison.Ordinal);
+                return new PredictionColumn(
+                    $"predicted_{(isProbability ? $"{output.Name[..^ProbabilitiesSuffix.Length]}_probability" : NameOf(output, signature))}",
+                    output.Name,
+                    isScore ? signature.ClassLabels : [],
+                    isProbability
+                )
+                {
+                    Threshold = signature
+                        .Outputs.FirstOrDefault(o => o.Name + ProbabilitiesSuffix == output.Name)
+                        ?.Threshold,
+                };
+            }),
+        ];
+
+    /// <summary>Returns the predicted column's name, or the output's if several outputs predict that column, as quantiles do.</summary>
+    private static string NameOf(TensorSignature output, ModelSignature signature) =>
+        output.Column is { } column
+        && signature.Outputs.Count(other => (other.Column ?? other.Name) == column) == 1
+            ? column
+            : output.Name;
+
+    /// <summary>The rows of its output.</summary>
+    public TensorRows? Find(IReadOnlyList<TensorRows> outputs) =>
+        outputs.FirstOrDefault(output => output.Tensor.Name == _output);
+
+    /// <summary>An example's value.</summary>
+    public string Text(TensorRows output, int row)
+    {
+        var cursor = output[row];
+        if (cursor.AtEnd)
+            return "";
+        var width = output.Tensor.Shape.Skip(1).Aggregate(1L, (product, d) => product * d);
+        if (width == 1)
+            return Value(ref cursor, output.Tensor.Datatype);
+        if (!_isProbability && _labels.Count != width)
+            return Json(ref cursor);
+        if (Threshold is { PositiveIndex: var positive, Value: var threshold })
+        {
+            double[] both = [cursor.NextNumber(), cursor.NextNumber()];
+            return Number(
+                both[both[positive] > threshold ? positive : 1 - positive],
+                output.Tensor.Datatype
+            );
+        }
+        var (best, highest) = (0, double.NegativeInfinity);
+        for (var i = 0; !cursor.AtEnd; i++)
+        {
+            var score = cursor.NextNumber();
+            if (score > highest)
+                (best, highest) = (i, score);
+        }
+        return _isProbability ? Number(highest, output.Tensor.Datatype) : _labels[best];
+    }
+
+    private static string Value(ref TensorCursor cursor, string datatype) =>
+        datatype switch
+        {
+            "FP16" or "BF16" or "FP32" or "FP64" => Number(cursor.NextNumber(), datatype),
+            "UINT64" => $"{(ulong)cursor.NextNumber()}",
+            _ => cursor.NextText(),
+        };
+
+    // As many digits as the model gave.
+    private static string Number(double value, string datatype) =>
+        datatype == "FP64"
+            ? value.ToString(CultureInfo.InvariantCulture)
+            : ((float)value).ToString(CultureInfo.InvariantCulture);
+
+    private static string Json(ref TensorCursor cursor)
+    {
+        using var buffer = new MemoryStream();
+        using (var writer = new Utf8JsonWriter(buffer))
+        {
+            writer.WriteStartArray();
+            while (!cursor.AtEnd)
+                cursor.WriteNext(writer);
+            writer.WriteEndArray();
+        }
+        return Encoding.UTF8.GetString(buffer.GetBuffer(), 0, (int)buffer.Length);
+    }
+}

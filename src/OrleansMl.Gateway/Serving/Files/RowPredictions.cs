@@ -1,0 +1,55 @@
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Gateway.Serving.Json;
+using OrleansMl.Services.Serving.Rows;
+
+namespace OrleansMl.Gateway.Serving.Files;
+
+/// <summary>Some of a file's rows with their answers.</summary>
+/// <param name="Batch">The file's rows.</param>
+/// <param name="Rows">Which of them, in the file's order.</param>
+/// <param name="Answered">Their answers, and why some have none.</param>
+/// <param name="Response">The answers as the model gave them; null where no row has one.</param>
+internal sealed record RowPredictions(
+    TableBatch Batch,
+    int[] Rows,
+    PredictedBatch Answered,
+    InferenceResponse? Response
+)
+{
+    private Dictionary<int, string>? _refused;
+    private ILookup<int, string>? _notes;
+    private ILookup<int, CellNote>? _imputed;
+
+    /// <summary>Goes through the rows: the row, its place among the answers or -1, and why it has none.</summary>
+    public IEnumerable<(int Row, int Answer, string? Refused)> Each()
+    {
+        _refused ??= Answered.Refused.DistinctBy(n => n.Row).ToDictionary(n => n.Row, n => n.Text);
+        var answer = 0;
+        foreach (var row in Rows)
+        {
+            if (answer < Answered.Rows.Length && Answered.Rows[answer] == row)
+                yield return (row, answer++, null);
+            else
+                yield return (
+                    row,
+                    -1,
+                    _refused.GetValueOrDefault(row, "the model returned no prediction")
+                );
+        }
+    }
+
+    /// <summary>Returns the notes of a row that was scored; imputed cells come first.</summary>
+    public string[] Notes(int row)
+    {
+        if (Answered.Unseen.Count + Answered.Imputed.Count == 0)
+            return [];
+        _notes ??= Answered.Unseen.ToLookup(note => note.Row, PredictionWriter.Unseen);
+        return [.. Imputed(row).Select(Imputations.Describe), .. _notes[row]];
+    }
+
+    /// <summary>Returns the imputed cells of a row.</summary>
+    public IEnumerable<CellNote> Imputed(int row) =>
+        (_imputed ??= Answered.Imputed.ToLookup(cell => cell.Row))[row];
+}

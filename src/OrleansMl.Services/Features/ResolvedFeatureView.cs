@@ -1,0 +1,88 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Features;
+using OrleansMl.Services.Lineage;
+
+namespace OrleansMl.Services.Features;
+
+/// <summary>A version of a view that met what its values come from: a table, another view, or a model.</summary>
+/// <param name="Id">The view's version, <c>name@version</c>.</param>
+/// <param name="Document">The view.</param>
+internal sealed record ResolvedFeatureView(string Id, FeatureViewDocument Document)
+{
+    /// <summary>Whose values they are.</summary>
+    public required IReadOnlyList<string> Keys { get; init; }
+
+    /// <summary>What it gives.</summary>
+    public required IReadOnlyList<FeatureDescription> Features { get; init; }
+
+    /// <summary>The table.</summary>
+    public DatasetManifest? Table { get; init; }
+
+    /// <summary>What is read of it.</summary>
+    public FeatureViewPlan? Plan { get; init; }
+
+    /// <summary>The table at the bottom; null: the features are a model's predictions.</summary>
+    public DatasetVersionId? Root => Table?.Id ?? Of?.Root;
+
+    /// <summary>Whether the features change with time, so that a point-in-time join needs each row's time.</summary>
+    public bool IsTimed => Of?.IsTimed ?? Plan?.Time is not null;
+
+    /// <summary>The other view.</summary>
+    public ResolvedFeatureView? Of { get; init; }
+
+    /// <summary>What is computed of it, one a feature.</summary>
+    public IReadOnlyList<RowExpression> Expressions { get; init; } = [];
+
+    /// <summary>The model.</summary>
+    public ModelVersionId? Model { get; init; }
+
+    /// <summary>Its outputs, one a feature, and their shapes.</summary>
+    public IReadOnlyList<string> Outputs { get; init; } = [];
+
+    /// <summary>The features' shapes, where they have any.</summary>
+    public IReadOnlyList<IReadOnlyList<int>> Shapes { get; init; } = [];
+
+    /// <summary>The version of the view or model that it is computed of; null: it has a table.</summary>
+    public string? Base => Of?.Id ?? Model?.ToString();
+
+    /// <summary>What it is made of, as lineages name it.</summary>
+    public string Source =>
+        Table is not null ? LineageNodeIds.Of(Table.Id)
+        : Model is { } model ? LineageNodeIds.Of(model)
+        : LineageNodeIds.OfView(Of!.Id);
+
+    /// <summary>Finds the <see cref="FeatureOrigin.OwnEventTime"/> for a join to a dataset with this time column.</summary>
+    /// <exception cref="InvalidInputException">The view is a static table of the same dataset.</exception>
+    public string? FindOwnEventTime(DatasetManifest rows, string? time) =>
+        Plan is null
+            ? Of?.FindOwnEventTime(rows, time)
+            : OwnEvents.FindTimeColumn(Id, Plan, Table!, rows, time);
+
+    /// <summary>Whether a feature is a stored vector, whose text is a JSON array.</summary>
+    public bool IsArray(int place) =>
+        Of is null
+            ? Plan?.IsArray(place) == true
+            : Of
+                .Features.Where(
+                    (feature, i) => feature.Name == Expressions[place].Sql && Of.IsArray(i)
+                )
+                .Any();
+
+    /// <summary>A feature's place.</summary>
+    /// <exception cref="InvalidInputException">There is none of this name.</exception>
+    public int PlaceOf(string feature)
+    {
+        for (var i = 0; i < Features.Count; i++)
+        {
+            if (Features[i].Name == feature)
+                return i;
+        }
+        throw new InvalidInputException(
+            $"The view {Id} has no feature '{feature}'{NearestName.Hint(feature, [.. Features.Select(f => f.Name)])}"
+        );
+    }
+}

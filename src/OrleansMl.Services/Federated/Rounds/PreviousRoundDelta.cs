@@ -1,0 +1,77 @@
+using System.Runtime.InteropServices;
+using OrleansMl.Core.Rounds;
+using OrleansMl.Updates.Codecs;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Services.Federated.Rounds;
+
+/// <summary>By what the last round changed the weights: updates that point elsewhere are suspicious. Read window by window from its two files.</summary>
+internal sealed class PreviousRoundDelta : IDisposable
+{
+    private readonly UpdateLayout _layout;
+    private readonly IReadOnlyList<IDisposable> _leases;
+    private readonly SafetensorsSource _after;
+    private readonly SafetensorsSource _before;
+
+    /// <summary>Opens the files.</summary>
+    /// <param name="layout">The shared tensors.</param>
+    /// <param name="after">The weights that the open round begins with.</param>
+    /// <param name="before">Those that the round before it began with.</param>
+    /// <param name="leases">Kept until this is disposed.</param>
+    public PreviousRoundDelta(
+        UpdateLayout layout,
+        string after,
+        string before,
+        IReadOnlyList<IDisposable> leases
+    )
+    {
+        (_layout, _leases) = (layout, leases);
+        _after = SafetensorsSource.Open(after);
+        _before = SafetensorsSource.Open(before);
+    }
+
+    /// <summary>The cosine of the angle between an update and the step; null when one of them is 0 everywhere and has no direction.</summary>
+    public double? Cosine(UpdateFile update)
+    {
+        var size = (int)Math.Min(RoundWindow.Elements, _layout.Elements);
+        var (changes, after, before) = (new float[size], new float[size], new float[size]);
+        var (product, squares, steps) = (0.0, 0.0, 0.0);
+        for (long window = 0; window < RoundWindow.Count(_layout.Elements); window++)
+        {
+            var (offset, count) = RoundWindow.At(window, _layout.Elements);
+            update.Read(0, offset, changes.AsSpan(0, count));
+            Read(_after, offset, after.AsSpan(0, count));
+            Read(_before, offset, before.AsSpan(0, count));
+            for (var i = 0; i < count; i++)
+            {
+                double change = changes[i];
+                var step = (double)after[i] - before[i];
+                product += change * step;
+                squares += change * change;
+                steps += step * step;
+            }
+        }
+        return squares > 0 && steps > 0 ? product / Math.Sqrt(squares) / Math.Sqrt(steps) : null;
+    }
+
+    public void Dispose()
+    {
+        _after.Dispose();
+        _before.Dispose();
+        foreach (var lease in _leases)
+            lease.Dispose();
+    }
+
+    private void Read(SafetensorsSource source, long offset, Span<float> into)
+    {
+        foreach (var (tensor, first, count) in _layout.Pieces(offset, into.Length))
+        {
+            var name = _layout.Tensors[tensor].Name;
+            var entry =
+                source.Find(name)
+                ?? throw new InvalidDataException($"A round's weights have no tensor '{name}'.");
+            source.Read(entry, first * sizeof(float), MemoryMarshal.AsBytes(into[..count]));
+            into = into[count..];
+        }
+    }
+}

@@ -1,0 +1,181 @@
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated;
+using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Rounds.Robust;
+using OrleansMl.Services.Federated.Combining;
+using OrleansMl.Services.Federated.Updates;
+using OrleansMl.Updates.Noise;
+
+namespace OrleansMl.Services.Federated.Rounds;
+
+/// <summary>Makes a round's next weights of what its leaves summed: as files, which then go into the store.</summary>
+internal sealed class RoundFinalizer(RoundFiles files, IUpdateLedger ledger, RoundModels models)
+{
+    /// <summary>Makes them. Repeating gives the same hashes.</summary>
+    /// <exception cref="InvalidDataException">The step gave no finite weights, or a file isn't what it should be.</exception>
+    /// <exception cref="InvalidOperationException">The rule needs more updates than there are.</exception>
+    public async Task<CombinedRound> CombineAsync(
+        CombineRound ask,
+        CancellationToken cancellationToken
+    )
+    {
+        var round = ask.Round;
+        var form = new RoundForm(
+            new RoundBrief
+            {
+                Plan = round,
+                Spec = ask.Spec,
+                Oldest = round.Round,
+            }
+        );
+        if (ask.Made is { } newest)
+            return await ReleaseAsync(newest, ask, form, cancellationToken);
+        // First of all: what would pass the budget is never made.
+        var privacy = RoundPrivacy.Of(ask);
+        using var folder = new RoundFolder();
+        var made = await StepAsync(ask, form, privacy, folder, cancellationToken);
+        var result = new CombinedRound
+        {
+            Updates = ask.Leaves.Sum(static leaf => leaf.Updates),
+            Base = (await files.PutAsync(made.Base, cancellationToken)).Id,
+            ServerState = made.State is null
+                ? null
+                : (await files.PutAsync(made.State, cancellationToken)).Id,
+            UpdateNorm = made.UpdateNorm,
+            ClipNorm = privacy?.NextClip(LeafTotals.CountWhole(ask.Leaves)) ?? round.ClipNorm,
+            // Exact means would tell what the noise hides.
+            DeviceMetrics = privacy is { IsCentral: true }
+                ? new Dictionary<string, double>()
+                : await MetricsAsync(ask, cancellationToken),
+            Privacy = privacy?.Spent,
+        };
+        return ask.Register || ask.Evaluate
+            ? await models.AddAsync(result, ask, form, made.Base, folder, cancellationToken)
+            : result;
+    }
+
+    /// <summary>Makes the model files of weights that are there already, with the scores that they got.</summary>
+    private async Task<CombinedRound> ReleaseAsync(
+        CombinedRound made,
+        CombineRound ask,
+        RoundForm form,
+        CancellationToken cancellationToken
+    )
+    {
+        using var folder = new RoundFolder();
+        using var weights = await files.AcquireAsync(made.Base, cancellationToken);
+        var result = await models.AddAsync(
+            made,
+            ask,
+            form,
+            weights.Path,
+            folder,
+            cancellationToken
+        );
+        return result with { Evaluations = made.Evaluations };
+    }
+
+    /// <summary>What devices told, and the median of their updates' norms where the next round's are compared with it.</summary>
+    private async Task<IReadOnlyDictionary<string, double>> MetricsAsync(
+        CombineRound ask,
+        CancellationToken cancellationToken
+    )
+    {
+        var means = LeafTotals.Means(ask.Leaves);
+        if (ask.Spec.Screening.OutlierFactor <= 0)
+            return means;
+        var norms = new List<double>();
+        foreach (var leaf in ask.Leaves)
+        await foreach (
+            var row in ledger.ReadAsync(
+                ask.Round.Job,
+                ask.Round.Round,
+                leaf.Leaf,
+                withData: false,
+                cancellationToken
+            )
+        )
+            norms.Add(row.Facts.Norm);
+        norms.Sort();
+        return new Dictionary<string, double>(means)
+        {
+            [LeafTotals.MedianNorm] = (norms[(norms.Count - 1) / 2] + norms[norms.Count / 2]) / 2,
+        };
+    }
+
+    private async Task<CombinedWeights> StepAsync(
+        CombineRound ask,
+        RoundForm form,
+        RoundPrivacy? privacy,
+        RoundFolder folder,
+        CancellationToken cancellationToken
+    )
+    {
+        var round = ask.Round;
+        // In the reverse order of their opening: a file is closed before its lease ends.
+        var held = new Stack<IDisposable>();
+        try
+        {
+            var sums = new List<PartialSum>();
+            foreach (var leaf in ask.Leaves)
+                if (leaf.Sum is { } sum)
+                    sums.Add(Hold(PartialSum.Open(await PathAsync(sum))));
+            var totals = LeafTotals.Totals(round.Round, ask.Population, ask.Leaves);
+            var input = new RoundInput
+            {
+                Base = await PathAsync(round.Base),
+                Layout = form.Layout,
+                Sums = sums,
+                ScaleBits = round.ScaleBits,
+                Updates = form.OneByOne
+                    ? Hold(await RoundUpdates.OpenAsync(form, ledger, files, cancellationToken))
+                    : null,
+                State = ask.ServerState is { } state ? await PathAsync(state) : null,
+                Totals = privacy is null ? totals : totals with { A = privacy.Denominator },
+                Shares = form.SeesClusters ? LeafTotals.Shares(ask.Leaves, form.Clusters) : [],
+                Folder = folder.Path,
+            };
+            return await DedicatedThread.RunAsync(
+                () => Combine(input, form, privacy?.Noise(form.Layout.Elements), cancellationToken),
+                cancellationToken
+            );
+        }
+        finally
+        {
+            while (held.TryPop(out var next))
+                next.Dispose();
+        }
+
+        T Hold<T>(T thing)
+            where T : IDisposable
+        {
+            held.Push(thing);
+            return thing;
+        }
+
+        async Task<string> PathAsync(ArtifactId id) =>
+            Hold(await files.AcquireAsync(id, cancellationToken)).Path;
+    }
+
+    private static CombinedWeights Combine(
+        RoundInput input,
+        RoundForm form,
+        ISumNoise? noise,
+        CancellationToken cancellationToken
+    )
+    {
+        using var workers =
+            form.Layout.Elements < FoldingService.LeastElements
+                ? null
+                : new RoundWorkers(Environment.ProcessorCount, "round");
+        return RoundCombiner.Combine(
+            input,
+            form.Strategy,
+            RobustRules.Create(form.Brief.Spec.Aggregation),
+            noise,
+            (IWorkers?)workers ?? InlineWorkers.Instance,
+            cancellationToken
+        );
+    }
+}

@@ -1,0 +1,173 @@
+using Microsoft.Extensions.Logging;
+using OrleansMl.Core.Federated;
+using OrleansMl.Services.Federated.Rounds;
+
+namespace OrleansMl.Services.Federated.Updates;
+
+/// <summary>
+/// A leaf's updates as far as this activation has folded them, and how it comes to the sum of exactly those that the ledger has.
+/// Used from the leaf's grain alone.
+/// </summary>
+internal sealed partial class UpdateAccumulator(
+    RoundForm form,
+    int leaf,
+    IUpdateLedger ledger,
+    RoundFiles files,
+    FoldingService threads,
+    ILogger logger
+) : IDisposable
+{
+    /// <summary>Updates that are open at once; more wait for their turn.</summary>
+    private const int MostOpen = 32;
+
+    private readonly SemaphoreSlim _opening = new(MostOpen);
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Dictionary<(int BaseRound, long Device), Task> _folds = [];
+    private LeafSum? _sum;
+    private Task _reading = Task.CompletedTask;
+
+    /// <summary>Updates that are known to count.</summary>
+    public int Count => _folds.Count;
+
+    /// <summary>Takes an update that the ledger has; one that is known does nothing.</summary>
+    public void Add(UpdateEntry update)
+    {
+        var key = (update.BaseRound, update.Device);
+        if (!_folds.ContainsKey(key))
+            _folds.Add(key, form.OneByOne ? Task.CompletedTask : FoldAsync(update));
+    }
+
+    /// <summary>Whether an update is known.</summary>
+    public bool Has(UpdateEntry update) => _folds.ContainsKey((update.BaseRound, update.Device));
+
+    /// <summary>Takes what the ledger has and this activation doesn't know: after another one died, or an answer of the ledger was lost. What fails is left for <see cref="SumAsync"/>.</summary>
+    public Task CatchUpAsync()
+    {
+        if (_reading.IsCompleted)
+            _reading = ReadAsync();
+        return _reading;
+
+        async Task ReadAsync()
+        {
+            try
+            {
+                await TakeAllAsync(_stopping.Token);
+            }
+            catch (OperationCanceledException) when (_stopping.IsCancellationRequested) { }
+            catch (Exception error)
+            {
+                LogCatchUpFailed(logger, error, form.Plan.Job, form.Plan.Round, leaf);
+            }
+        }
+    }
+
+    /// <summary>The sum of these updates and no others. Called when the ledger takes no more.</summary>
+    /// <param name="rows">All of the leaf's, at least one.</param>
+    /// <param name="cancellationToken">Ends the reading of what is missing.</param>
+    public async Task<LeafSum> SumAsync(
+        IReadOnlyCollection<UpdateEntry> rows,
+        CancellationToken cancellationToken
+    )
+    {
+        await _reading;
+        await SettleAsync();
+        // What broke, or was taken without ever being written, can't be taken out of a sum.
+        var counting = rows.Select(static row => (row.BaseRound, row.Device)).ToHashSet();
+        if (_sum is { Broken: true } || !_folds.Keys.All(counting.Contains))
+            Reset();
+        foreach (var (key, fold) in _folds.Where(f => !f.Value.IsCompletedSuccessfully).ToList())
+            _folds.Remove(key);
+        if (!rows.All(Has))
+        {
+            await TakeAllAsync(cancellationToken);
+            await Task.WhenAll(_folds.Values);
+        }
+        if (_folds.Count != rows.Count)
+            throw new InvalidOperationException(
+                $"Leaf {leaf} of round {form.Plan.Round} of '{form.Plan.Job}' summed {_folds.Count} updates, but its ledger lists {rows.Count}."
+            );
+        return _sum!;
+    }
+
+    /// <summary>Gives the memory back; folds under way end first.</summary>
+    public void Dispose()
+    {
+        _stopping.Cancel();
+        _sum?.Dispose();
+        _sum = null;
+    }
+
+    private async Task TakeAllAsync(CancellationToken cancellationToken)
+    {
+        await foreach (
+            var row in ledger.ReadAsync(
+                form.Plan.Job,
+                form.Plan.Round,
+                leaf,
+                withData: !form.OneByOne,
+                cancellationToken
+            )
+        )
+            Add(row);
+    }
+
+    private async Task FoldAsync(UpdateEntry update)
+    {
+        var sum = _sum ??= new LeafSum(form, threads);
+        await _opening.WaitAsync(_stopping.Token);
+        try
+        {
+            using var held = await files.OpenAsync(form, update, _stopping.Token);
+            await sum.AddAsync(held, update.Facts);
+        }
+        catch (Exception error) when (!_stopping.IsCancellationRequested)
+        {
+            LogFoldFailed(logger, error, update.Device, form.Plan.Job, form.Plan.Round, leaf);
+            throw;
+        }
+        finally
+        {
+            _opening.Release();
+        }
+    }
+
+    /// <summary>Waits until every fold has ended, well or not.</summary>
+    private Task SettleAsync() =>
+        Task.WhenAll(
+            _folds.Values.Select(static async fold =>
+                await fold.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing)
+            )
+        );
+
+    private void Reset()
+    {
+        _folds.Clear();
+        _sum?.Dispose();
+        _sum = null;
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The update of device {Device} could not be added to '{Job}' round {Round} leaf {Leaf} yet; will retry when the leaf is sealed."
+    )]
+    private static partial void LogFoldFailed(
+        ILogger logger,
+        Exception error,
+        long device,
+        string job,
+        int round,
+        int leaf
+    );
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The ledger of '{Job}' round {Round} leaf {Leaf} could not be read; will retry when the leaf is sealed."
+    )]
+    private static partial void LogCatchUpFailed(
+        ILogger logger,
+        Exception error,
+        string job,
+        int round,
+        int leaf
+    );
+}

@@ -1,0 +1,125 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Lineage;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Jobs;
+
+namespace OrleansMl.Services.Lineage;
+
+/// <summary>The names that things have in lineages, and how versions say that they were made.</summary>
+public static class LineageNodeIds
+{
+    private const int MaxText = 500;
+
+    /// <summary>A dataset version's name.</summary>
+    public static string Of(DatasetVersionId dataset) => $"data/{dataset}";
+
+    /// <summary>A model version's name.</summary>
+    public static string Of(ModelVersionId model) => $"model/{model}";
+
+    /// <summary>A feature view version's name.</summary>
+    public static string OfView(string view) => $"feature/{view}";
+
+    /// <summary>How a dataset version was made.</summary>
+    public static Derivation Describe(DatasetManifest manifest)
+    {
+        ArgumentNullException.ThrowIfNull(manifest);
+        List<string> inputs =
+        [
+            .. (manifest.Origin?.Files ?? []).Select(file => $"file/{file.Hex}"),
+            .. (manifest.Origin?.Datasets ?? []).Select(Of),
+            .. manifest
+                .Schema.Select(column => column.Feature?.View)
+                .OfType<string>()
+                .Distinct()
+                .Select(OfView),
+        ];
+        if (manifest.Parent is { } parent)
+            inputs.Add(Of(new DatasetVersionId(manifest.Id.Name, parent)));
+        inputs.AddRange(
+            manifest
+                .Shards.Where(shard =>
+                    shard.SinceVersion == manifest.Id.Version
+                    && shard.ImportedIn is not null
+                    && manifest.Origin is null
+                )
+                .Select(shard =>
+                    Of(new DatasetVersionId(manifest.Id.Name, shard.GetImportVersion()))
+                )
+                .Distinct()
+        );
+        if (manifest.Lineage is { } scored)
+            inputs.AddRange([Of(scored.Model), Of(scored.Input)]);
+        var operation =
+            manifest.Lineage is not null ? "scoring"
+            : manifest.Origin is { Datasets.Count: > 0 } ? "join"
+            : "import";
+        return new Derivation
+        {
+            Made = Of(manifest.Id),
+            Operation = operation,
+            Hash =
+                manifest.Origin?.Hash
+                ?? Derivations.HashOf([operation, .. inputs, manifest.Source]),
+            Inputs = inputs,
+            By = manifest.Lineage is { } lineage ? $"job/{lineage.Job}" : "",
+            Text = Cut(manifest.Source),
+            Sources = manifest.Origin?.Sources,
+            At = manifest.CreatedAt,
+        };
+    }
+
+    /// <summary>How a model version was made.</summary>
+    public static Derivation Describe(ModelVersionSnapshot version)
+    {
+        ArgumentNullException.ThrowIfNull(version);
+        var lineage = version.Lineage;
+        List<string> inputs = [];
+        if (lineage.Dataset is { } dataset)
+            inputs.Add(Of(dataset));
+        if (lineage.Parent is { } parent)
+            inputs.Add(Of(parent));
+        var operation =
+            lineage.Run is not null ? "training"
+            : lineage.Parent is not null ? "rounds"
+            : version.Pipeline is not null ? "pipeline"
+            : "import";
+        return new Derivation
+        {
+            Made = Of(version.Id),
+            Operation = operation,
+            Hash = lineage.Run is null
+                ? Derivations.HashOf([operation, $"{version.Onnx}", .. inputs])
+                : HashOfTraining(lineage.Config ?? "", lineage.DataDecides, inputs),
+            Inputs = inputs,
+            By = lineage.Run is { } run ? $"run/{run}" : version.RegisteredBy,
+            Text = Cut(lineage.Source ?? ""),
+            At = version.CreatedAt,
+        };
+    }
+
+    /// <summary>The hash of training by a configuration on things.</summary>
+    public static string HashOfTraining(
+        string config,
+        bool dataDecides,
+        IEnumerable<string> inputs
+    ) => Derivations.HashOf(["training", config, dataDecides ? "data decides" : "", .. inputs]);
+
+    /// <summary>The hash of scoring a dataset.</summary>
+    public static string HashOfScoring(InferenceJobSpec job)
+    {
+        ArgumentNullException.ThrowIfNull(job);
+        return Derivations.HashOf([
+            "scoring",
+            Of(job.Model),
+            $"{job.Dataset}",
+            job.Split ?? "",
+            job.Prefix,
+            job.Output ?? "",
+            .. job.Keep,
+            // Release 0.2.0 scored every row with the latest feature values; the marker keeps those results from being reused.
+            .. job.FeatureSources?.Prepend("point-in-time") ?? [],
+        ]);
+    }
+
+    private static string Cut(string text) => text.Length <= MaxText ? text : text[..MaxText];
+}

@@ -1,0 +1,52 @@
+using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Services.Serving.Rows;
+
+namespace OrleansMl.Services.Scoring;
+
+/// <summary>Gathers what is to be said about answered rows.</summary>
+internal static class PredictionNotes
+{
+    /// <summary>The notes of an answered batch; null: there are none.</summary>
+    /// <param name="answered">The batch's rows.</param>
+    /// <param name="before">Rows of the dataset before the batch.</param>
+    /// <param name="batch">The batch, which may know its rows' lines.</param>
+    public static JobNotes? Of(PredictedBatch answered, long before, DatasetBatch batch)
+    {
+        if (answered.Refused.Count + answered.Unseen.Count + answered.Imputed.Count == 0)
+            return null;
+        return new JobNotes
+        {
+            UnansweredRows = answered.Refused.Count,
+            Unanswered =
+            [
+                .. answered
+                    .Refused.OrderBy(note => note.Row)
+                    .Take(JobNotes.MaxNamed)
+                    .Select(note => new UnansweredRow
+                    {
+                        Row = before + note.Row + 1,
+                        Line = batch.Lines?[note.Row],
+                        File = batch.Lines is null ? null : batch.File,
+                        Column = note.Column,
+                        Reason = note.Text,
+                    }),
+            ],
+            Imputed = Imputations.Add([], answered.Imputed),
+            UnseenValues = answered.Unseen.Count,
+            Unseen =
+            [
+                .. answered
+                    .Unseen.GroupBy(note => (note.Column, note.Text))
+                    .Take(JobNotes.MaxNamed)
+                    .Select(group => new UnseenCategory
+                    {
+                        Column = group.Key.Column,
+                        Value = group.Key.Text,
+                        Rows = group.LongCount(),
+                    }),
+            ],
+        };
+    }
+}

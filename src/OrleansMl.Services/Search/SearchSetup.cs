@@ -1,0 +1,129 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Search;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Search;
+using OrleansMl.Services.Features.Inputs;
+
+namespace OrleansMl.Services.Search;
+
+/// <summary>Finds what a search is about: the exact data, the spaces, the slots.</summary>
+public sealed class SearchSetup(
+    IGrainFactory grains,
+    PastSearches past,
+    DataResolver resolver,
+    TimeDetection detection
+)
+{
+    /// <summary>Rows from which on trials are left early.</summary>
+    internal const long HalvingRows = 5_000;
+
+    /// <summary>What stays for the whole search.</summary>
+    /// <param name="ask">What is searched for.</param>
+    /// <param name="madeOf">The data that was found when it was submitted; none: it is looked for now.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="InvalidInputException">The document can't be searched by.</exception>
+    /// <exception cref="NotFoundException">There is no such dataset.</exception>
+    public async Task<SearchState> FindAsync(
+        SearchDocument ask,
+        IReadOnlyList<string> madeOf,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(ask);
+        ArgumentNullException.ThrowIfNull(madeOf);
+        var pool = await grains
+            .GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key)
+            .GetAsync(cancellationToken);
+        var slots = pool.Slots.Count(slot => slot.Accelerator == "cpu");
+        if (slots == 0)
+            throw new InvalidInputException(
+                "No silo in the cluster has a CPU training slot. Install the package orleansml-training on a silo that should train, and try again."
+            );
+        var source = await FindDataAsync(
+            // There may be a newer version since it was submitted.
+            madeOf.Count > 0
+                ? madeOf[0]["data/".Length..]
+                : SearchSubject.DatasetOf(ask),
+            cancellationToken
+        );
+        var data = await resolver.ResolveTrainingAsync(
+            SearchSubject.ConfigOf(ask, source),
+            cancellationToken
+        );
+        var dataset = data.AsSource();
+        var time = await detection.FindAsync(ask, dataset, cancellationToken);
+        var state = SearchSubject.Begin(
+            ask with
+            {
+                Time = time?.Column ?? ask.Time,
+            },
+            dataset,
+            slots + pool.WorkSlots.GetValueOrDefault(TrialDocument.Kind)
+        ) with
+        {
+            TrainingSet = data.Rows.Id == source.Id ? null : data.Rows.Id,
+            DetectedTime = time?.Column,
+            Notes = time is null
+                ? []
+                :
+                [
+                    $"The search is validated by time, because '{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}). Random folds would overstate how well the model predicts later rows.",
+                ],
+        };
+        return await past.BeginAsync(ask, dataset, state, cancellationToken);
+    }
+
+    /// <summary>Returns the lineage names of the search's dataset (first), its feature views and their tables.</summary>
+    internal async Task<IReadOnlyList<string>> FindSourcesAsync(
+        SearchDocument ask,
+        CancellationToken cancellationToken
+    )
+    {
+        var source = await FindDataAsync(SearchSubject.DatasetOf(ask), cancellationToken);
+        return await resolver.FindTrainingSourcesAsync(
+            SearchSubject.ConfigOf(ask, source),
+            cancellationToken
+        );
+    }
+
+    /// <summary>The exact data that a reference means now.</summary>
+    /// <exception cref="NotFoundException">There is no such dataset.</exception>
+    public async Task<DatasetManifest> FindDataAsync(
+        string dataset,
+        CancellationToken cancellationToken
+    )
+    {
+        var reference = DatasetReference.Parse(dataset);
+        return await grains
+                .GetGrain<IDatasetGrain>(reference.Name)
+                .GetVersionAsync(reference.Version, cancellationToken)
+            ?? throw new NotFoundException($"Dataset {reference} was not found. Import it first.");
+    }
+
+    /// <summary>What is tried: always the same for the same search.</summary>
+    public async Task<IReadOnlyList<NamedSpace>> ListSpacesAsync(
+        SearchDocument ask,
+        SearchState state,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(ask);
+        ArgumentNullException.ThrowIfNull(state);
+        var dataset =
+            await SearchRows.FindAsync(grains, state, cancellationToken)
+            ?? throw new NotFoundException(
+                $"Dataset version {state.TrainingSet ?? state.Dataset} was not found."
+            );
+        return SearchSubject.SpacesOf(
+            ask with
+            {
+                Time = state.DetectedTime ?? ask.Time,
+            },
+            dataset,
+            state.Model,
+            state.Past
+        );
+    }
+}

@@ -1,0 +1,158 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Layers;
+using OrleansMl.Core.Training.Configuration;
+
+namespace OrleansMl.Core.Tests.Training.Architectures;
+
+/// <summary>What the data decides when a configuration says nothing.</summary>
+public sealed class AutomaticSettingsTests
+{
+    private const string Smallest = """
+        model: m # a comment
+        dataset: d
+        input_features:
+          - { name: size, type: number }
+          - { name: city, type: category }
+        output_features: [{ name: price, type: number }]
+        """;
+
+    [Fact]
+    public void The_smallest_configuration_is_solved_and_written_out_it_is_the_same()
+    {
+        var plan = TrainingPlanner.Plan(Smallest, Data(1000));
+
+        Assert.Equal(OptimizerKind.Newton, plan.Trainer.Optimizer.Kind);
+        Assert.Equal([new OneHotLayer(3)], plan.Model.Inputs[1].Encoder);
+        var written = CompletedConfiguration.Write(
+            TrainingConfigParser.Parse(Smallest),
+            Data(1000)
+        );
+        Assert.Contains("{ name: city, type: category, encoder: { type: one_hot } }", written);
+        Assert.Contains("optimizer: { type: newton, penalty: 1 }", written);
+        var again = TrainingPlanner.Plan(written, Data(1000));
+        Assert.Equal(plan.Trainer, again.Trainer);
+        Assert.Equal(plan.Model.Inputs[1].Encoder, again.Model.Inputs[1].Encoder);
+        Assert.Empty(again.Chosen);
+    }
+
+    [Fact]
+    public void A_run_that_silos_of_release_0_1_0_may_go_on_with_is_planned_as_there()
+    {
+        var plan = TrainingPlanner.Plan(Smallest, Data(1000), dataDecides: false);
+
+        Assert.Equal(new TrainerConfig(), plan.Trainer);
+        Assert.IsType<EmbeddingLayer>(plan.Model.Inputs[1].Encoder[0]);
+        Assert.Empty(plan.Chosen);
+    }
+
+    [Theory]
+    [InlineData("trainer: { epochs: 3 }")]
+    [InlineData("trainer: { optimizer: { type: sgd } }")]
+    [InlineData("combiner: { hidden: [8] }")]
+    public void Who_asks_for_steps_or_layers_gets_them(string more)
+    {
+        var plan = TrainingPlanner.Plan($"{Smallest}\n{more}", Data(1000));
+
+        Assert.NotEqual(OptimizerKind.Newton, plan.Trainer.Optimizer.Kind);
+        Assert.IsType<EmbeddingLayer>(plan.Model.Inputs[1].Encoder[0]);
+    }
+
+    [Fact]
+    public void Few_rows_are_seen_more_often_and_many_as_always()
+    {
+        var yaml = Smallest + "\ncombiner: { hidden: [8] }";
+
+        var few = TrainingPlanner.Plan(yaml, Data(120)).Trainer;
+        var many = TrainingPlanner.Plan(yaml, Data(60_000)).Trainer;
+
+        Assert.True(120 / few.BatchSize * few.Epochs >= 2_000, few.ToString());
+        Assert.NotNull(few.EarlyStopping);
+        Assert.Equal(new TrainerConfig(), many);
+    }
+
+    [Fact]
+    public void Newton_is_refused_for_what_it_can_not_solve()
+    {
+        var error = Assert.Throws<InvalidInputException>(() =>
+            TrainingPlanner.Plan(
+                Smallest + "\ncombiner: { hidden: [8] }\ntrainer: { optimizer: { type: newton } }",
+                Data(1000)
+            )
+        );
+
+        Assert.Contains("newton solves linear and logistic models", error.Message);
+    }
+
+    [Theory]
+    [InlineData(ColumnKind.Number, 0, 500, 100, "FP32")]
+    [InlineData(ColumnKind.Integer, 1_000, 16_000_000, 1e6, "FP32")]
+    [InlineData(ColumnKind.Integer, 1_700_000_000, 1_700_003_600, 1_000, "FP64")]
+    [InlineData(ColumnKind.Number, 1_000_000, 1_000_001, 0.25, "FP64")]
+    [InlineData(ColumnKind.Integer, 9_007_199_254_740_993, 9_007_199_254_741_993, 230, "INT64")]
+    [InlineData(ColumnKind.Integer, 2_000_000_000, 2_000_000_000, 0, "FP32")]
+    public void Numbers_are_as_long_as_their_column_needs(
+        ColumnKind kind,
+        double minimum,
+        double maximum,
+        double deviation,
+        string datatype
+    )
+    {
+        var size = Manifests.Number(
+            "size",
+            (minimum + maximum) / 2,
+            deviation,
+            minimum,
+            maximum,
+            kind: kind
+        );
+
+        var plan = TrainingPlanner.Plan(Smallest, Data(1000, size));
+
+        Assert.Equal(datatype, PlanSignature.Of(plan.Model).Inputs[0].Datatype);
+    }
+
+    [Fact]
+    public void A_signature_tells_column_kind_and_known_values()
+    {
+        var yaml = Smallest.Replace("name: city", "name: town, column: city");
+
+        var input = PlanSignature.Of(TrainingPlanner.Plan(yaml, Data(1000)).Model).Inputs[1];
+
+        Assert.Equal(("city", ColumnKind.Text), (input.Column, input.Kind));
+        Assert.Equal(["Bern", "Rom"], input.Values);
+    }
+
+    [Fact]
+    public void Rows_without_a_target_and_dates_as_categories_are_told()
+    {
+        var price = Manifests.Number("price", missing: 6);
+        var city = Manifests.Values("city", ColumnKind.Date, ("2024-01-15", 1), ("2024-01-16", 1));
+
+        var notes = TrainingPlanner
+            .Plan(Smallest, Manifests.Of("d", 1000, 100, Manifests.Number("size"), city, price))
+            .Notes;
+
+        Assert.Contains("6 of 1,100 rows have no 'price' and were left out.", notes);
+        Assert.Contains(
+            notes,
+            note =>
+                note.StartsWith("'city' holds dates", StringComparison.Ordinal)
+                && note.EndsWith("use type: date.", StringComparison.Ordinal)
+        );
+    }
+
+    private static DatasetManifest Data(long rows) => Data(rows, Manifests.Number("size"));
+
+    private static DatasetManifest Data(long rows, (DatasetColumn, ColumnStatistics) size) =>
+        Manifests.Of(
+            "d",
+            rows,
+            rows / 3,
+            size,
+            Manifests.Values("city", ColumnKind.Text, ("Bern", 600), ("Rom", 400)),
+            Manifests.Number("price")
+        );
+}

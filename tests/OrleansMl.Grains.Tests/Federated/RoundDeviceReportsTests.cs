@@ -1,0 +1,104 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated;
+using OrleansMl.Grains.Tests.Operations;
+using OrleansMl.Services.Federated.Devices;
+
+namespace OrleansMl.Grains.Tests.Federated;
+
+/// <summary>How many devices came to each step of a round.</summary>
+public sealed class RoundDeviceReportsTests
+{
+    [Fact]
+    public async Task A_round_s_record_says_at_which_step_devices_were_lost()
+    {
+        await using var world = await JobWorld.StartAsync(silos: 2);
+        await world.Devices.RegisterAsync(
+            new byte[16],
+            new Dictionary<string, string>(),
+            GrainCluster.Cancel
+        );
+        await world.SubmitAsync(JobWorld.Spec("phones"));
+        var round = (await world.FindRoundAsync("phones")).Round;
+        for (var device = 0; device < 9; device++)
+        {
+            var gateway = world
+                .Cluster.Inner.Silos[device % 2]
+                .ServiceProvider.GetRequiredService<IStepCounts>();
+            gateway.Reached("phones", 1, RoundSteps.Task);
+            if (device < 7)
+                gateway.Reached("phones", 1, RoundSteps.Weights);
+            if (device < 4)
+                gateway.Reached("phones", 1, RoundSteps.Sent);
+            gateway.Moved("phones", 1, device: 1, down: 100, up: 10);
+        }
+        await world.UntilAsync(async () =>
+            (await world.Job("phones").GetAsync(GrainCluster.Cancel))!.Steps[RoundSteps.Sent] == 4
+        );
+        for (var device = 1; device <= 3; device++)
+            await world.SendAsync(round, device);
+        await world.PlayAsync("phones", rounds: 1, after: 1);
+        await world.WaitAsync("phones", FederatedJobPhase.Succeeded);
+
+        var rounds = await world.Job("phones").GetHistoryAsync(1, 2, GrainCluster.Cancel);
+
+        Assert.Equal(
+            Counts(
+                (RoundSteps.Task, 9),
+                (RoundSteps.Weights, 7),
+                (RoundSteps.Sent, 4),
+                (RoundSteps.Update, 3)
+            ),
+            rounds[0].Steps
+        );
+        Assert.Equal(9, rounds[0].Selected);
+        Assert.Equal((900, 90), (rounds[0].BytesDown, rounds[0].BytesUp));
+        var job = (await world.Job("phones").GetAsync(GrainCluster.Cancel))!;
+        Assert.Equal((900, 90), (job.BytesDown, job.BytesUp));
+        await world.UntilAsync(async () =>
+            (await world.Devices.FindAsync(1, GrainCluster.Cancel))!
+                is { BytesDown: 900, BytesUp: 90 }
+        );
+        // Nobody told of the second: its updates came all the same, and so did the steps before.
+        Assert.All(rounds[1].Steps, step => Assert.Equal(3, step.Value));
+    }
+
+    [Fact]
+    public void Counts_that_come_late_or_again_change_nothing()
+    {
+        var told = new RoundDeviceReports();
+        told.Take("a", Told(5, refused: 2));
+        told.Take("b", Told(3, refused: 1));
+        told.Take("a", Told(4, refused: 1));
+        told.Take("b", Told(3, refused: 1));
+
+        Assert.Equal(8, told.Steps(0, 0, [])[RoundSteps.Weights]);
+        Assert.Equal(3, told.Refused[UpdateRefusals.Norm]);
+
+        static DeviceCounts Told(int devices, int refused) =>
+            new()
+            {
+                Steps = Counts((RoundSteps.Weights, devices)),
+                Refused = Counts((UpdateRefusals.Norm, refused)),
+            };
+    }
+
+    [Fact]
+    public void Steps_are_in_their_order_and_those_of_other_jobs_are_left_out()
+    {
+        var leaf = new LeafResult
+        {
+            Leaf = 0,
+            Updates = 6,
+            Steps = Counts(("unmask", 5), ("update", 6), ("keys", 8), ("shares", 7)),
+        };
+
+        Assert.Equal(
+            ["task 9", "weights 8", "keys 8", "shares 7", "sent 6", "update 6", "unmask 5"],
+            new RoundDeviceReports().Steps(9, 6, [leaf]).Select(step => $"{step.Key} {step.Value}")
+        );
+    }
+
+    private static Dictionary<string, int> Counts(params (string Name, int Count)[] counts) =>
+        counts.ToDictionary(count => count.Name, count => count.Count);
+}
