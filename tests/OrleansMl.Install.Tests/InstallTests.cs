@@ -29,7 +29,7 @@ public sealed class InstallTests(Packages packages)
         AssertPredicted(text);
         Assert.Contains("configuration: root orleansml 640", text);
         Assert.Contains("silo-of-anna", text);
-        Assert.Contains("No silo of the cluster trains", text);
+        Assert.Contains("No silo in the cluster can train", text);
         Assert.Empty(await machine.FindRemainsAsync());
     }
 

@@ -45,7 +45,7 @@ public sealed class TopicCommandTests
             "-"
         );
 
-        Assert.Equal((0, "1 published, 1 were there already\n"), (run.Code, run.Out));
+        Assert.Equal((0, "1 published, 1 skipped as duplicates\n"), (run.Code, run.Out));
         var sent = Assert.Single(gateway.Requests).Text;
         Assert.Contains("\"id\":\"a\"", sent, StringComparison.Ordinal);
         Assert.Equal(2, sent.Split("\"id\":").Length - 1);
@@ -118,7 +118,7 @@ public sealed class TopicCommandTests
             "3-1041"
         );
 
-        Assert.Equal((0, "1 are tried again\n"), (run.Code, run.Out));
+        Assert.Equal((0, "1 dead letter queued for retry\n"), (run.Code, run.Out));
         Assert.Equal("{\"ids\":[\"3-1041\"]}", Assert.Single(gateway.Requests).Text);
     }
 

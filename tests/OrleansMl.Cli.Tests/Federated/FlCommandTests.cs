@@ -114,7 +114,7 @@ public sealed class FlCommandTests
     }
 
     [Theory]
-    [InlineData("pause", "job phones is running, pause asked for\n")]
+    [InlineData("pause", "job phones is running, pause requested\n")]
     [InlineData("resume", "job phones is running\n")]
     [InlineData("cancel", "job phones is cancelled\n")]
     public async Task A_command_is_told_with_what_it_did(string verb, string told)
@@ -146,7 +146,7 @@ public sealed class FlCommandTests
 
         Assert.Equal(4, run.Code);
         Assert.Equal(
-            $"error: job phones is {phase.ToString().ToLowerInvariant()}: there was nothing to cancel.\n",
+            $"error: job phones cannot be cancelled: its phase is {phase.ToString().ToLowerInvariant()}.\n",
             run.Error
         );
     }
@@ -174,7 +174,10 @@ public sealed class FlCommandTests
         var run = await CliRun.Of(gateway, "fl", "show", "phones");
 
         Assert.Contains("job phones: running\n", run.Out);
-        Assert.Contains("round 5/20 open: 6 of 10 updates, until 2026-05-01 12:00:00Z\n", run.Out);
+        Assert.Contains(
+            "round 5/20 open: 6 of 10 updates, deadline 2026-05-01 12:00:00Z\n",
+            run.Out
+        );
         Assert.Contains("privacy: ε 1.25 spent at δ 1E-6\nIt waits for something.\n", run.Out);
         Assert.Matches("traffic: 3[^ ]* MiB down, 1[^ ]* MiB up\n", run.Out);
         Assert.Matches(@"metric +test\s+rows +10,000\s+accuracy +0.8125", run.Out);

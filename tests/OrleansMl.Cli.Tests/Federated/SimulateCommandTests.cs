@@ -38,8 +38,8 @@ public sealed class SimulateCommandTests : IDisposable
 
         Assert.Equal("", run.Error);
         Assert.Equal(0, run.Code);
-        Assert.Contains("12 devices with 60 examples take part in job phones", run.Out);
-        Assert.Contains("9 updates count, 0 were refused, 0 never came", run.Out);
+        Assert.Contains("12 devices with 60 examples are participating in job phones", run.Out);
+        Assert.Contains("9 updates accepted, 0 rejected, 0 never sent (dropouts)", run.Out);
         Assert.Equal(9, first.Updates.Count);
         Assert.Equal(first.Updates.Keys, second.Updates.Keys);
         Assert.Equal(first.Updates.Values, second.Updates.Values);
@@ -58,7 +58,7 @@ public sealed class SimulateCommandTests : IDisposable
             "seed: 4\nattack: { type: sign_flip, share: 1, factor: 2 }"
         );
 
-        Assert.Contains("of attackers, 9 count and 0 were refused", run.Out);
+        Assert.Contains("updates from attackers: 9 accepted, 0 rejected", run.Out);
         Assert.Equal(honest.Updates.Keys, attacked.Updates.Keys);
         foreach (var (learnt, sent) in honest.Updates.Values.Zip(attacked.Updates.Values))
         {
@@ -79,7 +79,7 @@ public sealed class SimulateCommandTests : IDisposable
 
         Assert.Equal("", run.Error);
         Assert.Matches(
-            "round 3 began with weights that take [0-9]+ % of the examples with the trigger",
+            "backdoor success rate at the start of round 3: [0-9]+ % of the examples with the trigger",
             run.Out
         );
     }
@@ -104,7 +104,7 @@ public sealed class SimulateCommandTests : IDisposable
 
         Assert.Equal(0, run.Code);
         Assert.Equal(9, federation.Updates.Count);
-        Assert.DoesNotMatch(" 0 never came", run.Out);
+        Assert.DoesNotMatch(" 0 never sent", run.Out);
     }
 
     [Fact]

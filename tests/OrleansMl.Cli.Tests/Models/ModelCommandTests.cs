@@ -84,8 +84,8 @@ public sealed class ModelCommandTests : IDisposable
         var alerts = await CliRun.Of(gateway, "model", "alerts", "churn");
 
         Assert.Equal(0, watch.Code);
-        Assert.Contains("churn@2 (champion): 5 rows of 3 calls", watch.Out);
-        Assert.Contains("beside people@1", watch.Out);
+        Assert.Contains("churn@2 (champion): 5 rows in 3 requests", watch.Out);
+        Assert.Contains("reference data: people@1", watch.Out);
         Assert.Matches("age +5 +1 +41.5 +0.5000 +0.2500", watch.Out);
         Assert.Contains("Output 'y' is not compared.", watch.Out);
         Assert.Equal(0, alerts.Code);

@@ -58,7 +58,7 @@ public sealed class TrafficCommandTests : IDisposable
 
         Assert.Equal((0, ""), (run.Code, run.Error));
         Assert.Matches("7 +1,200 +2 +12.5 ms", run.Out);
-        Assert.Contains("canary 7 beside 6", run.Out);
+        Assert.Contains("canary 7 against stable version 6", run.Out);
         Assert.Contains("step: held long enough (canary)", run.Out);
     }
 
@@ -127,7 +127,7 @@ public sealed class TrafficCommandTests : IDisposable
         var run = await CliRun.Of(gateway, "model", "traffic", "set", "fashion", "--split", share);
 
         Assert.Equal(2, run.Code);
-        Assert.Contains($"'{share}' is not a share", run.Error);
+        Assert.Contains($"'{share}' is not a valid --split value", run.Error);
         Assert.Empty(gateway.Requests);
     }
 
@@ -216,7 +216,7 @@ public sealed class TrafficCommandTests : IDisposable
             "-"
         );
 
-        Assert.Equal("4 counted, 2 told before, 0 late\n", run.Out);
+        Assert.Equal("4 counted, 2 already reported, 0 too late\n", run.Out);
         Assert.Equal(
             [1000, 1],
             gateway.Requests.Select(r =>

@@ -33,7 +33,7 @@ public sealed class UpCommandTests : IDisposable
         );
 
         Assert.Equal(expected, code);
-        Assert.Contains("ended before it was ready", error.ToString());
+        Assert.Contains("exited before it was ready", error.ToString());
     }
 
     [Fact]

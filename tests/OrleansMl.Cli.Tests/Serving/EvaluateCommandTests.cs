@@ -84,7 +84,7 @@ public sealed class EvaluateCommandTests : IDisposable
         var run = await Evaluate(gateway, Images([0, 1, 1]), Labels([0, 1]));
 
         Assert.Equal(2, run.Code);
-        Assert.Contains("holds 3 images", run.Error);
+        Assert.Contains("contains 3 images", run.Error);
     }
 
     [Theory]

@@ -90,7 +90,7 @@ public sealed class PredictCommandTests
 
         Assert.Equal(0, run.Code);
         Assert.Matches(@"(?s)v\[1\] +-0.5.*v\[0\] +\+0.25.*age +\+0.125", run.Out);
-        Assert.Contains("0.75, of the baseline 0.875", run.Out);
+        Assert.Contains("0.75, baseline 0.875", run.Out);
         var sent = Assert.Single(gateway.Requests).Text;
         Assert.Contains("\"method\":\"shapley-sampling\"", sent);
         Assert.Contains("\"samples\":8", sent);

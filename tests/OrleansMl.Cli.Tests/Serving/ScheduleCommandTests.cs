@@ -21,7 +21,7 @@ public sealed class ScheduleCommandTests : IDisposable
 
         Assert.Equal(0, run.Code);
         Assert.Contains("30 2 * * * in Europe/Berlin", run.Out);
-        Assert.Contains("m@champion over d@latest into o", run.Out);
+        Assert.Contains("m@champion on d@latest into o", run.Out);
         Assert.Contains("next 2026-03-29 03:00:00+02:00", run.Out);
         Assert.Contains("missed (3)", run.Out);
         var request = Assert.Single(gateway.Requests);

@@ -78,7 +78,7 @@ public sealed class KeyCommandTests
         Assert.Equal(0, run.Code);
         Assert.Contains("is revoked", run.Out, StringComparison.Ordinal);
         Assert.Contains(
-            "not confirmed yet by silo-2: there it holds within 60 s",
+            "not confirmed yet by silo-2: the change takes effect on those silos within 60 s",
             run.Error,
             StringComparison.Ordinal
         );

@@ -39,7 +39,11 @@ public sealed class TokenCommandTests
 
         Assert.Equal(0, run.Code);
         Assert.Equal("omlt_a.b", run.Out.Trim());
-        Assert.Contains("shop may predict on shop-*", run.Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "token for shop: permissions predict; models shop-*",
+            run.Error,
+            StringComparison.Ordinal
+        );
         var body = Encoding.UTF8.GetString(Assert.Single(gateway.Requests).Body);
         Assert.Contains("\"roles\":[\"predictor\"]", body, StringComparison.Ordinal);
         Assert.Contains("\"models\":[\"shop-*\"]", body, StringComparison.Ordinal);
@@ -59,6 +63,6 @@ public sealed class TokenCommandTests
         var run = await CliRun.Of(gateway, "token", "rotate-key");
 
         Assert.Equal(0, run.Code);
-        Assert.Contains("key k2 signs from", run.Out, StringComparison.Ordinal);
+        Assert.Contains("key k2 will sign tokens starting at", run.Out, StringComparison.Ordinal);
     }
 }

@@ -49,7 +49,7 @@ public sealed class WorkCommandTests : IDisposable
 
         Assert.Equal(code, run.Code);
         Assert.Contains(line, run.Out);
-        Assert.Contains("tidy for [red]ann, submitted", run.Out);
+        Assert.Contains("tidy task, submitted by [red]ann at", run.Out);
         var requests = gateway.Requests.ToList();
         Assert.Equal("rows: 3", requests[0].Text);
         Assert.EndsWith("&priority=-5&keepSeconds=90&slots=1", requests[0].Query);

@@ -16,13 +16,13 @@ public sealed class JobPageTests(ConsoleWorld world, Browser browser)
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync(ConsoleWorld.Key, $"/console/federated/{Job}");
         await tab.BeLiveAsync();
-        await Expect(tab.Page.GetByText("None is over yet")).ToBeVisibleAsync();
+        await Expect(tab.Page.GetByText("No completed rounds yet")).ToBeVisibleAsync();
 
         await FederatedJobs.TakePartAsync(devices);
 
         var rounds = tab.Page.GetByRole(
             AriaRole.Group,
-            new() { Name = "Rounds that are over", Exact = true }
+            new() { Name = "Completed rounds", Exact = true }
         );
         await Expect(rounds.Locator("tbody tr")).ToHaveCountAsync(1);
         await Expect(rounds.Locator("tbody tr").First).ToContainTextAsync("done");
@@ -72,7 +72,7 @@ public sealed class JobPageTests(ConsoleWorld world, Browser browser)
         await Expect(row).ToContainTextAsync("2 of 2");
         await Expect(row).ToContainTextAsync($"{job}@1");
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Failed" }).ClickAsync();
-        await Expect(tab.Page.GetByText("No job is failed")).ToBeVisibleAsync();
+        await Expect(tab.Page.GetByText("No job has the status failed")).ToBeVisibleAsync();
     }
 
     [Fact]

@@ -25,10 +25,10 @@ public sealed class FlowPageTests(ConsoleWorld world, Browser browser)
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync(ConsoleWorld.Key, "/console/flows");
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "steady" }).ClickAsync();
-        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Run it now" }).ClickAsync();
+        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Run now" }).ClickAsync();
         await tab.BeLiveAsync();
 
-        var steps = tab.Page.Locator("section", new() { HasText = "Done by" });
+        var steps = tab.Page.Locator("section", new() { HasText = "Executed by" });
         await Expect(steps).ToContainTextAsync("running");
         await Expect(tab.Page.Locator("svg .busy")).ToContainTextAsync("rows");
         var flow = await world.Client.Flows.GetAsync("steady", Cancel);
@@ -38,11 +38,11 @@ public sealed class FlowPageTests(ConsoleWorld world, Browser browser)
         await world.Client.Work.CancelAsync(step, Cancel);
         await Expect(steps).ToContainTextAsync("failed");
         await Expect(tab.Page.Locator("section", new() { HasText = "Calendar" }))
-            .ToContainTextAsync("1 did not");
+            .ToContainTextAsync("1 failed or did not run");
 
-        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Pause it" }).ClickAsync();
-        await Expect(tab.Page.Locator("section", new() { HasText = "What will run" }))
-            .ToContainTextAsync("it is paused");
+        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Pause" }).ClickAsync();
+        await Expect(tab.Page.Locator("section", new() { HasText = "Upcoming runs" }))
+            .ToContainTextAsync("the flow is paused");
         await Expect(tab.Page.Locator("details").Last).ToContainTextAsync("<b>text</b>");
         Assert.Empty(tab.Sins);
     }

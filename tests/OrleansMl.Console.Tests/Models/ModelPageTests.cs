@@ -43,7 +43,10 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
 
         await Expect(tab.Page).ToHaveTitleAsync("moons@1 · OrleansMl");
         await Expect(tab.Page.Locator("main")).ToContainTextAsync("moons@1");
-        await Expect(tab.Page.Locator("section", new() { HasText = "What it takes" }))
+        await Expect(
+                tab.Page.Locator("section", new() { HasText = "Inputs and outputs" })
+                    .Locator("tbody")
+            )
             .ToContainTextAsync("output");
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Lineage" }).ClickAsync();
         await Expect(tab.Page.Locator("section").First).ToContainTextAsync("moons.csv");
@@ -62,18 +65,16 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
         await tab.SignInAsync(ConsoleWorld.Key, $"/console/models/{ConsoleWorld.Model}");
         await tab.Page.GetByLabel("Alias", new() { Exact = true }).FillAsync("challenger");
         await tab.Page.GetByLabel("Version", new() { Exact = true }).FillAsync("1");
-        await tab
-            .Page.GetByRole(AriaRole.Button, new() { Name = "Look before moving…" })
-            .ClickAsync();
+        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Review change…" }).ClickAsync();
         await Expect(tab.Page.GetByRole(AriaRole.Heading, new() { Level = 1 }))
             .ToHaveTextAsync("Point challenger at moons@1?");
         var second = await tab.Context.NewPageAsync();
         await second.GotoAsync(tab.Page.Url);
 
-        await tab.Page.GetByLabel("Why").FillAsync("steadier");
+        await tab.Page.GetByLabel("Reason").FillAsync("steadier");
         await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Move the alias" }).ClickAsync();
 
-        await Expect(tab.Page.Locator("section", new() { HasText = "Moves of aliases" }))
+        await Expect(tab.Page.Locator("section", new() { HasText = "Alias history" }))
             .ToContainTextAsync("steadier");
         var model = await world.Client.Models.GetAsync(
             ConsoleWorld.Model,
@@ -83,7 +84,7 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
         Assert.Equal("root", model.History[0].By);
         await second.GetByRole(AriaRole.Button, new() { Name = "Move the alias" }).ClickAsync();
         await Expect(second.GetByRole(AriaRole.Heading, new() { Level = 1 }))
-            .ToHaveTextAsync("Something has changed meanwhile");
+            .ToHaveTextAsync("Conflict with the current state");
     }
 
     [Fact]
@@ -100,7 +101,7 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
 
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync(ConsoleWorld.Key, "/console/models/learner");
-        var table = tab.Page.Locator("section", new() { HasText = "What new data did" });
+        var table = tab.Page.Locator("section", new() { HasText = "Effect of new data" });
         await Expect(table.Locator("thead")).ToContainTextAsync("@3");
         await Expect(table.Locator("tbody tr")).ToHaveCountAsync(3);
         // The newest version on the rows of the first: what it still knows of them.
@@ -188,8 +189,8 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
         {
             await using var tab = await browser.OpenAsync(world.Silo.Url);
             await tab.SignInAsync(ConsoleWorld.Key, "/console/models");
-            await tab.Page.GetByLabel("Name begins with").FillAsync("many-");
-            await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Find" }).ClickAsync();
+            await tab.Page.GetByLabel("Name starts with").FillAsync("many-");
+            await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Search" }).ClickAsync();
             await Expect(tab.Page.Locator("tbody tr")).ToHaveCountAsync(20);
             await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Older" }).ClickAsync();
             await Expect(tab.Page)

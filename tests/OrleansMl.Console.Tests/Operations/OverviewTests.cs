@@ -17,9 +17,9 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
         await Expect(tab.Page.GetByRole(AriaRole.Heading, new() { Level = 1 }))
             .ToContainTextAsync("Cluster");
         var model = tab
-            .Page.Locator("section", new() { HasText = "Models in the last five minutes" })
+            .Page.Locator("section", new() { HasText = "Model activity in the last five minutes" })
             .Locator("tr", new() { HasText = ConsoleWorld.Model });
-        await Expect(model).ToContainTextAsync("fine");
+        await Expect(model).ToContainTextAsync("healthy");
         var silo = tab.Page.Locator("tr", new() { HasText = "silo-1" }).First;
         await Expect(silo).ToContainTextAsync("active");
         await Expect(silo).ToContainTextAsync("gateway, serve, train");
@@ -37,9 +37,10 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
 
         await tab.Page.GotoAsync("/console");
         await Expect(tab.Page.GetByText("No runs yet")).ToBeVisibleAsync();
-        await Expect(tab.Page.GetByText("No calls", new() { Exact = true })).ToBeVisibleAsync();
-        await Expect(tab.Page.GetByText("No slot", new() { Exact = true })).ToBeVisibleAsync();
-        await Expect(tab.Page.GetByText("On loopback, as")).ToBeVisibleAsync();
+        await Expect(tab.Page.GetByText("No requests", new() { Exact = true })).ToBeVisibleAsync();
+        await Expect(tab.Page.GetByText("No compute slots", new() { Exact = true }))
+            .ToBeVisibleAsync();
+        await Expect(tab.Page.GetByText("Connected over loopback as")).ToBeVisibleAsync();
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Models" }).ClickAsync();
         await Expect(tab.Page.GetByText("No models yet")).ToBeVisibleAsync();
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Runs" }).ClickAsync();
@@ -56,11 +57,11 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
         foreach (
             var (path, status, text) in new[]
             {
-                ("/console/nowhere", 404, "There is no page /console/nowhere"),
-                ("/console/runs/none", 404, "There is no training run 'none'"),
-                ("/console/models/none", 404, "There is no model 'none'"),
-                ("/console/runs?phase=never", 400, "there is none of the name 'never'"),
-                ("/console/runs?offset=-1", 400, "expected a whole number"),
+                ("/console/nowhere", 404, "Page /console/nowhere was not found"),
+                ("/console/runs/none", 404, "Training run 'none' was not found"),
+                ("/console/models/none", 404, "Model 'none' was not found"),
+                ("/console/runs?phase=never", 400, "unknown phase 'never'"),
+                ("/console/runs?offset=-1", 400, "offset: expected an integer"),
             }
         )
         {
@@ -98,10 +99,10 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
                 url + "/console/_blazor/negotiate?negotiateVersion=1"
             );
             Assert.Equal(503, again.Status);
-            await Expect(tab.Page.GetByText("The connection to the silo is lost."))
+            await Expect(tab.Page.GetByText("The connection to the silo was lost."))
                 .ToBeVisibleAsync();
             await silo.DisposeAsync();
-            await Expect(tab.Page.GetByText("The connection to the silo is lost."))
+            await Expect(tab.Page.GetByText("The connection to the silo was lost."))
                 .ToBeVisibleAsync();
             var last = await tab.Page.Locator("p.as-of").InnerTextAsync();
 
@@ -114,7 +115,7 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
                 "--Gateway:PathBase",
                 "/team/ml"
             );
-            await Expect(tab.Page.GetByText("The connection to the silo is lost."))
+            await Expect(tab.Page.GetByText("The connection to the silo was lost."))
                 .ToBeHiddenAsync();
             // What was live looks so until the page is a new one.
             await Expect(tab.Page.Locator("p.as-of")).Not.ToHaveTextAsync(last);
@@ -134,13 +135,13 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
 
         await tab.Page.GotoAsync("/console");
 
-        await Expect(tab.Page.GetByText("This page is not live.")).ToBeVisibleAsync();
+        await Expect(tab.Page.GetByText("Live updates have stopped.")).ToBeVisibleAsync();
         await Expect(tab.Page.Locator("p.as-of.still")).ToBeVisibleAsync();
         await Expect(tab.Page.Locator("p.as-of.live")).ToHaveCountAsync(0);
         await tab.Page.UnrouteAllAsync();
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Reload the page" }).ClickAsync();
         await tab.BeLiveAsync();
-        await Expect(tab.Page.GetByText("This page is not live.")).ToBeHiddenAsync();
+        await Expect(tab.Page.GetByText("Live updates have stopped.")).ToBeHiddenAsync();
     }
 
     [Fact]
@@ -150,7 +151,7 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
         await tab.Page.GotoAsync("/console/models");
 
         await tab.Page.Keyboard.PressAsync("Tab");
-        await Expect(tab.Page.GetByText("Skip to the content")).ToBeFocusedAsync();
+        await Expect(tab.Page.GetByText("Skip to content")).ToBeFocusedAsync();
         await tab.Page.Keyboard.PressAsync("Enter");
         await Expect(tab.Page.Locator("main")).ToBeFocusedAsync();
     }

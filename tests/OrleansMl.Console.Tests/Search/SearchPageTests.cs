@@ -15,9 +15,9 @@ public sealed class SearchPageTests(ConsoleWorld world, Browser browser)
             .Page.GetByRole(AriaRole.Link, new() { Name = "Find the best model" })
             .ClickAsync();
         Assert.Empty(await AxeRun.CheckAsync(tab.Page));
-        await tab.Page.GetByLabel("Data set").FillAsync(ConsoleWorld.Model);
+        await tab.Page.GetByLabel("Dataset").FillAsync(ConsoleWorld.Model);
         await tab.Page.GetByLabel("Column to predict").FillAsync("side");
-        await tab.Page.GetByLabel("How long").FillAsync("12s");
+        await tab.Page.GetByLabel("Time budget").FillAsync("12s");
         await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Search" }).ClickAsync();
 
         await Expect(tab.Page.Locator(".bar .pill").First)

@@ -102,7 +102,7 @@ public sealed class RunPageTests(ConsoleWorld world, Browser browser)
             )
             .ToContainTextAsync("moons@1");
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Failed" }).ClickAsync();
-        await Expect(tab.Page.GetByText("No run is failed")).ToBeVisibleAsync();
+        await Expect(tab.Page.GetByText("No run has the status failed")).ToBeVisibleAsync();
     }
 
     private static Task<int> PointsAsync(IPage page) =>

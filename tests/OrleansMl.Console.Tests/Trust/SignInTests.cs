@@ -14,7 +14,8 @@ public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
     {
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync("wrong", "/console/models");
-        await Expect(tab.Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("not known here");
+        await Expect(tab.Page.GetByRole(AriaRole.Alert))
+            .ToContainTextAsync("API key is not recognized");
 
         await tab.Page.GetByLabel("API key").FillAsync(ConsoleWorld.Key);
         await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Sign in" }).ClickAsync();
@@ -72,7 +73,7 @@ public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
         await Expect(tab.Page.Locator("p.as-of.closed")).ToBeVisibleAsync();
         await Expect(tab.Page.Locator("#requests")).ToHaveCountAsync(0);
         await tab.Page.GotoAsync("/console/runs");
-        await Expect(tab.Page.GetByText("Your session has ended.")).ToBeVisibleAsync();
+        await Expect(tab.Page.GetByText("Your session has expired.")).ToBeVisibleAsync();
         await tab.Page.GetByLabel("API key").FillAsync(secret);
         await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Sign in" }).ClickAsync();
         await Expect(tab.Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("was revoked");
@@ -89,7 +90,7 @@ public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
 
         await tab.SignInAsync(secret, $"/console/models/{ConsoleWorld.Model}");
 
-        await Expect(tab.Page.GetByText("This page is not live.")).ToBeVisibleAsync();
+        await Expect(tab.Page.GetByText("Live updates have stopped.")).ToBeVisibleAsync();
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Reload the page" }).ClickAsync();
         await Expect(tab.Page)
             .ToHaveURLAsync(
@@ -123,7 +124,7 @@ public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
         {
             Assert.Equal(403, (await tab.Page.GotoAsync(path))!.Status);
             await Expect(tab.Page.GetByRole(AriaRole.Heading, new() { Level = 1 }))
-                .ToHaveTextAsync("Not allowed");
+                .ToHaveTextAsync("Access denied");
         }
         await tab.Page.GotoAsync($"/console/models/{ConsoleWorld.OtherModel}");
         await Expect(tab.Page.Locator("h1")).ToHaveTextAsync(ConsoleWorld.OtherModel);
@@ -138,7 +139,8 @@ public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
 
         await tab.SignInAsync(secret);
 
-        await Expect(tab.Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("may not read");
+        await Expect(tab.Page.GetByRole(AriaRole.Alert))
+            .ToContainTextAsync("lacks the read permission");
     }
 
     [Fact]

@@ -24,10 +24,10 @@ public sealed class WorkPageTests(ConsoleWorld world, Browser browser)
 
         await Expect(tab.Page.Locator(".bar")).ToContainTextAsync("1,000 of 4,000 rows (25%)");
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Cancel…" }).ClickAsync();
-        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Cancel the work" }).ClickAsync();
+        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Cancel the task" }).ClickAsync();
         await Expect(tab.Page.Locator(".bar .pill")).ToHaveTextAsync("cancelled");
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Resume…" }).ClickAsync();
-        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Resume the work" }).ClickAsync();
+        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Resume the task" }).ClickAsync();
         await Expect(tab.Page.Locator(".bar .pill")).ToHaveTextAsync("succeeded");
 
         await Expect(tab.Page.Locator("details").First).ToContainTextAsync("<b>text</b>");
@@ -52,7 +52,7 @@ public sealed class WorkPageTests(ConsoleWorld world, Browser browser)
         await limited.SignInAsync(secret);
         await Expect(limited.Page.GetByRole(AriaRole.Link, new() { Name = "Runs", Exact = true }))
             .ToBeVisibleAsync();
-        await Expect(limited.Page.GetByRole(AriaRole.Link, new() { Name = "Work", Exact = true }))
+        await Expect(limited.Page.GetByRole(AriaRole.Link, new() { Name = "Tasks", Exact = true }))
             .ToHaveCountAsync(0);
         var answer = await limited.Page.GotoAsync("/console/work");
         Assert.Equal(403, answer!.Status);
