@@ -106,7 +106,7 @@ public sealed class FederatedJobTests(GatewayCluster cluster)
 
         var detail = Assert.Single(error.Details!);
         Assert.Equal(4, detail.Line);
-        Assert.Contains("model.config: in it, line 3", detail.Message, StringComparison.Ordinal);
+        Assert.Contains("model.config: line 3", detail.Message, StringComparison.Ordinal);
         Assert.Contains(column, detail.Message, StringComparison.Ordinal);
         Assert.Contains(nearest, detail.Message, StringComparison.Ordinal);
     }

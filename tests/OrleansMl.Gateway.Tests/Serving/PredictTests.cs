@@ -366,7 +366,10 @@ public sealed class PredictTests(GatewayCluster cluster)
     [InlineData("""{"instances":[1,2,3]}""", "1 to 2")]
     [InlineData("""{"instances":[5]}""", "instances[0]")]
     [InlineData("""{"instances":[{"age":1,"city":"a"}]}""", "'member' is missing")]
-    [InlineData("""{"instances":[{"age":1,"city":"a","member":true,"aeg":1}]}""", "no input 'aeg'")]
+    [InlineData(
+        """{"instances":[{"age":1,"city":"a","member":true,"aeg":1}]}""",
+        "unknown input 'aeg'"
+    )]
     [InlineData("""{"instances":[{"age":"one","city":"a","member":true}]}""", "instances[0].age")]
     [InlineData("""{"instances":[{"age":null,"city":"a","member":true}]}""", "instances[0].age")]
     [InlineData(
@@ -375,7 +378,10 @@ public sealed class PredictTests(GatewayCluster cluster)
     )]
     [InlineData("""{"instances":[{"city":"a","member":true}]}""", "'age' is missing")]
     [InlineData("""{"instances":[{"city":"a","member":true}]}""", "trained without missing values")]
-    [InlineData("""{"instances":[{"age":1,"city":"a","member":null}]}""", "can't be given as BOOL")]
+    [InlineData(
+        """{"instances":[{"age":1,"city":"a","member":null}]}""",
+        "BOOL cannot represent a missing value"
+    )]
     [InlineData("""{"instances":[{"age":1e99,"city":"a","member":true}]}""", "finite FP32")]
     [InlineData("""{"instances":[{"age":[1,2],"city":"a","member":true}]}""", "got 2")]
     [InlineData("""{"instances":[{"age":1,"city":{},"member":true}]}""", "instances[0].city")]

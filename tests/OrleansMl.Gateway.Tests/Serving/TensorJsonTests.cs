@@ -221,13 +221,19 @@ public sealed partial class TensorJsonTests
     [InlineData("FP32", "[1]", "[3.5e38]", "finite FP32", "3.5e38")]
     [InlineData("FP64", "[1]", "[1e999]", "finite FP64", "1e999")]
     [InlineData("FP16", "[1]", "[70000]", "finite FP16", "70000")]
-    [InlineData("FP16", "[1]", "[null]", "finite FP16", "null at element 0; a missing value can't")]
+    [InlineData(
+        "FP16",
+        "[1]",
+        "[null]",
+        "finite FP16",
+        "null at element 0; FP16 cannot represent a missing value"
+    )]
     [InlineData(
         "BOOL",
         "[2]",
         "[true,null]",
         "true or false",
-        "null at element 1; a missing value can't"
+        "null at element 1; BOOL cannot represent a missing value"
     )]
     [InlineData("FP32", "[1]", "[\"NaN\"]", "finite FP32", "NaN")]
     [InlineData("UINT8", "[1]", "[256]", "UINT8 (0 to 255)", "256")]

@@ -247,7 +247,7 @@ public sealed class AccessTests(GatewayCluster cluster)
             401,
             "unauthorized"
         );
-        Assert.Contains("replaced", replaced.Error, StringComparison.Ordinal);
+        Assert.Contains("was rotated", replaced.Error, StringComparison.Ordinal);
         As(gateway, Bootstrap);
         var revoked = await gateway.SendAsync<ApiKeyAnswer>(
             HttpMethod.Delete,

@@ -51,7 +51,7 @@ public sealed class WorkTests(GatewayCluster cluster)
             404,
             "not_found"
         );
-        Assert.Contains("it has the sum.txt", missing.Error, StringComparison.Ordinal);
+        Assert.Contains("Available files: the sum.txt", missing.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -88,8 +88,8 @@ public sealed class FederatedJobGrainTests
         var failed = await world.WaitAsync("phones", FederatedJobPhase.Failed);
 
         Assert.Equal((2, 2), (failed.Round, failed.FailedRounds));
-        Assert.Contains("2 rounds in a row failed", failed.Error, StringComparison.Ordinal);
-        Assert.Contains("0 of the 2 updates", failed.Error, StringComparison.Ordinal);
+        Assert.Contains("2 consecutive rounds failed", failed.Error, StringComparison.Ordinal);
+        Assert.Contains("0 of the 2 required updates", failed.Error, StringComparison.Ordinal);
         Assert.Equal(first.Round.Base, failed.Base);
         Assert.Empty(world.Work.Asked);
     }

@@ -123,7 +123,7 @@ public sealed class JobClustersTests
         );
 
         Assert.Equal(UpdateRefusals.Format, answer.Refusal);
-        Assert.Contains("the models 0 and 1", answer.Error);
+        Assert.Contains("both model 0 and model 1", answer.Error);
     }
 
     [Fact]
@@ -164,7 +164,7 @@ public sealed class JobClustersTests
 
         var failed = await world.DriveAsync(WaitForFailureAsync(world));
 
-        Assert.Contains("would have 16 bytes, and gateways take 12", failed.Error);
+        Assert.Contains("would be 16 bytes, but gateways accept at most 12", failed.Error);
         Assert.Contains("fewer model.clusters", failed.Error);
     }
 
@@ -190,7 +190,7 @@ public sealed class JobClustersTests
                 )
         );
 
-        Assert.Contains("model.clusters: '2' stays", error.Message);
+        Assert.Contains("model.clusters: cannot be changed from '2' to '3'", error.Message);
     }
 
     private static Task<JobWorld> StartAsync(IRoundEvaluator? evaluator = null) =>

@@ -133,7 +133,7 @@ public sealed class RoundRulesTests
         world.Of<IRoundWork>(0).Combine(world.Ask(leaves));
         var (error, mayRetry) = await world.Script.FailedAsync(1);
 
-        Assert.Contains("budget is spent", error);
+        Assert.Contains("budget is exhausted", error);
         Assert.False(mayRetry);
     }
 

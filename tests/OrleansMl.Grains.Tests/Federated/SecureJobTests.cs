@@ -114,7 +114,7 @@ public sealed class SecureJobTests
                 first.Steps[RoundSteps.Unmask]
             )
         );
-        Assert.Contains("4 devices are left after the step Update, at least 5", first.Error);
+        Assert.Contains("4 devices remain after the step Update, but at least 5", first.Error);
         Assert.Contains("Nothing was revealed", first.Error);
         Assert.NotEmpty(refused.Message);
         // No share of a secret was ever told.
@@ -193,7 +193,7 @@ public sealed class SecureJobTests
         var done = await world.WaitAsync("phones", FederatedJobPhase.Succeeded);
 
         Assert.Equal(UpdateRefusals.Format, answer.Refusal);
-        Assert.Contains("signature is false", answer.Error);
+        Assert.Contains("signature is invalid", answer.Error);
         double[] expected = [1, 2];
         Average(expected, fleet.Devices);
         Assert.Equal(expected, Weights(world, done), Near(Rounding));

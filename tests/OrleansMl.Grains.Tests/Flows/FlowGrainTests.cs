@@ -91,7 +91,10 @@ public sealed class FlowGrainTests
         var firing = await flow.RunAsync("one", null, GrainCluster.Cancel);
         var failed = await world.DriveAsync(firing.Job!, WorkPhase.Failed);
 
-        Assert.StartsWith("step 'bad' failed: 'good.missing': there is no 'missing'", failed.Error);
+        Assert.StartsWith(
+            "step 'bad' failed: 'good.missing': unknown field 'missing'",
+            failed.Error
+        );
         var seen = (await flow.GetAsync(GrainCluster.Cancel))!.Firings[0];
         Assert.Equal((false, failed.Error), (seen.Succeeded, seen.Error));
     }
@@ -282,7 +285,7 @@ public sealed class FlowGrainTests
         await people.CommitAsync(TestDatasets.Commit("a"), GrainCluster.Cancel);
         var flow = Flow(world);
         var set = await flow.SetAsync(Data, "ada", expected: null, GrainCluster.Cancel);
-        Assert.Equal(["a version of the dataset people after 1"], set.Awaited);
+        Assert.Equal(["a new version of dataset people after version 1"], set.Awaited);
 
         await people.CommitAsync(
             TestDatasets.Commit("b") with

@@ -25,7 +25,7 @@ public sealed class FlowSettingTests
                     "steps.b.with: pause: expected"
                 ),
                 ("{ do: count, with: { to: '${values.none}' } }", "steps.b.with: to: expected"),
-                ("{ do: count, with: { to: '${values.nome}' } }", "there is no 'nome'"),
+                ("{ do: count, with: { to: '${values.nome}' } }", "unknown field 'nome'"),
             }
         )
         {

@@ -38,7 +38,7 @@ public sealed class ModelCallersTests
         );
         var ruled = await model.GetAsync(GrainCluster.Cancel);
 
-        Assert.Contains("takes no input 'x'", Assert.Single(changed.Notes));
+        Assert.Contains("has no input 'x'", Assert.Single(changed.Notes));
         Assert.Equal((1, 1), (held!.Aliases["champion"], held.Shared));
         Assert.Equal((3, null), (followed!.Aliases["champion"], followed.Shared));
         Assert.Equal((3, 3), (ruled!.Aliases["champion"], ruled.Shared));

@@ -32,7 +32,7 @@ public sealed class ModelReviewTests(SharedCluster shared) : IClassFixture<Share
         await Model.ProposeAsync(2, "better in the north", "ann", GrainCluster.Cancel);
         Assert.Equal(VersionStage.Candidate, (await SeeAsync()).StageOf(2));
         var own = await Assert.ThrowsAsync<ConflictException>(() => DecideAsync(2, true, "ann"));
-        Assert.Contains("somebody else has to approve it", own.Message, StringComparison.Ordinal);
+        Assert.Contains("someone else must approve it", own.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<ConflictException>(() => MoveAsync(2));
 
         await DecideAsync(2, true, "bob");
@@ -58,7 +58,7 @@ public sealed class ModelReviewTests(SharedCluster shared) : IClassFixture<Share
         var model = await SeeAsync();
 
         Assert.False(version.Promotion!.Promoted);
-        Assert.Contains("waits for approval", version.Promotion.Reason, StringComparison.Ordinal);
+        Assert.Contains("is awaiting approval", version.Promotion.Reason, StringComparison.Ordinal);
         Assert.Equal(1, model.Aliases["champion"]);
         Assert.Equal(2, Assert.Single(model.Proposals).Version);
         var other = await Assert.ThrowsAsync<ConflictException>(() => DecideAsync(2, false, "bob"));

@@ -78,7 +78,7 @@ public sealed class PipelineGrainTests
             .Model("piped")
             .RegisterVersionAsync(Pipeline("p4") with { ExpectedLatest = 1 }, GrainCluster.Cancel);
 
-        Assert.Contains("expected at no version, but is at version 1", outdated.Message);
+        Assert.Contains("expected to be none, but is version 1", outdated.Message);
         Assert.Equal((2, 2), (next.Id.Version, again.Id.Version));
     }
 
@@ -109,7 +109,11 @@ public sealed class PipelineGrainTests
                 .Grains.GetGrain<IPredictorGrain>("piped@1")
                 .PredictAsync(TestModels.Request(1, 2), GrainCluster.Cancel);
 
-        Assert.Contains("cache: expected none", refused.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "cache: not supported for pipeline",
+            refused.Message,
+            StringComparison.Ordinal
+        );
         var statistics = cluster
             .Inner.Silos[0]
             .ServiceProvider.GetRequiredService<ServingCounters>()

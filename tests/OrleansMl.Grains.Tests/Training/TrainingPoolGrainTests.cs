@@ -44,7 +44,11 @@ public sealed class TrainingPoolGrainTests
         Assert.Equal(2, work.Attempt);
         var attempts = (await cluster.Run("r1").GetAsync(GrainCluster.Cancel))!.Attempts;
         Assert.Equal(AttemptOutcome.LeaseLost, attempts[0].Outcome);
-        Assert.Contains("started anew", attempts[0].Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "restarted during the attempt",
+            attempts[0].Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -109,7 +109,7 @@ public sealed class TrainingRunGrainTests
             cluster.Run("r3").SubmitAsync(TestRuns.Spec(), GrainCluster.Cancel)
         );
 
-        Assert.Contains("the limit is 2", error.Message, StringComparison.Ordinal);
+        Assert.Contains("(limit: 2)", error.Message, StringComparison.Ordinal);
         Assert.Null(await cluster.Run("r3").GetAsync(GrainCluster.Cancel));
         Assert.Null(cluster.Catalog.Find(CatalogKinds.TrainingRun, "r3"));
         var holds = (await cluster.Dataset("fashion").GetAsync(GrainCluster.Cancel))!.Holds;

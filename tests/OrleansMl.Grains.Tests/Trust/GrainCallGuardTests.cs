@@ -83,7 +83,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
         Assert.Contains("operator", refused, StringComparison.Ordinal);
         // No role opens what is between silos, or Orleans' own.
         Assert.Contains(
-            "closed",
+            "is not available to clients",
             await RefusedAsync(
                 admin,
                 () =>
@@ -92,7 +92,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
             StringComparison.Ordinal
         );
         Assert.Contains(
-            "closed",
+            "is not available to clients",
             await RefusedAsync(
                 admin,
                 () => cluster.Grains.GetGrain<IManagementGrain>(0).GetHosts(true, Cancel)

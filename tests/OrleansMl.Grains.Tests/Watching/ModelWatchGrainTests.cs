@@ -206,7 +206,7 @@ public sealed class ModelWatchGrainTests
         var refused = await Assert.ThrowsAsync<NotFoundException>(() =>
             watched.Watch.GetAsync(GrainCluster.Cancel)
         );
-        Assert.Contains("not watched", refused.Message);
+        Assert.Contains("not monitored", refused.Message);
     }
 
     [Fact]

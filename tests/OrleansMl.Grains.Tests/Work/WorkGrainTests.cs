@@ -300,7 +300,7 @@ public sealed class WorkGrainTests
 
         var error = await Assert.ThrowsAsync<OverloadedException>(() => world.SubmitAsync("more"));
 
-        Assert.Contains("the limit is 10", error.Message);
+        Assert.Contains("(limit: 10)", error.Message);
         Assert.Null(await world.Work("more").GetAsync(GrainCluster.Cancel));
         await world.Work("w0").CancelAsync(GrainCluster.Cancel);
         await world.SubmitAsync("more", to: 1);

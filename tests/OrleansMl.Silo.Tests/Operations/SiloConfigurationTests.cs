@@ -133,7 +133,7 @@ public sealed class SiloConfigurationTests : IDisposable
     [InlineData(
         "--Silo:SiloPort",
         "eleven",
-        "Silo:SiloPort: expected a whole number (Int32), got 'eleven'"
+        "Silo:SiloPort: expected an integer (Int32), got 'eleven'"
     )]
     [InlineData("--Silo:SiloPort", "70000", "Silo:SiloPort: expected 0 to 65535, got 70000")]
     [InlineData("--Silo:GatewayPort", "-1", "Silo:GatewayPort: expected 0 to 65535, got -1")]
@@ -141,20 +141,24 @@ public sealed class SiloConfigurationTests : IDisposable
     [InlineData(
         "--Silo:Url",
         "http://0.0.0.0:80",
-        "Silo:Url: 'http://0.0.0.0:80' listens beyond loopback"
+        "Silo:Url: 'http://0.0.0.0:80' is not a loopback address"
     )]
-    [InlineData("--Silo:Url", "http://+:80", "Silo:Url: 'http://+:80' listens beyond loopback")]
+    [InlineData("--Silo:Url", "http://+:80", "Silo:Url: 'http://+:80' is not a loopback address")]
     [InlineData(
         "--Silo:AdvertisedAddress",
         "home",
         "Silo:AdvertisedAddress: expected an IP address, got 'home'"
     )]
     [InlineData("--Silo:GrpcUrl", "127.0.0.1:81", "Silo:GrpcUrl: expected http://ADDRESS:PORT")]
-    [InlineData("--Silo:GrpcUrl", "http://127.0.0.1:8080", "Silo:GrpcUrl: expected another port")]
+    [InlineData(
+        "--Silo:GrpcUrl",
+        "http://127.0.0.1:8080",
+        "Silo:GrpcUrl: expected a different port"
+    )]
     [InlineData(
         "--Silo:GrpcUrl",
         "http://+:81",
-        "Silo:GrpcUrl: 'http://+:81' listens beyond loopback"
+        "Silo:GrpcUrl: 'http://+:81' is not a loopback address"
     )]
     [InlineData("--Silo:AdvertisedAddress", "10.0.0.1", "Silo:TrustedNetwork=true")]
     [InlineData("--Silo:Slots", "gpu", "Silo:Slots: expected cpu:N or cuda:N, got 'gpu'")]
@@ -231,7 +235,10 @@ public sealed class SiloConfigurationTests : IDisposable
     [InlineData("--config", "--config: expected a value after it")]
     [InlineData("--port 80", "--port: unknown argument")]
     [InlineData("silo.json x", "silo.json: unknown argument")]
-    [InlineData("--config missing.json", "--config: expected a JSON file, found no 'missing.json'")]
+    [InlineData(
+        "--config missing.json",
+        "--config: expected a JSON file, but 'missing.json' was not found"
+    )]
     public void Wrong_command_lines_are_refused(string args, string expected)
     {
         var error = Assert.Throws<ConfigurationException>(() => Load(args.Split(' ')));

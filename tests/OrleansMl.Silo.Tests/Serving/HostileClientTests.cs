@@ -292,7 +292,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     [Fact]
     public async Task Json_that_nests_without_end_is_refused()
     {
-        await RefusedAsync(new string('[', 900_000), "expected a JSON object");
+        await RefusedAsync(new string('[', 900_000), "Expected the body to be a JSON object");
         await RefusedAsync(
             $$"""{"inputs":[{"name":"x","datatype":"FP32","shape":[1],"data":{{new string('[', 400_000)}}""",
             "nested"

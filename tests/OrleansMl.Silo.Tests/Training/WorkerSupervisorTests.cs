@@ -358,7 +358,7 @@ public sealed class WorkerSupervisorTests
         var refused = Assert.Throws<UnavailableException>(() =>
             fixture.StartAttempt(FewSteps, attempt: 2)
         );
-        Assert.Contains("is gone", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("no longer exists", refused.Message, StringComparison.Ordinal);
         Directory.CreateDirectory(fixture.Temporary);
         fixture.Disks.Look();
         fixture.StartAttempt(FewSteps, attempt: 3);

@@ -63,7 +63,7 @@ public sealed class S3FaultsTests : IAsyncLifetime
         var error = await Assert.ThrowsAsync<IOException>(() =>
             LetTimePassAsync(_store.FindAsync(info.Id, Token))
         );
-        Assert.Contains("no answer within 20 s", error.Message, StringComparison.Ordinal);
+        Assert.Contains("no response within 20 s", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

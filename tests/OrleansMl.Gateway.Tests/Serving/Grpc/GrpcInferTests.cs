@@ -79,7 +79,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
             await RefusedAsync(
                 () => world.Client.ModelInferAsync(ask, cancellationToken: Token).ResponseAsync,
                 StatusCode.InvalidArgument,
-                $"{datatype} has no typed contents"
+                $"{datatype} cannot be sent as typed contents"
             );
             return;
         }
@@ -116,7 +116,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
         await RefusedAsync(
             () => world.Client.ModelInferAsync(request, cancellationToken: Token).ResponseAsync,
             StatusCode.InvalidArgument,
-            $"element 0 is {value}, which {datatype} can't hold"
+            $"element 0 is {value}, which is out of range for {datatype}"
         );
     }
 
@@ -149,7 +149,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
                 r.RawInputContents.Add(ByteString.CopyFrom(new byte[4]));
             },
             StatusCode.InvalidArgument,
-            "expected one for each of 1 inputs, got 2"
+            "expected one entry for each of the 1 inputs, got 2"
         );
         await Check(
             r =>
@@ -168,7 +168,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
         await Check(
             r => r.Inputs[0].Shape[0] = -1,
             StatusCode.InvalidArgument,
-            "expected dimensions from 0"
+            "expected non-negative dimensions"
         );
         await Check(
             r => r.Inputs[0].Shape.AddRange(new long[100]),
@@ -190,7 +190,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
         await Check(
             r => r.ModelName = "g-none",
             StatusCode.NotFound,
-            "Request for unknown model: there is no model 'g-none'"
+            "Request for unknown model: 'g-none' was not found"
         );
         await Check(r => r.ModelName = "a b", StatusCode.InvalidArgument, "not a model name");
         await Check(
@@ -205,7 +205,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
                     StringParam = "region",
                 },
             StatusCode.Unimplemented,
-            "shared memory is not offered"
+            "shared memory is not supported"
         );
     }
 

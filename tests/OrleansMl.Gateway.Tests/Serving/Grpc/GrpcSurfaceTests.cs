@@ -385,7 +385,7 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
             return stream.ResponseStream.Current.ErrorMessage;
         }
         Assert.Equal("", await Send("gm-mine"));
-        Assert.Contains("may not use model 'gm-theirs'", await Send("gm-theirs"));
+        Assert.Contains("is not allowed to use model 'gm-theirs'", await Send("gm-theirs"));
         await world.Gateway.SendAsync<ApiKeyAnswer>(
             HttpMethod.Delete,
             $"/api/v1/keys/{made.Key.Id}"
@@ -415,7 +415,7 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
         );
 
         Assert.Equal(StatusCode.Unimplemented, error.StatusCode);
-        Assert.Contains($"/{service}/{method} is not offered", error.Status.Detail);
+        Assert.Contains($"/{service}/{method} is not implemented", error.Status.Detail);
     }
 
     [Fact]

@@ -127,10 +127,10 @@ public sealed class JwtTests(GatewayCluster cluster)
             await AssertRefusedAsync(gateway, issuer.Sign("e1", issuer.Claims(claims)), why);
 
         await Refused("expired at", ("exp", now - 100), ("nbf", now - 200));
-        await Refused("is valid from", ("nbf", now + 300));
-        await Refused("is for 'another'", ("aud", "another"));
+        await Refused("is not valid before", ("nbf", now + 300));
+        await Refused("audience is 'another'", ("aud", "another"));
         await Refused("issuer (iss)", ("iss", "https://evil.example"));
-        await Refused("no text 'sub'", ("sub", ""));
+        await Refused("no string claim 'sub'", ("sub", ""));
         var endless = issuer.Claims();
         endless.Remove("exp");
         await AssertRefusedAsync(gateway, issuer.Sign("e1", endless), "no expiry");
@@ -157,17 +157,21 @@ public sealed class JwtTests(GatewayCluster cluster)
         await AssertRefusedAsync(
             gateway,
             stranger.Sign("r1", issuer.Claims()),
-            "signature is wrong"
+            "signature is invalid"
         );
         var parts = good.Split('.');
         var admin = issuer.Sign("r1", issuer.Claims(("roles", new[] { "admin" }))).Split('.');
         await AssertRefusedAsync(
             gateway,
             $"{parts[0]}.{admin[1]}.{parts[2]}",
-            "signature is wrong"
+            "signature is invalid"
         );
-        await AssertRefusedAsync(gateway, "a.b.c", "can't be read");
-        await AssertRefusedAsync(gateway, $"{good[..40]}{new string('A', 20_000)}.b.c", "the most");
+        await AssertRefusedAsync(gateway, "a.b.c", "is malformed");
+        await AssertRefusedAsync(
+            gateway,
+            $"{good[..40]}{new string('A', 20_000)}.b.c",
+            "the maximum is"
+        );
     }
 
     [Fact]

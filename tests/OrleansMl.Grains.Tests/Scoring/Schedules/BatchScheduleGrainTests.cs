@@ -260,7 +260,7 @@ public sealed class BatchScheduleGrainTests
             (started.Firings[0].Outcome, started.Firings[0].Tries)
         );
         Assert.Equal(FiringOutcome.Failed, failed.Firings[0].Outcome);
-        Assert.Contains("no dataset people@latest", failed.Firings[0].Error);
+        Assert.Contains("Dataset people@latest was not found", failed.Firings[0].Error);
         Assert.Null(failed.Pending);
     }
 
@@ -302,7 +302,7 @@ public sealed class BatchScheduleGrainTests
         var fired = await cluster.AdvanceAsync(Ten);
 
         Assert.Equal(FiringOutcome.Failed, fired.Firings[0].Outcome);
-        Assert.Contains("another job's", fired.Firings[0].Error);
+        Assert.Contains("already used by another job", fired.Firings[0].Error);
     }
 
     [Fact]

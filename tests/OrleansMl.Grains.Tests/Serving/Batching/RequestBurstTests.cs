@@ -75,7 +75,7 @@ public sealed class RequestBurstTests : IDisposable
 
         var error = Assert.Throws<InvalidOperationException>(burst.End);
 
-        Assert.Contains("thread that began it", error.Message, StringComparison.Ordinal);
+        Assert.Contains("thread that started it", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -265,7 +265,11 @@ public sealed class VersionBatcherTests : IDisposable
         var error = await Assert.ThrowsAsync<UnavailableException>(() =>
             Call(batcher, 3, new InferenceParameters { TimeoutMicroseconds = 25_000 })
         );
-        Assert.Contains("earliest answer is in 30 ms", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "response would take at least 30 ms",
+            error.Message,
+            StringComparison.Ordinal
+        );
         Assert.True(error.IsTimeout);
         var met = Call(batcher, 4, new InferenceParameters { TimeoutMicroseconds = 35_000 });
         _session.Permits.Release(5);

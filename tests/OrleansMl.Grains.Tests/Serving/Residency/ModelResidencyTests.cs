@@ -61,7 +61,7 @@ public sealed class ModelResidencyTests
 
         var error = await Assert.ThrowsAsync<UnavailableException>(() => PredictAsync(cluster));
 
-        Assert.Contains("No silo of the cluster has the role", error.Message);
+        Assert.Contains("No silo in the cluster has the role", error.Message);
     }
 
     [Fact]

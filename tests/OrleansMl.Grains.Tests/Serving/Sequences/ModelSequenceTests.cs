@@ -31,7 +31,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     {
         var world = shared.World;
 
-        await RefusedAsync(world, Request("runs", 1), "was not begun");
+        await RefusedAsync(world, Request("runs", 1), "was never started");
         await world.CallAsync(Request("runs", 1, start: true));
         await world.CallAsync(Request("runs", 1, end: true, id: "e"));
         await RefusedAsync(world, Request("runs", 1), "has ended");
@@ -39,7 +39,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
         await world.CallAsync(Request("runs", 1, end: true));
         // Nothing of it is left.
         Assert.Equal(0, world.Stored("runs"));
-        await RefusedAsync(world, Request("runs", 1), "was not begun");
+        await RefusedAsync(world, Request("runs", 1), "was never started");
 
         Assert.Equal(5, await world.SumAsync(Request("runs", 5, start: true)));
         // A start in its middle begins it anew.
@@ -96,7 +96,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
         var error = await Assert.ThrowsAsync<ConflictException>(() =>
             world.CallAsync(Request("repeated", 4, id: "c", end: true))
         );
-        Assert.Contains("same id", error.Message, StringComparison.Ordinal);
+        Assert.Contains("already used this id", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -125,15 +125,23 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
                 KeptAnswers = 2,
             }
         );
-        await RefusedAsync(world, Request("s", 1, start: true, step: 2), "sequence_step 1, got 2");
+        await RefusedAsync(
+            world,
+            Request("s", 1, start: true, step: 2),
+            "sequence_step 1 with sequence_start, got 2"
+        );
         Assert.Equal(1, await world.SumAsync(Request("s", 1, start: true, step: 1)));
         await ConflictAsync(world, Request("s", 4, step: 3), "expected sequence_step 2, got 3");
         Assert.Equal(3, await world.SumAsync(Request("s", 2, step: 2)));
         Assert.Equal(7, await world.SumAsync(Request("s", 4, step: 3)));
         Assert.Equal(7, await world.SumAsync(Request("s", 4, step: 3)));
         Assert.Equal(3, await world.SumAsync(Request("s", 2, step: 2)));
-        await ConflictAsync(world, Request("s", 5, step: 2), "step 2 had the same id or step");
-        await ConflictAsync(world, Request("s", 1, step: 1), "the next is 4");
+        await ConflictAsync(
+            world,
+            Request("s", 5, step: 2),
+            "step 2 already used this id or sequence_step"
+        );
+        await ConflictAsync(world, Request("s", 1, step: 1), "The next step is 4");
 
         Assert.Equal(3, world.Model.Runs);
     }
@@ -290,7 +298,11 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
         var error = await Assert.ThrowsAsync<OverloadedException>(() =>
             world.CallAsync(Request("c", 1, start: true))
         );
-        Assert.Contains("2 sequences, of 2", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "2 active sequences, and the limit is 2",
+            error.Message,
+            StringComparison.Ordinal
+        );
         await world.CallAsync(Request("a", 1));
         await world.CallAsync(Request("b", 1, end: true));
 
@@ -357,7 +369,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
             {
                 Inputs = [.. start.Inputs, Accumulator.Tensor("total", 1)],
             },
-            "leave it out"
+            "Remove it from the request"
         );
         await RefusedAsync(world, start with { Outputs = ["total_out"] }, "returnState");
         await RefusedAsync(
@@ -366,7 +378,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
             {
                 Parameters = start.Parameters with { Explain = new ExplanationRequest() },
             },
-            "not explained"
+            "explain: not supported"
         );
         await world.SetAsync("p2", Accumulator.Policy with { ReturnState = true });
 
@@ -405,7 +417,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
                 }
             )
         );
-        Assert.Contains("no input 'h'", error.Message, StringComparison.Ordinal);
+        Assert.Contains("unknown input 'h'", error.Message, StringComparison.Ordinal);
         var model = world.Cluster.Model(Accumulator.Model);
         await model.RegisterVersionAsync(TestModels.Registration("other"), GrainCluster.Cancel);
         await model.MoveAliasAsync(
@@ -421,7 +433,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
         );
         world.Forget();
 
-        await ConflictAsync(world, Request("s", 1, start: true), "sums@2 does not fit");
+        await ConflictAsync(world, Request("s", 1, start: true), "sums@2 is incompatible");
     }
 
     [Fact]

@@ -27,8 +27,8 @@ public sealed class SequenceRulesTests
             Next(Accumulator.Policy with { MaxStateBytes = 3 }, Answer(1))
         );
 
-        Assert.Contains("more than 3 bytes", error.Message, StringComparison.Ordinal);
-        Assert.Contains("4 up to output 'total_out'", error.Message, StringComparison.Ordinal);
+        Assert.Contains("exceeds 3 bytes", error.Message, StringComparison.Ordinal);
+        Assert.Contains("4 bytes at output 'total_out'", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class SequenceRulesTests
 
         Assert.Empty(Next(policy, Answer(1)).Answers);
         var error = Assert.Throws<InvalidInputException>(() => Next(policy, Answer(1), id: "a"));
-        Assert.Contains("4 bytes, of which 3", error.Message, StringComparison.Ordinal);
+        Assert.Contains("4 bytes, but at most 3", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -134,7 +134,11 @@ public sealed class ModelTrafficGrainTests(SharedCluster shared) : IClassFixture
 
         var status = await StatusAsync(traffic);
         Assert.Equal(CanaryPhase.RolledBack, status.Phase);
-        Assert.Contains("6 of its first 6 calls failed", status.Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "6 of the first 6 requests failed",
+            status.Reason,
+            StringComparison.Ordinal
+        );
         var recorded = cluster
             .Audit.Records.Where(entry => entry.Action == "model.canary" && IsOfModel(entry))
             .ToList();
@@ -144,7 +148,7 @@ public sealed class ModelTrafficGrainTests(SharedCluster shared) : IClassFixture
         );
         Assert.All(recorded, entry => Assert.Equal("rule canary", entry.Actor));
         Assert.Contains("-> RolledBack", recorded[1].Detail, StringComparison.Ordinal);
-        Assert.Contains("calls failed", recorded[1].Detail, StringComparison.Ordinal);
+        Assert.Contains("requests failed", recorded[1].Detail, StringComparison.Ordinal);
         var model = (await cluster.Model(_model).GetAsync(GrainCluster.Cancel))!;
         Assert.Equal(1, model.Aliases["champion"]);
         await Assert.ThrowsAsync<ConflictException>(() =>
@@ -258,7 +262,11 @@ public sealed class ModelTrafficGrainTests(SharedCluster shared) : IClassFixture
 
         var status = await StatusAsync(traffic);
         Assert.Equal(CanaryPhase.RolledBack, status.Phase);
-        Assert.Contains("moved by somebody else", status.Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "was moved outside the canary rollout",
+            status.Reason,
+            StringComparison.Ordinal
+        );
         var model = (await cluster.Model(_model).GetAsync(GrainCluster.Cancel))!;
         Assert.Equal(3, model.Aliases["champion"]);
     }
