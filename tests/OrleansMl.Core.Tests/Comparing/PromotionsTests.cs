@@ -120,7 +120,7 @@ public sealed class PromotionsTests
         );
 
         Assert.False(deserves);
-        Assert.Equal("m@2 has no answer to 3 rows that m@1 answers", reason);
+        Assert.Equal("m@2 returned no prediction for 3 rows that m@1 can predict", reason);
     }
 
     [Theory]

@@ -154,13 +154,21 @@ public sealed class SplitAssignerTests
     }
 
     [Theory]
-    [InlineData(-0.1, 0.1, "splits.validation: expected a share from 0 to below 1, got -0.1.")]
-    [InlineData(0.1, 1, "splits.test: expected a share from 0 to below 1, got 1.")]
-    [InlineData(double.NaN, 0, "splits.validation: expected a share from 0 to below 1, got NaN.")]
+    [InlineData(
+        -0.1,
+        0.1,
+        "splits.validation: expected a fraction of at least 0 and less than 1, got -0.1."
+    )]
+    [InlineData(0.1, 1, "splits.test: expected a fraction of at least 0 and less than 1, got 1.")]
+    [InlineData(
+        double.NaN,
+        0,
+        "splits.validation: expected a fraction of at least 0 and less than 1, got NaN."
+    )]
     [InlineData(
         0.5,
         0.5,
-        "splits: validation 0.5 and test 0.5 leave no rows to train on; expected a sum below 1."
+        "splits: the validation fraction 0.5 and test fraction 0.5 leave no training rows. Their sum must be less than 1."
     )]
     public void Impossible_shares_are_refused(double validation, double test, string expected) =>
         Assert.Equal(expected, Refusal(new SplitPolicy { Validation = validation, Test = test }));
@@ -169,15 +177,15 @@ public sealed class SplitAssignerTests
     public void Keys_that_contradict_the_kind_are_refused()
     {
         Assert.StartsWith(
-            "splits: the column 's' names",
+            "splits: the split column 's' requires kind 'given'",
             Refusal(new SplitPolicy { Column = "s" })
         );
         Assert.StartsWith(
-            "splits: stratifyBy 's' has no use",
+            "splits: stratifyBy 's' cannot be combined with kind 'given'",
             Refusal(new SplitPolicy { Kind = SplitKind.Given, StratifyBy = "s" })
         );
         Assert.StartsWith(
-            "splits: expected the kind",
+            "splits: expected kind",
             Refusal(new SplitPolicy { Kind = (SplitKind)9 })
         );
     }

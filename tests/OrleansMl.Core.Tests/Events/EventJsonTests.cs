@@ -95,11 +95,11 @@ public sealed class EventJsonTests
     }
 
     [Theory]
-    [InlineData("version:", "version: expected a text, got null")]
+    [InlineData("version:", "version: expected a string, got null")]
     [InlineData("input:", "input: expected an object, got null")]
-    [InlineData("input: {path: }", "input.path: expected a text, got null")]
+    [InlineData("input: {path: }", "input.path: expected a string, got null")]
     [InlineData("input: {fields: }", "input.fields: expected an object, got null")]
-    [InlineData("input: {fields: {age: }}", "input.fields.age: expected a text, got null")]
+    [InlineData("input: {fields: {age: }}", "input.fields.age: expected a string, got null")]
     public void A_key_without_a_value_is_refused_by_its_name(string yaml, string named)
     {
         var json = YamlJson.Convert($"model: churn\noutput: scores\n{yaml}\n");

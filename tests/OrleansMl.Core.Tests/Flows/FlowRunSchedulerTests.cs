@@ -38,7 +38,7 @@ public sealed class FlowRunSchedulerTests
 
         Assert.Null(course.Failure);
         Assert.Equal((6, 6), course.Count);
-        Assert.Equal("nothing failed before it", Step(course, "worse").Reason);
+        Assert.Equal("no upstream step failed", Step(course, "worse").Reason);
     }
 
     [Fact]
@@ -58,9 +58,9 @@ public sealed class FlowRunSchedulerTests
         );
 
         Assert.Equal(["worse", "last"], Names(course));
-        Assert.Equal("a.score > values.limit does not hold", Step(course, "c").Reason);
-        Assert.Equal("'b' was refused", Step(course, "d").Reason);
-        Assert.Equal("step 'b' refused: the scale is broken", course.Failure);
+        Assert.Equal("the condition a.score > values.limit is false", Step(course, "c").Reason);
+        Assert.Equal("'b' was rejected", Step(course, "d").Reason);
+        Assert.Equal("step 'b' was rejected: the scale is broken", course.Failure);
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class FlowRunSchedulerTests
 
         var tell = Assert.Single(course.Next());
         Assert.Equal(
-            "why: \"step 'a' refused: grams\"\n",
+            "why: \"step 'a' was rejected: grams\"\n",
             tell.Step.Document.With!.Write(tell.Values.Find)
         );
     }
@@ -194,15 +194,18 @@ public sealed class FlowRunSchedulerTests
     [Theory]
     [InlineData(
         "steps: { a: { do: x, after: [b] }, b: { do: x, after: [a] } }",
-        "wait for each other: a → b → a"
+        "circular dependency: a → b → a"
     )]
     [InlineData(
         "steps: { a: { do: x, with: { v: '${tran.version}' } }, train: { do: x } }",
         "did you mean 'train'"
     )]
     [InlineData("steps: { a: { do: x, if: 'b >' } }", "if")]
-    [InlineData("steps: { run: { do: x } }", "can't be a step's name")]
-    [InlineData("triggers: [{ dataset: a, flow: b }]\nsteps: { a: { do: x } }", "expected one of")]
+    [InlineData("steps: { run: { do: x } }", "is not a valid step name")]
+    [InlineData(
+        "triggers: [{ dataset: a, flow: b }]\nsteps: { a: { do: x } }",
+        "expected exactly one of"
+    )]
     [InlineData("steps: { a: { do: x, wit: {} } }", "did you mean 'with'")]
     public void What_is_wrong_is_said_with_its_place(string text, string expected)
     {

@@ -16,7 +16,7 @@ public sealed class ModelSuccessionTests
         Assert.Equal(1, next.Held);
         Assert.True(next.Follows);
         var note = Assert.Single(next.Notes);
-        Assert.Contains("needs the input 'weight'", note, StringComparison.Ordinal);
+        Assert.Contains("requires the new input 'weight'", note, StringComparison.Ordinal);
         Assert.Contains("oml model alias churn champion 2", note, StringComparison.Ordinal);
     }
 
@@ -34,7 +34,7 @@ public sealed class ModelSuccessionTests
         var next = Decide(new() { ["champion"] = 1 }, Signature(Input("age")), promotion: held);
 
         Assert.False(next.Promotion!.Promoted);
-        Assert.Contains("takes no input 'city'", next.Promotion.Reason, StringComparison.Ordinal);
+        Assert.Contains("has no input 'city'", next.Promotion.Reason, StringComparison.Ordinal);
         Assert.Single(next.Notes);
         Assert.Null(next.Held);
     }
@@ -61,7 +61,7 @@ public sealed class ModelSuccessionTests
         Assert.Null(SignatureChanges.Find(served, served));
         Assert.NotNull(SignatureChanges.Find(served, served with { ClassLabels = ["yes", "no"] }));
         Assert.Equal(
-            "has the class 'maybe', which is new",
+            "has the new class 'maybe'",
             SignatureChanges.Find(served, served with { ClassLabels = ["maybe", "no", "yes"] })
         );
     }

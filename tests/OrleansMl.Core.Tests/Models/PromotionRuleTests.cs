@@ -105,7 +105,11 @@ public sealed class PromotionRuleTests
     [InlineData("", 1, "expected a metric or a number, got the end of the rule")]
     [InlineData("accuracy", 9, "expected a comparison")]
     [InlineData("accuracy >> 0.9", 11, "expected a metric or a number, got '>'")]
-    [InlineData("accuracy >= 0.9 accuracy", 17, "expected 'and', 'or' or the end, got 'a'")]
+    [InlineData(
+        "accuracy >= 0.9 accuracy",
+        17,
+        "expected 'and', 'or' or the end of the expression, got 'a'"
+    )]
     [InlineData("(accuracy >= 0.9", 17, "expected ')' for the '(' at column 1")]
     [InlineData("accuracy >= 0.9)", 16, "got ')'")]
     [InlineData("accuracy >= 0.9 and", 20, "got the end of the rule")]
@@ -135,7 +139,7 @@ public sealed class PromotionRuleTests
     {
         var deep = new string('(', 10_000 / 10) + "accuracy > 1";
         Assert.False(PromotionRule.TryParse(deep, out _, out var nested));
-        Assert.Contains("nests at most", nested.Message, StringComparison.Ordinal);
+        Assert.Contains("can be nested at most", nested.Message, StringComparison.Ordinal);
         Assert.False(PromotionRule.TryParse(new string(' ', 3_000), out _, out var longer));
         Assert.Contains("at most 2000 characters", longer.Message, StringComparison.Ordinal);
     }

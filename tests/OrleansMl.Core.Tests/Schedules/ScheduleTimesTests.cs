@@ -74,7 +74,7 @@ public sealed class ScheduleTimesTests
     }
 
     [Theory]
-    [InlineData("0 0 30 2 *", "names no time to come")]
+    [InlineData("0 0 30 2 *", "matches no future time")]
     [InlineData("* * * * *", "at least 00:05:00 apart, got 00:01:00")]
     [InlineData("0,3 4 * * *", "at least 00:05:00 apart, got 00:03:00")]
     public void Times_that_may_not_be_are_refused(string cron, string expected) =>
@@ -96,7 +96,7 @@ public sealed class ScheduleTimesTests
             Problems(spec).Select(problem => problem.Split(':')[0])
         );
         Assert.Contains(
-            "less than the smallest gap between firings (600)",
+            "less than the shortest interval between firings (600)",
             string.Join(
                 ' ',
                 Problems(Spec("*/10 * * * *") with { Jitter = TimeSpan.FromMinutes(10) })
@@ -104,7 +104,7 @@ public sealed class ScheduleTimesTests
             StringComparison.Ordinal
         );
         Assert.Contains(
-            "until: expected a time to come",
+            "until: expected a time in the future",
             string.Join(' ', Problems(Spec("0 * * * *") with { Until = At("2025-01-01T00:00Z") })),
             StringComparison.Ordinal
         );

@@ -122,7 +122,7 @@ public sealed class FoundConfigurationTests
         "line 1, column 34: training.trees.num_leaves: expected a range"
     )]
     [InlineData("seed: { choices: [] }", "training.seed: expected a list of one or more choices")]
-    [InlineData("x: { from: 0, to: 4, scale: log }", "above 0 where it is log")]
+    [InlineData("x: { from: 0, to: 4, scale: log }", "a log range must be above 0")]
     public void A_range_that_is_none_is_refused_with_its_place(string training, string expected)
     {
         var error = Assert.Throws<InvalidInputException>(() => Read($"training: {{ {training} }}"));
@@ -132,12 +132,12 @@ public sealed class FoundConfigurationTests
     [Theory]
     [InlineData(
         "{ dataset: customers }",
-        "expected a training configuration under training, or a dataset and targets"
+        "expected either a training configuration under 'training', or both 'dataset' and 'targets'"
     )]
     [InlineData("{ dataset: customers, targets: [gone] }", "has no column 'gone'")]
     [InlineData(
         "{ dataset: customers, targets: [plan], optimize: [roc] }",
-        "'roc' is no metric of these outputs"
+        "'roc' is not a metric of the model's outputs"
     )]
     public void What_cannot_be_searched_for_is_refused_before_anything_is_tried(
         string document,
@@ -160,7 +160,7 @@ public sealed class FoundConfigurationTests
         Assert.Equal((1.5, 1e7), (constraints.Milliseconds, constraints.Bytes));
         Assert.Null(constraints.Refuse(new TrialResult { LatencyMilliseconds = 1, Bytes = 9 }));
         Assert.Contains(
-            "at most 1.5 ms",
+            "above the limit of 1.5 ms",
             constraints.Refuse(new TrialResult { LatencyMilliseconds = 2 }),
             StringComparison.Ordinal
         );

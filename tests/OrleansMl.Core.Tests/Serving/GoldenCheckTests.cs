@@ -43,7 +43,7 @@ public sealed class GoldenCheckTests
             { Floats("q", [2], 0.25f, 300), "missing" },
             {
                 Bytes("label", "INT64", [2], [0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0]),
-                "from byte 8"
+                "starting at byte 8"
             },
         };
 

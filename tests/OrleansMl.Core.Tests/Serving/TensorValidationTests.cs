@@ -33,18 +33,18 @@ public sealed class TensorValidationTests
     [Fact]
     public void An_unknown_missing_or_repeated_name_is_refused()
     {
-        Refused("there is no input 'height'", Request(Age(1) with { Name = "height" }, City("a")));
+        Refused("unknown input 'height'", Request(Age(1) with { Name = "height" }, City("a")));
         Refused("input 'city' is missing", Request(Age(1)));
         Refused("input 'age' was given twice", Request(Age(1), Age(1), City("a")));
         Refused(
-            "there is no output 'rank'; expected 'label' (INT64 [-1]), 'score' (FP32 [-1, 2])",
+            "unknown output 'rank'; expected 'label' (INT64 [-1]), 'score' (FP32 [-1, 2])",
             Request(Age(1), City("a")) with
             {
                 Outputs = ["rank"],
             }
         );
         Refused(
-            "output 'score' was asked for twice",
+            "output 'score' was requested twice",
             Request(Age(1), City("a")) with
             {
                 Outputs = ["score", "score"],
@@ -60,11 +60,11 @@ public sealed class TensorValidationTests
             Request(Age(1) with { Datatype = "FP64" }, City("a"))
         );
         Refused(
-            "input 'age': expected 2 dimensions, shape [-1, 1], got 1, shape [1]",
+            "input 'age': expected 2 dimensions (shape [-1, 1]), got 1 (shape [1])",
             Request(Age(1) with { Shape = [1] }, City("a"))
         );
         Refused(
-            "expected shape [-1, 1] (-1: any number), got [1, 2]",
+            "expected shape [-1, 1] (-1: any size), got [1, 2]",
             Request(Age(1, 2) with { Shape = [1, 2] }, City("a"))
         );
         Refused("got [-1, 1]", Request(Age() with { Shape = [-1, 1] }, City("a")));
@@ -74,7 +74,7 @@ public sealed class TensorValidationTests
             Request(Age() with { Shape = [long.MaxValue, 1] }, City("a"))
         );
         Refused(
-            "inputs disagree on the batch: 'age' has 2 rows, 'city' has 1",
+            "inputs have different batch sizes: 'age' has 2 rows, 'city' has 1",
             Request(Age(1, 2), City("a"))
         );
     }

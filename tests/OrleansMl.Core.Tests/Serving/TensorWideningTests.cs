@@ -33,7 +33,7 @@ public sealed class TensorWideningTests
         var error = Assert.Throws<InvalidInputException>(() => Check(sent, taken, new byte[8]));
 
         Assert.Contains(
-            $"expected datatype {taken}, got {sent}: send {taken}",
+            $"expected datatype {taken}, got {sent}; send {taken}",
             error.Message,
             StringComparison.Ordinal
         );

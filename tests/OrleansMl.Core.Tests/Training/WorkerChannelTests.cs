@@ -68,8 +68,8 @@ public sealed class WorkerChannelTests
     [Fact]
     public void Frames_cut_short_are_refused()
     {
-        Assert.Contains("cut short", Refuse([1, 0]));
-        Assert.Contains("cut short", Refuse([10, 0, 0, 0, (byte)'{']));
+        Assert.Contains("is truncated", Refuse([1, 0]));
+        Assert.Contains("is truncated", Refuse([10, 0, 0, 0, (byte)'{']));
     }
 
     [Theory]

@@ -84,7 +84,10 @@ public sealed class AlertEvaluationTests
         run.After(old: 400);
         run.Policy = run.Policy with { Alerts = [] };
 
-        Assert.Contains("no such rule", Assert.Single(run.After(old: 400).Cleared).Reason);
+        Assert.Contains(
+            "removed from the policy",
+            Assert.Single(run.After(old: 400).Cleared).Reason
+        );
     }
 
     [Fact]
@@ -155,14 +158,14 @@ public sealed class AlertEvaluationTests
             "watch.payloads.maxRows",
             "watch.payloads.keptVersions",
             "watch.alerts[0].name",
-            "watch.alerts[0]: expected one of above and below",
+            "watch.alerts[0]: expected exactly one of 'above' and 'below'",
             "watch.alerts[0].windows",
             "watch.alerts[0].forWindows",
             "watch.alerts[0].minimumSamples",
             "watch.alerts[1]",
-            "watch.alerts[2]: expected a finite bound",
+            "watch.alerts[2]: expected a finite threshold",
             "watch.alerts[2].feature",
-            "watch.alerts: the name 'old' is there twice",
+            "watch.alerts: the name 'old' is used more than once",
         ];
         Assert.All(
             keys,

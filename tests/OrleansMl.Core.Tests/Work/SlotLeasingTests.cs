@@ -166,7 +166,11 @@ public sealed class SlotLeasingTests
 
         var lost = leasing.Observe(Report("s1", 2, ("cpu:0", null, 0)), Start);
 
-        Assert.Contains("started anew", Assert.Single(lost).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "restarted during the attempt",
+            Assert.Single(lost).Reason,
+            StringComparison.Ordinal
+        );
         Assert.Empty(leasing.Observe(Report("s1", 1, ("cpu:0", "a", 1)), Start));
         Assert.Null(leasing.Slots(Start)[0].Run);
     }
@@ -180,7 +184,11 @@ public sealed class SlotLeasingTests
         Assert.Empty(leasing.Observe(Report("s1", 1, ("cpu:0", null, 0)), early));
         var lost = leasing.Observe(Report("s1", 1, ("cpu:0", null, 0)), Start + Rules.IdleGrace);
 
-        Assert.Contains("no longer works", Assert.Single(lost).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "is no longer running",
+            Assert.Single(lost).Reason,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

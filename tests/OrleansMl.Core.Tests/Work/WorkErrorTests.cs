@@ -18,6 +18,6 @@ public sealed class WorkErrorTests
             }
         );
 
-        Assert.Equal("Work 'w' was cancelled.", Assert.IsType<ConflictException>(error).Message);
+        Assert.Equal("Task 'w' was cancelled.", Assert.IsType<ConflictException>(error).Message);
     }
 }

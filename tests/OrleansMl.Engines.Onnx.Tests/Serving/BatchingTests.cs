@@ -24,7 +24,11 @@ public sealed class BatchingTests : IDisposable
 
         Assert.Null(BatchSafetyCheck.Run(doubling));
         Assert.Null(BatchSafetyCheck.Run(texts));
-        Assert.Contains("differs", BatchSafetyCheck.Run(across)!, StringComparison.Ordinal);
+        Assert.Contains(
+            "depends on the other requests in the batch",
+            BatchSafetyCheck.Run(across)!,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

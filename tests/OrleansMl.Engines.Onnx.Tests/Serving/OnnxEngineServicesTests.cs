@@ -68,6 +68,6 @@ public sealed class OnnxEngineServicesTests
             services.GetRequiredService<IInferenceEngine>()
         );
 
-        Assert.Contains("build with -p:Accelerator=cuda or set cpu", error.Message);
+        Assert.Contains("build with -p:Accelerator=cuda or set it to cpu", error.Message);
     }
 }

@@ -25,7 +25,7 @@ public sealed partial class OnnxInferenceEngineTests
             var error = Assert.Throws<InvalidInputException>(() =>
                 Engine().ReadSignature(Save(content, "upload.bin"))
             );
-            Assert.Contains("upload.bin is no ONNX model that can be loaded", error.Message);
+            Assert.Contains("upload.bin cannot be loaded as an ONNX model", error.Message);
         }
         Assert.Throws<FileNotFoundException>(() =>
             Engine().ReadSignature(Path.Combine(_folder, "absent.onnx"))
@@ -33,7 +33,7 @@ public sealed partial class OnnxInferenceEngineTests
         var large = Assert.Throws<InvalidInputException>(() =>
             Engine(o => o.MaxModelBytes = 10).ReadSignature(Save(TestModels.Doubling()))
         );
-        Assert.Contains("at most 10 are allowed for a model", large.Message);
+        Assert.Contains("the limit for a model is 10.", large.Message);
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed partial class OnnxInferenceEngineTests
 
         var error = Assert.Throws<InvalidInputException>(() => Engine().ReadSignature(path));
 
-        Assert.Contains("keeps tensors in other files", error.Message);
+        Assert.Contains("stores tensors in other files", error.Message);
     }
 
     [Fact]
@@ -112,6 +112,6 @@ public sealed partial class OnnxInferenceEngineTests
             session.Run([Floats("x", [2, 3], 1, 2, 3, 4, 5, 6)], [])
         );
 
-        Assert.Contains("output 'y' has 24 bytes, at most 12 are allowed", error.Message);
+        Assert.Contains("output 'y' has 24 bytes, but the limit is 12;", error.Message);
     }
 }

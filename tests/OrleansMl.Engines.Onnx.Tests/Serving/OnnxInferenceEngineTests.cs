@@ -197,12 +197,12 @@ public sealed partial class OnnxInferenceEngineTests : IDisposable
         Refused([short1 with { Shape = [long.MaxValue, 3] }], "dimensions of 0 or more");
         Refused(
             [short1 with { Shape = [1, 3], Datatype = "INT32" }],
-            "the model refused the values"
+            "the model rejected the input"
         );
         var error = Assert.Throws<InvalidInputException>(() =>
             session.Run([Floats("x", [1, 3], 1, 2, 3)], ["w"])
         );
-        Assert.Contains("unknown output 'w'; the model gives 'y'", error.Message);
+        Assert.Contains("unknown output 'w'; the model's outputs are 'y'", error.Message);
 
         void Refused(InferenceTensor[] inputs, string expected) =>
             Assert.Contains(
@@ -219,7 +219,7 @@ public sealed partial class OnnxInferenceEngineTests : IDisposable
         var text = Texts("t", "abc");
 
         Refused(text with { Data = text.Data[..6] }, flag, "expected 1 BYTES elements");
-        Refused(text with { Data = new byte[9] }, flag, "and nothing after them");
+        Refused(text with { Data = new byte[9] }, flag, "with no trailing data");
         Refused(text with { Data = new byte[3] }, flag, "expected 1 BYTES elements");
         Refused(
             text with
@@ -261,14 +261,14 @@ public sealed partial class OnnxInferenceEngineTests : IDisposable
             {
                 Outputs = [signature.Outputs[0] with { Name = "z" }],
             },
-            "the signature declares the output 'z', which the model lacks; it has 'y'"
+            "the signature declares the output 'z', which the model does not have; it has 'y'"
         );
         Refused(
             signature with
             {
                 Inputs = [signature.Inputs[0] with { Datatype = "FP64" }],
             },
-            "the signature declares the input 'x' FP64[-1, 3], and the model has 'x' FP32[-1, 3]"
+            "the signature declares the input 'x' FP64[-1, 3], but the model has 'x' FP32[-1, 3]"
         );
         Refused(
             signature with
@@ -300,7 +300,7 @@ public sealed partial class OnnxInferenceEngineTests : IDisposable
         var eight = Assert.Throws<InvalidInputException>(() =>
             Engine().ReadSignature(Save(TestModels.FloatOfEightBits(), "eight.onnx"))
         );
-        Assert.Contains("eight.onnx is no ONNX model that can be loaded", eight.Message);
+        Assert.Contains("eight.onnx cannot be loaded as an ONNX model", eight.Message);
     }
 
     [Fact]

@@ -257,8 +257,8 @@ public sealed class BatchTests
             .Text("label", row => plan.Heads[0].Classes[row % 2]);
         var loader = new TableLoader(dataset, long.MaxValue);
         var manifest = dataset.Manifest;
-        Refused(7, "hold 6 rows in split train, its statistics count 7");
-        Refused(5, "past those that its statistics count");
+        Refused(7, "contain 6 rows in split train, but the dataset statistics record 7");
+        Refused(5, "more rows in split train than the dataset statistics record");
         var strange = new MemoryDataset(3)
             .Vector("v", 7, _ => new float[7])
             .Text("label", _ => "never heard of");

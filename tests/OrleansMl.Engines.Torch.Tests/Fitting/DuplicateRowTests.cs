@@ -50,7 +50,10 @@ public sealed class DuplicateRowTests : IDisposable
         Assert.Equal(300, Scores(outcome, "train").Examples);
         Assert.Equal(150, Scores(outcome, "test").Examples);
         Assert.InRange(Scores(outcome, "test").Metrics["accuracy"], 0.35, 0.65);
-        Assert.Contains(outcome.Notes, note => note.Contains("held-out row: 150 rows"));
+        Assert.Contains(
+            outcome.Notes,
+            note => note.Contains("150 rows were excluded from training")
+        );
     }
 
     [Fact]

@@ -96,14 +96,14 @@ public sealed class OnlineTrainingTests : IDisposable
         ).Notes;
         Assert.Contains(
             notes,
-            note => note.StartsWith("7 events were never learnt from", StringComparison.Ordinal)
+            note => note.StartsWith("7 events were skipped because topic", StringComparison.Ordinal)
         );
         Assert.Contains(
-            "Learnt from 2,997 of 3,000 events of people; the others have no 'old' that the model knows.",
+            "Trained on 2,997 of 3,000 events from people; the others have a missing or unknown value for 'old'.",
             notes
         );
         Assert.Contains(
-            "2 values of events could not be read and count as missing; the first: age \"1,5\".",
+            "2 event values could not be parsed and were treated as missing; the first was: age \"1,5\".",
             notes
         );
     }
@@ -115,7 +115,7 @@ public sealed class OnlineTrainingTests : IDisposable
         var events = new Events(i => $$"""{"Age":{{i}},"City":"Bern","Old":true}""");
         var refused = Assert.Throws<InvalidInputException>(() => Train(events, observer));
         Assert.Equal(
-            "Nothing could be learnt from the first 1,000 events of people: none has 'old' that the model knows. They must be JSON objects with the columns of memory@1.",
+            "None of the first 1,000 events from people could be used for training: all have a missing or unknown value for 'old'. Events must be JSON objects with the columns of memory@1.",
             refused.Message
         );
         Assert.Empty(events.Versions);

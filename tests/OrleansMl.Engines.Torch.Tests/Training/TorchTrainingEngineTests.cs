@@ -149,7 +149,7 @@ public sealed class TorchTrainingEngineTests : IDisposable
                 _observer
             )
         );
-        Assert.Matches("The loss of step \\d+ is .*learning_rate", error.Message);
+        Assert.Matches("The loss at step \\d+ is .*learning_rate", error.Message);
         Assert.All(
             _observer.Points.SelectMany(p => p.Values.Values),
             v => Assert.True(double.IsFinite(v))
@@ -183,7 +183,11 @@ public sealed class TorchTrainingEngineTests : IDisposable
         var error = Assert.Throws<InvalidInputException>(() =>
             engine.Train(_bench.Job(dataset, Configurations.Everything), _observer)
         );
-        Assert.Contains("80 rows take 11,840 bytes", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "80 rows of memory@1 need 11,840 bytes",
+            error.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

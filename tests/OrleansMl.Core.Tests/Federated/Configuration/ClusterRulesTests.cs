@@ -24,13 +24,21 @@ public sealed class ClusterRulesTests
 
     [Theory]
     [InlineData("clusters: 17", "", "1 to 16")]
-    [InlineData("clusters: 2, personal: [\"heads.*\"]", "", "a device chooses among whole models")]
-    [InlineData("clusters: 2", "strategy: {type: scaffold}", "scaffold makes its step of")]
-    [InlineData("clusters: 2", "strategy: {type: fednova}", "fednova makes its step of")]
-    [InlineData("clusters: 2", "strategy: {type: qfedavg}", "qfedavg makes its step of")]
-    [InlineData("clusters: 2", "strategy: {type: fedbuff}", "fedbuff makes its step of")]
+    [InlineData(
+        "clusters: 2, personal: [\"heads.*\"]",
+        "",
+        "personal parameters cannot be combined"
+    )]
+    [InlineData("clusters: 2", "strategy: {type: scaffold}", "scaffold does not use")]
+    [InlineData("clusters: 2", "strategy: {type: fednova}", "fednova does not use")]
+    [InlineData("clusters: 2", "strategy: {type: qfedavg}", "qfedavg does not use")]
+    [InlineData("clusters: 2", "strategy: {type: fedbuff}", "fedbuff does not use")]
     [InlineData("clusters: 2", "aggregation: {rule: median}", "would outvote")]
-    [InlineData("clusters: 2", "update: {encoding: top_k, share: 0.1}", "may be of another")]
+    [InlineData(
+        "clusters: 2",
+        "update: {encoding: top_k, share: 0.1}",
+        "may be for a different model"
+    )]
     [InlineData("clusters: 2", "screening: {min_cosine: 0}", "screening.min_cosine")]
     [InlineData(
         "clusters: 2",

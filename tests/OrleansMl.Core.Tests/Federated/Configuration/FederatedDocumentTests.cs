@@ -112,32 +112,35 @@ public sealed class FederatedDocumentTests
     }
 
     [Theory]
-    [InlineData("cohort: {size: 5, quorum: 6}", "cohort.quorum: expected at most the size, 5")]
-    [InlineData("cohort: {selection: poisson}", "expected each device's chance")]
-    [InlineData("cohort: {rate: 0.1}", "only selection: poisson")]
+    [InlineData("cohort: {size: 5, quorum: 6}", "cohort.quorum: expected at most cohort.size (5)")]
+    [InlineData("cohort: {selection: poisson}", "requires the probability with which each device")]
+    [InlineData("cohort: {rate: 0.1}", "only applies to 'selection: poisson'")]
     [InlineData("work: {epochs: 1, steps: 5}", "got both")]
-    [InlineData("strategy: {type: fedavgm, beta1: 1}", "'beta1' is a key of type")]
+    [InlineData("strategy: {type: fedavgm, beta1: 1}", "'beta1' applies only to type")]
     [InlineData("strategy: {type: fedav}", "did you mean 'fedavg'?")]
     [InlineData("aggregation: {rule: krum}", "the key 'byzantine' is missing")]
     [InlineData("aggregation: {rule: krum, byzantine: 4}", "krum needs at least 11 updates")]
-    [InlineData("aggregation: {rule: mean, share: 0.1}", "belongs to rule: trimmed_mean")]
+    [InlineData("aggregation: {rule: mean, share: 0.1}", "applies only to rule: trimmed_mean")]
     [InlineData("update: {encoding: top_k}", "the key 'share' is missing")]
     [InlineData("evaluation: {every: 2}", "expected a central dataset")]
-    [InlineData("promotion: {when: [\"accuracy > 0.5\"]}", "give evaluation.dataset")]
+    [InlineData("promotion: {when: [\"accuracy > 0.5\"]}", "set evaluation.dataset")]
     [InlineData("promotion: {when: [\"accuracy >\"]}", "promotion.when[0]")]
     [InlineData("cohort: {selection: sample}\nstrategy: {type: fedbuff}", "expected arrival")]
     [InlineData("secure: {enabled: true}\nupdate: {encoding: int8}", "float32 or random_mask")]
-    [InlineData("secure: {enabled: true}\nstrategy: {type: qfedavg}", "masked updates alone")]
+    [InlineData("secure: {enabled: true}\nstrategy: {type: qfedavg}", "sees only masked updates")]
     [InlineData("secure: {enabled: true}\nscreening: {max_norm: 1}", "screening.max_norm")]
     [InlineData("secure: {enabled: true}\ndurability: memory", "expected group or each")]
-    [InlineData("secure: {enabled: true}\ncohort: {size: 2}", "can't hide each other's updates")]
+    [InlineData(
+        "secure: {enabled: true}\ncohort: {size: 2}",
+        "secure aggregation requires at least"
+    )]
     [InlineData(
         "secure: {enabled: true, step_seconds: 130}",
         "cohort.deadline_seconds of at least 650"
     )]
     [InlineData(
         "secure: {enabled: true}\nprivacy: {type: central, epsilon: 1, adaptive: {}}",
-        "can't count those that were clipped"
+        "cannot count the clipped ones"
     )]
     [InlineData(
         "privacy: {type: central, epsilon: 1}\nstrategy: {type: scaffold}",
@@ -146,7 +149,10 @@ public sealed class FederatedDocumentTests
     [InlineData("privacy: {type: central, epsilon: 1}\nstrategy: {type: fednova}", "strategy.type")]
     [InlineData("privacy: {type: central, epsilon: 1}\nstrategy: {type: qfedavg}", "strategy.type")]
     [InlineData("privacy: {type: central, epsilon: 1}\nstrategy: {type: fedbuff}", "strategy.type")]
-    [InlineData("privacy: {type: local, epsilon: 1, device_epsilon: 2}", "selection: sample")]
+    [InlineData(
+        "privacy: {type: local, epsilon: 1, device_epsilon: 2}",
+        "cohort.selection to be sample or poisson"
+    )]
     public void What_does_not_go_together_is_refused_with_the_reason(string keys, string expected)
     {
         Assert.False(

@@ -69,7 +69,7 @@ public sealed class LyingServerTests : IDisposable
         // The last row of the keys stands before the proofs: eight of 160 bytes.
         answer[^(8 * 160 + 1)] ^= 1;
         var error = Assert.Throws<SecureFailedException>(() => round.Fleet[device].Shares(answer));
-        Assert.Contains("aren't signed", error.Message, StringComparison.Ordinal);
+        Assert.Contains("are not signed", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -47,14 +47,14 @@ public sealed class MaskedUpdateTests
 
         Assert.Contains("'ring' I32 [3]", Refused(Of("ring", SafetensorsType.I32, []), 4));
         Assert.Contains(
-            "expected 'ring' I64 [3]",
+            "expected only 'ring' I64 [3]",
             Refused(Of("ring", SafetensorsType.I32, []), 3, 64)
         );
         Assert.Contains("'w' I32 [3]", Refused(Of("w", SafetensorsType.I32, []), 3));
         // Each would tell of the device's examples.
         foreach (var key in (string[])["examples", "loss", "metric.accuracy"])
             Assert.Contains(
-                $"says '{key}' of itself",
+                $"has the metadata key '{key}'",
                 Refused(Of("ring", SafetensorsType.I32, new() { [key] = "1" }), 3)
             );
         Assert.Contains(

@@ -23,7 +23,9 @@ public sealed class RingQuantizerTests
             quantizer.Check(clients, weight);
         var error = Assert.Throws<ArgumentException>(() => quantizer.Check(clients, weight + 1));
         Assert.Contains(
-            weight > 0 ? $"the largest weight that fits is {weight}" : "not even equal weights fit",
+            weight > 0
+                ? $"the largest weight that fits is {weight}"
+                : "overflows even with equal weights",
             error.Message,
             StringComparison.Ordinal
         );

@@ -154,7 +154,7 @@ public sealed class SecureRoundTests
         round.Run(SecureStep.Shares, 100);
         var closed = round.Run(SecureStep.Update, 66);
 
-        Assert.Contains("66 devices are left", closed.Failure, StringComparison.Ordinal);
+        Assert.Contains("66 devices remain", closed.Failure, StringComparison.Ordinal);
         Assert.Null(round.Server.Open);
         Assert.Throws<SecureFailedException>(() =>
             round.Server.AnswerFor(round.Updates.Keys.First(), SecureStep.Unmask)

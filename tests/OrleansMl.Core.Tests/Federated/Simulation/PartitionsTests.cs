@@ -73,7 +73,7 @@ public sealed class PartitionsTests
     {
         var error = Assert.Throws<ArgumentException>(() => Partitions.Shards(Classes, 3_001, 2, 1));
 
-        Assert.Contains("6000 examples can't be dealt into 6002 parts", error.Message);
+        Assert.Contains("Cannot split 6000 examples into 6002 partitions", error.Message);
     }
 
     private static double Largest(int[] device) =>

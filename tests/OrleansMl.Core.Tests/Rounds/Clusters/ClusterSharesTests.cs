@@ -38,7 +38,7 @@ public sealed class ClusterSharesTests
 
         var error = Assert.Throws<InvalidDataException>(() => ClusterShares.FindChosen(update, 3));
 
-        Assert.Contains("the models 0 and 2", error.Message);
+        Assert.Contains("both model 0 and model 2", error.Message);
     }
 
     /// <summary>Changes the last tenth of some models.</summary>

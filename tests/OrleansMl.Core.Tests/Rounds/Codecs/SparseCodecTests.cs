@@ -60,7 +60,7 @@ public sealed class SparseCodecTests
         using var file = UpdateFile.Open(content, layout, codec);
 
         Assert.Contains(
-            "'indices' don't rise",
+            "'indices' are not increasing",
             Assert.Throws<InvalidDataException>(() => EncodedUpdate.Read(file)).Message,
             StringComparison.Ordinal
         );

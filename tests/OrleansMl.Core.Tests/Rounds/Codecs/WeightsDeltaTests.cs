@@ -40,7 +40,7 @@ public sealed class WeightsDeltaTests
             Refusal(Weights(100, 3), delta),
             StringComparison.Ordinal
         );
-        Assert.Contains("end too early", Refusal([1, 2, 3], delta), StringComparison.Ordinal);
+        Assert.Contains("are truncated", Refusal([1, 2, 3], delta), StringComparison.Ordinal);
     }
 
     [Fact]

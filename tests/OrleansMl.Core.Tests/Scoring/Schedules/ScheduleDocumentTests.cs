@@ -61,10 +61,13 @@ public sealed class ScheduleDocumentTests
     [InlineData("{cron: '@daily', batch: {model: m}}", "batch: the key 'dataset' is missing")]
     [InlineData("{cron: '@daily', batch: {model: M, dataset: d}}", "batch.model: expected a model")]
     [InlineData("{cron: '@daily', overlaps: skip, " + Batch + "}", "did you mean 'overlap'?")]
-    [InlineData("{cron: '@daily', from: tomorrow, " + Batch + "}", "from: expected a time such as")]
+    [InlineData(
+        "{cron: '@daily', from: tomorrow, " + Batch + "}",
+        "from: expected a timestamp such as"
+    )]
     [InlineData(
         "{cron: '@daily', from: 2026-02-30, " + Batch + "}",
-        "from: expected a time that exists"
+        "from: expected a valid timestamp"
     )]
     [InlineData("{cron: '@daily', misfire_seconds: 1, " + Batch + "}", "from 60")]
     public void What_is_wrong_is_said_with_its_place(string text, string expected)

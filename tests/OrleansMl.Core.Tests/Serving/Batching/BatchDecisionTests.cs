@@ -165,9 +165,12 @@ public sealed class BatchDecisionTests
     public void A_model_whose_rows_see_each_other_is_not_batched()
     {
         Assert.Null(BatchSafetyCheck.Run(new Rowwise([-1, 2], sum: false)));
-        Assert.Contains("differs", BatchSafetyCheck.Run(new Rowwise([-1, 2], sum: true))!);
         Assert.Contains(
-            "no variable first",
+            "depends on the other requests in the batch",
+            BatchSafetyCheck.Run(new Rowwise([-1, 2], sum: true))!
+        );
+        Assert.Contains(
+            "does not have a variable first dimension",
             BatchSafetyCheck.Run(new Rowwise([1, 2], sum: false))!
         );
     }

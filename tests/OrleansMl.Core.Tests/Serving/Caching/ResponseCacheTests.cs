@@ -191,7 +191,7 @@ public sealed class ResponseCacheTests
         world.Time.Advance(TimeSpan.FromMilliseconds(6));
 
         var error = await Assert.ThrowsAsync<UnavailableException>(() => second);
-        Assert.Contains("timeout of 5 ms", error.Message, StringComparison.Ordinal);
+        Assert.Contains("timed out after 5 ms", error.Message, StringComparison.Ordinal);
         gate.SetResult();
         await first;
     }

@@ -187,7 +187,7 @@ public sealed class ModelExplainerTests
                 .AsTask()
         );
 
-        Assert.Contains("got 2 of 'x' and 1 of 'weights'", refused.Message);
+        Assert.Contains("got 2 for 'x' and 1 for 'weights'", refused.Message);
     }
 
     private static InferenceRoute Route { get; } =

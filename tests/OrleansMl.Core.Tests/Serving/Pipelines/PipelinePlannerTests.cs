@@ -9,11 +9,17 @@ public sealed class PipelinePlannerTests
     [Theory]
     [InlineData(
         "{steps: [{name: a, model: absent}], outputs: {p: a.p}}",
-        "there is no model absent"
+        "model absent was not found"
     )]
-    [InlineData("{steps: [{name: a, model: net@7}], outputs: {p: a.p}}", "there is no model net@7")]
-    [InlineData("{steps: [{name: a, model: net}], outputs: {p: a.q}}", "step 'a' gives no 'q'")]
-    [InlineData("{steps: [{name: a, model: net}], outputs: {p: b.p}}", "there is no step 'b'")]
+    [InlineData(
+        "{steps: [{name: a, model: net@7}], outputs: {p: a.p}}",
+        "model net@7 was not found"
+    )]
+    [InlineData(
+        "{steps: [{name: a, model: net}], outputs: {p: a.q}}",
+        "step 'a' has no output 'q'"
+    )]
+    [InlineData("{steps: [{name: a, model: net}], outputs: {p: b.p}}", "unknown step 'b'")]
     [InlineData("{steps: [{name: a, model: net}], outputs: {p: p}}", "'p' is not a value")]
     [InlineData(
         "{steps: [{name: a, model: net, inputs: {y: inputs.x}}], outputs: {p: a.p}}",
@@ -21,23 +27,23 @@ public sealed class PipelinePlannerTests
     )]
     [InlineData(
         "{steps: [{name: inputs, model: net}], outputs: {p: inputs.p}}",
-        "stands for what the caller gives"
+        "is reserved for the pipeline's inputs"
     )]
     [InlineData(
         "{steps: [{name: a, model: net}, {name: a, model: net}], outputs: {p: a.p}}",
-        "two steps 'a'"
+        "two steps are named 'a'"
     )]
     [InlineData(
         "{steps: [{name: a, model: net}, {name: b, model: net}], outputs: {p: a.p}}",
-        "no output needs the step 'b'"
+        "no output depends on the step 'b'"
     )]
     [InlineData(
         "{steps: [{name: a, model: net, inputs: {x: b.p}}, {name: b, model: net, inputs: {x: a.p}}], outputs: {p: a.p}}",
-        "steps need each other in a circle: a → b → a"
+        "steps have a circular dependency: a → b → a"
     )]
     [InlineData(
         "{steps: [{name: a, model: net}, {name: b, model: wide, inputs: {x: a.p}}], outputs: {p: b.p}}",
-        "expected FP32 [-1, 5], and 'a.p' is FP32 [-1, 2]"
+        "expected FP32 [-1, 5], but 'a.p' is FP32 [-1, 2]"
     )]
     [InlineData(
         "{steps: [{name: a, model: net}, {name: b, model: net, inputs: {x: a.label}}], outputs: {p: b.p}}",
@@ -45,11 +51,11 @@ public sealed class PipelinePlannerTests
     )]
     [InlineData(
         "{steps: [{name: a, model: net, when: max(inputs.x) > 1}], outputs: {p: a.p}}",
-        "exists only for rows that took its step"
+        "exists only for the rows that ran its step"
     )]
     [InlineData(
         "{steps: [{name: a, model: net, when: inputs.x > 1}], outputs: {p: a.p}}",
-        "column 10: several numbers a row can't be compared with a number"
+        "column 10: a vector can't be compared with a number"
     )]
     [InlineData(
         "{steps: [{name: a, model: net, when: max(inputs.x)}], outputs: {p: a.p}}",
@@ -57,11 +63,11 @@ public sealed class PipelinePlannerTests
     )]
     [InlineData(
         "{steps: [{name: a, model: net, when: maxi(inputs.x) > 1}], outputs: {p: a.p}}",
-        "there is no function 'maxi'"
+        "unknown function 'maxi'"
     )]
     [InlineData(
         "{steps: [{name: a, model: net, when: max(inputs.y) > 1}], outputs: {p: a.p}}",
-        "there is no value 'inputs.y' here"
+        "unknown value 'inputs.y'"
     )]
     [InlineData(
         "{steps: [{name: a, model: net, when: max(inputs.x) >}], outputs: {p: a.p}}",
@@ -77,7 +83,7 @@ public sealed class PipelinePlannerTests
     )]
     [InlineData(
         "{steps: [{name: a, type: softmax, input: b.label}, {name: b, model: net}], outputs: {p: a.output}}",
-        "expected FP32 or FP64 numbers, several a row, got INT64 [-1]"
+        "expected a vector of FP32 or FP64 numbers per row, got INT64 [-1]"
     )]
     [InlineData(
         "{steps: [{name: a, type: vote, of: [b.p, b.p]}, {name: b, model: net}], outputs: {p: a.output}}",
@@ -89,27 +95,27 @@ public sealed class PipelinePlannerTests
     )]
     [InlineData(
         "{steps: [{name: a, type: average, of: [b.p, b.p], weights: [1, 2, 3]}, {name: b, model: net}], outputs: {p: a.output}}",
-        "got 3 for 2"
+        "got 3 weights for 2 members"
     )]
     [InlineData(
         "{steps: [{name: a, type: select, input: b.p, columns: [2]}, {name: b, model: net}], outputs: {p: a.output}}",
-        "no column 2"
+        "column 2 is out of range"
     )]
     [InlineData(
         "{steps: [{name: a, type: argmax, input: b.p, labels: [x]}, {name: b, model: net}], outputs: {p: a.output}}",
-        "a label a column"
+        "one label per column"
     )]
     [InlineData(
         "{steps: [{name: a, type: constant, datatype: INT64, values: [0.5]}, {name: b, model: net}], outputs: {p: a.output, q: b.p}}",
-        "'0.5' is no INT64"
+        "'0.5' is not a valid INT64"
     )]
     [InlineData(
         "{steps: [{name: a, type: cascade, outputs: [p], stages: [{model: net}, {model: net}]}], outputs: {p: a.p}}",
-        "without one no row would go on"
+        "without one, no row would reach the next stage"
     )]
     [InlineData(
         "{steps: [{name: a, type: cascade, outputs: [p], stages: [{model: net, accept: max(p) > 1}, {model: net, accept: max(p) > 1}]}], outputs: {p: a.p}}",
-        "the last stage answers all rows"
+        "the last stage handles all remaining rows"
     )]
     [InlineData(
         "{steps: [{name: a, type: cascade, outputs: [q], stages: [{model: net, accept: max(p) > 1}, {model: net}]}], outputs: {p: a.q}}",
@@ -117,11 +123,11 @@ public sealed class PipelinePlannerTests
     )]
     [InlineData(
         "{steps: [{name: a, model: net, when: max(inputs.x) > 1}, {name: b, model: net, when: max(inputs.x) > 2}, {name: m, type: merge, first_of: [a.p, b.p]}], outputs: {p: m.output}}",
-        "can't be ruled out"
+        "some rows might have none of these values"
     )]
     [InlineData(
         "{steps: [{name: a, model: net, when: max(inputs.x) > 1}, {name: b, model: net, otherwise: a}, {name: m, type: average, of: [a.p, b.p]}], outputs: {p: m.output}}",
-        "no row can ever come here"
+        "no row can reach this step"
     )]
     [InlineData(
         "{steps: [{name: a, type: scale, input: inputs.z}], outputs: {p: a.output}}",
@@ -133,7 +139,7 @@ public sealed class PipelinePlannerTests
     )]
     [InlineData("{steps: [], outputs: {p: a.p}}", "expected a list of 1 to 64")]
     [InlineData("{outputs: {p: a.p}}", "the key 'steps' is missing")]
-    [InlineData("steps: [", "no well-formed YAML")]
+    [InlineData("steps: [", "invalid YAML")]
     public async Task What_is_wrong_is_said_with_its_place(string yaml, string expected)
     {
         var world = World();
@@ -203,7 +209,7 @@ public sealed class PipelinePlannerTests
         );
 
         Assert.Contains("pipe is a pipeline", nested.Message);
-        Assert.Contains("expected -1 as its first dimension", errors);
+        Assert.Contains("expected -1 as its first (batch) dimension", errors);
     }
 
     [Fact]

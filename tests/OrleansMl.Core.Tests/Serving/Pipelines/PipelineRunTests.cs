@@ -282,7 +282,7 @@ public sealed class PipelineRunTests
         world.Gates["a"].SetResult();
 
         var error = await Assert.ThrowsAsync<UnavailableException>(() => call.AsTask());
-        Assert.Contains("step 'two' was not begun", error.Message);
+        Assert.Contains("step 'two' was not started", error.Message);
         Assert.False(world.Calls.ContainsKey("b"));
     }
 

@@ -27,7 +27,7 @@ public sealed class SequencePolicyTests
     [InlineData("""{"states":[{"input":"h","output":""}]}""", "sequences.states[0].output")]
     [InlineData(
         """{"states":[{"input":"h","output":"a"},{"input":"h","output":"b"}]}""",
-        "an input is named twice"
+        "an input is listed twice"
     )]
     [InlineData(
         """{"states":[{"input":"h","output":"h2","shape":[0,4]}]}""",
@@ -60,12 +60,12 @@ public sealed class SequencePolicyTests
         );
 
     [Theory]
-    [InlineData("""{"input":"g","output":"h2"}""", "there is no input 'g'")]
-    [InlineData("""{"input":"h","output":"g2"}""", "there is no output 'g2'")]
-    [InlineData("""{"input":"h","output":"t2"}""", "takes FP32, output 't2' gives BYTES")]
-    [InlineData("""{"input":"h","output":"y"}""", "takes shape [-1, 4], output 'y' gives [-1, 1]")]
-    [InlineData("""{"input":"h","output":"h2","shape":[2,3]}""", "at the beginning is [2, 3]")]
-    [InlineData("""{"input":"t","output":"t2","initial":[1]}""", "leave 'initial' out")]
+    [InlineData("""{"input":"g","output":"h2"}""", "unknown input 'g'")]
+    [InlineData("""{"input":"h","output":"g2"}""", "unknown output 'g2'")]
+    [InlineData("""{"input":"h","output":"t2"}""", "has datatype FP32, but output 't2' has BYTES")]
+    [InlineData("""{"input":"h","output":"y"}""", "has shape [-1, 4], but output 'y' has [-1, 1]")]
+    [InlineData("""{"input":"h","output":"h2","shape":[2,3]}""", "its initial shape is [2, 3]")]
+    [InlineData("""{"input":"t","output":"t2","initial":[1]}""", "omit 'initial'")]
     [InlineData("""{"input":"h","output":"h2","shape":[5000,4]}""", "80000 bytes")]
     public void What_does_not_fit_a_version_is_said(string state, string expected) =>
         Assert.Contains(

@@ -28,7 +28,7 @@ public sealed class CanaryRulesTests
         Assert.Equal(CanaryMove.Hold, Judge(outcomes: 49).Move);
         Assert.Equal(CanaryMove.Advance, Judge().Move);
         Assert.Equal(CanaryMove.Promote, Judge(step: 1).Move);
-        Assert.Contains("100 calls", Judge().Reason, StringComparison.Ordinal);
+        Assert.Contains("100 requests", Judge().Reason, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -63,7 +63,7 @@ public sealed class CanaryRulesTests
         var verdict = Judge(requests: 0, seconds: 100, maxWait: 100);
         Assert.Equal(CanaryMove.Advance, verdict.Move);
         Assert.EndsWith(
-            "0 calls, 0 of them failed, and it waits no longer for 100 calls",
+            "0 requests, of which 0 failed, and the wait for 100 requests timed out",
             verdict.Reason
         );
     }
@@ -132,7 +132,7 @@ public sealed class CanaryRulesTests
 
         Assert.Equal(CanaryMove.GiveWay, verdict.Move);
         Assert.Contains(
-            "alias 'champion' was moved by somebody else",
+            "alias 'champion' was moved outside the canary rollout",
             verdict.Reason,
             StringComparison.Ordinal
         );

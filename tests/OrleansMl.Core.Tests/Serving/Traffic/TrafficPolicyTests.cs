@@ -14,11 +14,11 @@ public sealed class TrafficPolicyTests
 
     [Theory]
     [InlineData("""{"split":[{"version":"1","weight":-1}]}""", "traffic.split[0].weight")]
-    [InlineData("""{"split":[{"version":"1","weight":0}]}""", "a weight above 0")]
+    [InlineData("""{"split":[{"version":"1","weight":0}]}""", "at least one weight above 0")]
     [InlineData("""{"split":[{"version":"","weight":1}]}""", "traffic.split[0].version")]
     [InlineData(
         """{"split":[{"version":"1","weight":1},{"version":"1","weight":1}]}""",
-        "named twice"
+        "listed twice"
     )]
     [InlineData("""{"split":[null]}""", "traffic.split[0]")]
     [InlineData(
@@ -167,7 +167,7 @@ public sealed class TrafficPolicyTests
                         Id = "x",
                         Value = 1,
                     },
-                    "from 1"
+                    "an integer of at least 1"
                 ),
                 (
                     new OutcomeReport
@@ -193,7 +193,7 @@ public sealed class TrafficPolicyTests
                         Prediction = new PredictionId(2, 6, Now.ToUnixTimeMilliseconds(), 1),
                         Value = 1,
                     },
-                    "no experiment"
+                    "does not belong to an experiment"
                 ),
             }
         )

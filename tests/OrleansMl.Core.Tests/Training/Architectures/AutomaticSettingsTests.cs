@@ -82,7 +82,7 @@ public sealed class AutomaticSettingsTests
             )
         );
 
-        Assert.Contains("newton solves linear and logistic models", error.Message);
+        Assert.Contains("newton optimizer supports only linear and logistic models", error.Message);
     }
 
     [Theory]
@@ -135,11 +135,14 @@ public sealed class AutomaticSettingsTests
             .Plan(Smallest, Manifests.Of("d", 1000, 100, Manifests.Number("size"), city, price))
             .Notes;
 
-        Assert.Contains("6 of 1,100 rows have no 'price' and were left out.", notes);
+        Assert.Contains(
+            "6 of 1,100 rows have a missing value in 'price' and were excluded.",
+            notes
+        );
         Assert.Contains(
             notes,
             note =>
-                note.StartsWith("'city' holds dates", StringComparison.Ordinal)
+                note.StartsWith("'city' contains dates", StringComparison.Ordinal)
                 && note.EndsWith("use type: date.", StringComparison.Ordinal)
         );
     }

@@ -282,7 +282,7 @@ public sealed class TrainingPlannerTests
         var transform = Assert.IsType<NumberTransform>(plan.Model.Inputs[0].Transform);
         Assert.Equal([0, 0], [transform.Apply(3), transform.Apply(1e9)]);
         Assert.Equal(
-            "'x' never varies in the training rows and has no say in predictions.",
+            "'x' never varies in the training rows and has no effect on predictions.",
             Assert.Single(plan.Notes)
         );
         Assert.Equal(9, plan.Model.Heads[0].TargetShift);
@@ -320,8 +320,8 @@ public sealed class TrainingPlannerTests
             "line 4, column 32: input_features[0].column: table@1 has no column 'agee'; did you mean 'age'?",
             error.Message
         );
-        Assert.Contains("type number needs a column of numbers", error.Message);
-        Assert.Contains("'taste' holds vectors; use type: vector", error.Message);
+        Assert.Contains("type number requires a column of numbers", error.Message);
+        Assert.Contains("'taste' contains vectors; use type: vector", error.Message);
     }
 
     [Theory]
@@ -329,22 +329,22 @@ public sealed class TrainingPlannerTests
     [InlineData(
         "channels: [16, 32], hidden: [128]",
         "channels: [4096], pooling: none, hidden: [65536]",
-        "parameters, at most 450,000,000"
+        "parameters, but at most 450,000,000"
     )]
     [InlineData(
         "batch_size: 128",
         "batch_size: 128, schedule: { warmup_steps: 1266 }",
-        "1,266 steps that 54,000 training rows give"
+        "1,266 steps for 54,000 training rows"
     )]
     [InlineData(
         "batch_size: 128",
         "batch_size: 128, augmentation: { crop_padding: 28 }",
-        "fewer than the 28 pixels"
+        "smaller than the image's shorter side (28 pixels)"
     )]
     [InlineData(
         "channels: [16, 32]",
         "batch_norm: true, channels: [4]",
-        "batch normalization needs 2"
+        "batch normalization requires a batch size of at least 2"
     )]
     public void What_the_data_rules_out_is_refused(string from, string to, string expected)
     {
@@ -426,8 +426,8 @@ public sealed class TrainingPlannerTests
             )
         );
 
-        Assert.Contains("'one' has the single value 'a'", error.Message);
-        Assert.Contains("'many' has more distinct values", error.Message);
+        Assert.Contains("'one' has the same value 'a'", error.Message);
+        Assert.Contains("'many' has too many distinct values", error.Message);
         Assert.Contains("'always' is true in all training rows", error.Message);
         Assert.Contains("'three' has the value 2", error.Message);
         Assert.Contains("has 4 errors", error.Message);

@@ -18,19 +18,25 @@ public sealed class ModelKindTests
     [Theory]
     [InlineData(
         "trees: { num_leaves: 4 }",
-        "trees: it is about boosted trees; add model_type: trees."
+        "trees: this setting applies only to boosted trees; add model_type: trees."
     )]
-    [InlineData("model_type: ensemble", "model_type: an ensemble has members")]
-    [InlineData("members: [{}]", "only an ensemble has members")]
-    [InlineData("model_type: trees\ncombiner: { hidden: [4] }", "combiner: trees have no layers")]
+    [InlineData("model_type: ensemble", "model_type: an ensemble requires members")]
+    [InlineData("members: [{}]", "this setting applies only to ensembles")]
+    [InlineData(
+        "model_type: trees\ncombiner: { hidden: [4] }",
+        "combiner: this setting applies only to neural networks"
+    )]
     [InlineData(
         "model_type: trees\ntrainer: { epochs: 4 }",
-        "trainer.epochs: trees are not learnt by steps"
+        "trainer.epochs: this setting does not apply to model_type: trees"
     )]
-    [InlineData("model_type: trees\nworkers: 4", "workers: it doesn't go with model_type: trees")]
+    [InlineData(
+        "model_type: trees\nworkers: 4",
+        "workers: this setting cannot be combined with model_type: trees"
+    )]
     [InlineData(
         "model_type: trees\ntrees: { monotone_constraints: { incone: 1 } }",
-        "there is no input 'incone'; did you mean 'income'?"
+        "unknown input 'incone'; did you mean 'income'?"
     )]
     [InlineData(
         "model_type: trees\ntrees: { num_leafs: 4 }",
@@ -38,17 +44,17 @@ public sealed class ModelKindTests
     )]
     [InlineData(
         "model_type: trees\ntrees: { early_stopping_rounds: 4 }",
-        "has no validation rows to judge by"
+        "has no validation rows for early stopping"
     )]
     [InlineData(
         "model_type: ensemble\nmembers: [{ model_type: trees, trainer: { epochs: 3 } }]",
-        "members[0].trainer.epochs: trees are not learnt by steps"
+        "members[0].trainer.epochs: this setting does not apply to model_type: trees"
     )]
-    [InlineData("cross_validation: { folds: 3, tried: 4 }", "expected at most the 3 folds, got 4")]
     [InlineData(
-        "cross_validation: 1",
-        "cross_validation.folds: expected a whole number from 2 to 50"
+        "cross_validation: { folds: 3, tried: 4 }",
+        "expected at most 3 (the number of folds), got 4"
     )]
+    [InlineData("cross_validation: 1", "cross_validation.folds: expected an integer from 2 to 50")]
     public void What_does_not_go_together_is_refused_by_name(string keys, string expected)
     {
         var error = Assert.Throws<InvalidInputException>(() =>

@@ -45,7 +45,7 @@ public sealed class RepresentationTests
         var plan = TrainingPlanner.Plan(yaml, Pictures());
 
         Assert.Equal("picture", Assert.Single(plan.Model.Inputs).Name);
-        Assert.Contains("'price', which has no images", Assert.Single(plan.Notes));
+        Assert.Contains("'price', which is not an image column", Assert.Single(plan.Notes));
     }
 
     [Theory]

@@ -16,7 +16,7 @@ public sealed class TrainingConfigLimitsTests
         var error = Assert.Throws<InvalidInputException>(() => TrainingConfigParser.Parse(yaml));
 
         Assert.Contains(
-            "the document has 1,048,583 bytes, at most 1,048,576 are allowed",
+            "the document has 1,048,583 bytes, but at most 1,048,576 are allowed",
             error.Message
         );
     }
@@ -35,7 +35,7 @@ public sealed class TrainingConfigLimitsTests
             TrainingConfigParser.Parse(yaml.ToString())
         );
 
-        Assert.Contains("more than 100,000 nodes, with every alias written out", error.Message);
+        Assert.Contains("more than 100,000 nodes after its aliases are expanded", error.Message);
     }
 
     [Theory]
@@ -47,7 +47,10 @@ public sealed class TrainingConfigLimitsTests
 
         var error = Assert.Throws<InvalidInputException>(() => TrainingConfigParser.Parse(yaml));
 
-        Assert.Contains("the nesting is deeper than 32 levels", error.Message);
+        Assert.Contains(
+            "the document exceeds the maximum nesting depth of 32 levels",
+            error.Message
+        );
     }
 
     [Fact]
@@ -61,7 +64,10 @@ public sealed class TrainingConfigLimitsTests
             TrainingConfigParser.Parse(yaml.ToString())
         );
 
-        Assert.Contains("with this alias the nesting is deeper than 32 levels", error.Message);
+        Assert.Contains(
+            "expanding this alias exceeds the maximum nesting depth of 32 levels",
+            error.Message
+        );
     }
 
     [Fact]

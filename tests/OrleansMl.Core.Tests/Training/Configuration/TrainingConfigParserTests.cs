@@ -222,11 +222,11 @@ public sealed class TrainingConfigParserTests
             [
                 "line 4, column 30: input_features[0]: unknown key 'encodr'; did you mean 'encoder'?",
                 "line 5, column 53: input_features[1].encoder: unknown key 'chanels'; did you mean 'channels'?",
-                "line 5, column 76: input_features[1].encoder.hidden[0]: expected a whole number from 1 to 65,536, got '1000000000'.",
+                "line 5, column 76: input_features[1].encoder.hidden[0]: expected an integer from 1 to 65,536, got '1000000000'.",
                 "line 7, column 22: output_features[0].type: expected one of category, ordinal, tags, binary, number, representation, got 'numbr'; did you mean 'number'?",
                 "line 9, column 22: trainer.optimizer.type: expected one of sgd, adam, adamw, newton, got 'adamm'; did you mean 'adam'?",
                 "line 10, column 3: trainer: unknown key 'batchsize'; did you mean 'batch_size'?",
-                "line 11, column 11: trainer.epochs: expected a whole number from 1 to 10,000, got 'many'.",
+                "line 11, column 11: trainer.epochs: expected an integer from 1 to 10,000, got 'many'.",
             ],
             errors.Select(e => e.ToString())
         );
@@ -250,7 +250,7 @@ public sealed class TrainingConfigParserTests
     [Theory]
     [InlineData(
         "trainer: { optimizer: { momentum: 0.9 } }",
-        "'momentum' is a key of type 'sgd', not of this type"
+        "'momentum' applies only to type 'sgd'"
     )]
     [InlineData(
         "trainer: { optimizer: { type: sgd, nesterov: true } }",
@@ -272,15 +272,15 @@ public sealed class TrainingConfigParserTests
         "trainer: { optimizer: { weight_decay: .inf } }",
         "expected a number from 0 to 10, got '.inf'"
     )]
-    [InlineData("trainer: { seed: 99999999999999999999 }", "expected a whole number from 0 to")]
-    [InlineData("trainer: { epochs: 2.5 }", "expected a whole number from 1 to 10,000, got '2.5'")]
-    [InlineData("trainer: { epochs: [3] }", "got a list of 1")]
-    [InlineData("trainer: [epochs]", "expected a mapping, got a list of 1")]
+    [InlineData("trainer: { seed: 99999999999999999999 }", "expected an integer from 0 to")]
+    [InlineData("trainer: { epochs: 2.5 }", "expected an integer from 1 to 10,000, got '2.5'")]
+    [InlineData("trainer: { epochs: [3] }", "got a list of 1 item")]
+    [InlineData("trainer: [epochs]", "expected a mapping, got a list of 1 item")]
     [InlineData(
         "trainer: { early_stopping: { metric: acuracy } }",
-        "is no validation metric of these outputs; expected one of loss, mae, rmse, r2"
+        "is not a validation metric of the model's outputs; expected one of loss, mae, rmse, r2"
     )]
-    [InlineData("trainer: { augmentation: { erase: 0.1 } }", "no input feature has the type image")]
+    [InlineData("trainer: { augmentation: { erase: 0.1 } }", "no input feature has type image")]
     [InlineData(
         "trainer: { max_steps: 10, schedule: { warmup_steps: 10 } }",
         "expected fewer than max_steps (10)"
@@ -291,15 +291,18 @@ public sealed class TrainingConfigParserTests
     [InlineData("promotion: { when: [r2 >] }", "expected a metric or a number")]
     [InlineData(
         "promotion: { when: [validation.rsme < champion.f1] }",
-        "'rsme' is no metric of these outputs; did you mean 'rmse'?"
+        "'rsme' is not a metric of the model's outputs; did you mean 'rmse'?"
     )]
     [InlineData("promotion: { alias: latest, when: [r2 > 0] }", "can't be an alias")]
-    [InlineData("combiner: { type: linear, hidden: [3] }", "'hidden' is a key of type 'concat'")]
+    [InlineData(
+        "combiner: { type: linear, hidden: [3] }",
+        "'hidden' applies only to type 'concat'"
+    )]
     [InlineData(
         "trainer: { epochs: 1, epochs: 2 }",
-        "the key 'epochs' is there twice, first on line 7"
+        "duplicate key 'epochs' (first defined on line 7)"
     )]
-    [InlineData("trainer: !!map {}", "has no meaning here")]
+    [InlineData("trainer: !!map {}", "is not supported; write the value without it")]
     [InlineData("? [a]\n: 1", "a key must be a single word")]
     public void A_wrong_value_is_refused_with_what_was_expected(string line, string expected)
     {
@@ -314,27 +317,27 @@ public sealed class TrainingConfigParserTests
     [InlineData(
         "- { name: x, type: number }",
         "- { name: x, type: number }\n  - { name: x, type: number }",
-        "the name 'x' is taken by input_features[0]"
+        "the name 'x' is already used by input_features[0]"
     )]
     [InlineData(
         "- { name: y, type: number }",
         "- { name: x, type: number, column: z }",
-        "the name 'x' is taken by input_features[0]"
+        "the name 'x' is already used by input_features[0]"
     )]
     [InlineData(
         "- { name: y, type: number }",
         "- { name: y, type: number, column: x }",
-        "given what it shall predict"
+        "would leak the target to the model"
     )]
     [InlineData(
         "- { name: y, type: number }",
         "- { name: y, type: number }\n  - { name: z, column: y, type: number }",
-        "is predicted by output_features[0] already"
+        "is already the target of output_features[0]"
     )]
     [InlineData(
         "- { name: x, type: number }",
         "- { name: y_probability, type: number }",
-        "the name 'y_probability' is taken"
+        "the name 'y_probability' is already used"
     )]
     [InlineData(
         "- { name: x, type: number }",
@@ -369,10 +372,10 @@ public sealed class TrainingConfigParserTests
     [InlineData("", "the document is empty")]
     [InlineData("# only a comment\n", "the document is empty")]
     [InlineData("just text", "expected a mapping")]
-    [InlineData("a: [1, 2", "no well-formed YAML")]
-    [InlineData("a: *b", "refers to no anchor")]
-    [InlineData("a: &x [*x]", "refers to no anchor")]
-    [InlineData("model: a\n---\nmodel: b", "a second document begins here")]
+    [InlineData("a: [1, 2", "invalid YAML")]
+    [InlineData("a: *b", "must refer to an anchor")]
+    [InlineData("a: &x [*x]", "must refer to an anchor")]
+    [InlineData("model: a\n---\nmodel: b", "a second YAML document starts here")]
     public void What_is_no_single_document_is_refused(string yaml, string expected) =>
         Assert.Contains(expected, Errors(yaml)[0].Message);
 

@@ -18,13 +18,16 @@ public sealed class StartRulesTests
         """;
 
     [Theory]
-    [InlineData("rows: new", "which rows are new depends on the version that learnt the others")]
-    [InlineData("distillation: 1", "there are no answers to learn from")]
-    [InlineData("start_from: fashion@1\nreplay: 5", "it keeps what earlier rows taught")]
-    [InlineData("start_from: fashion@1\nrows: new", "has no row that fashion@1 wasn't trained on")]
+    [InlineData("rows: new", "training on new rows only requires an earlier model version")]
+    [InlineData("distillation: 1", "distillation requires a teacher model")]
+    [InlineData("start_from: fashion@1\nreplay: 5", "this setting prevents forgetting")]
+    [InlineData(
+        "start_from: fashion@1\nrows: new",
+        "has no new rows since fashion@1 was trained on"
+    )]
     [InlineData(
         "start_from: { model: fashion@1, rates: { trunc: 0 } }",
-        "the network has no trained part 'trunc'; did you mean 'trunk'?"
+        "the network has no trainable part 'trunc'; did you mean 'trunk'?"
     )]
     [InlineData(
         "start_from: { model: fashion@1, rates: { trunk: 0, heads: 0 } }",
@@ -32,12 +35,12 @@ public sealed class StartRulesTests
     )]
     [InlineData(
         "start_from: fashion@1\ntrainer: { optimizer: { type: newton } }",
-        "newton finds the same weights wherever it begins"
+        "converges to the same weights from any starting point"
     )]
-    [InlineData("workers: 1000", "expected a whole number from 1 to 256")]
+    [InlineData("workers: 1000", "expected an integer from 1 to 256")]
     [InlineData(
         "online: { topic: clicks }\nworkers: 2",
-        "it is about a dataset's rows, and events are learnt from as they come"
+        "this setting does not apply to online training"
     )]
     public void What_cannot_be_is_said_with_its_key(string keys, string message)
     {
@@ -77,7 +80,7 @@ public sealed class StartRulesTests
         var start = new ModelStart("m@1", TrainingPlanner.Plan(Trees, customers).Model, null);
         Refuse(
             "",
-            "m@1 is made of trees, and a network goes on from a network",
+            "m@1 is a boosted tree model, so it cannot warm-start a neural network",
             "model_type: trees"
         );
         Refuse(
@@ -89,7 +92,7 @@ public sealed class StartRulesTests
             "trees: { monotone_constraints: { age: 1 } }",
             "trained without this monotone constraint on 'age'"
         );
-        Refuse("distillation: 1", "it is about a network's weights");
+        Refuse("distillation: 1", "applies only to a neural network's weights");
 
         void Refuse(string more, string message, string without = "\n\n")
         {

@@ -17,7 +17,7 @@ public sealed class BaselineNotesTests
     [Fact]
     public void A_loss_that_was_still_falling_is_named_before_anything_else() =>
         Assert.Contains(
-            "after 10 steps while its loss was still falling",
+            "after 10 steps while the loss was still decreasing",
             Assert.Single(Notes(Data(500, 500), [1, 0.9, 0.8, 0.7], 0.5)),
             StringComparison.Ordinal
         );

@@ -88,14 +88,14 @@ public sealed class SafetensorsFileTests : IDisposable
     [Theory]
     [InlineData("", "expected at least 8")]
     [InlineData("[]", "expected a StartObject")]
-    [InlineData("{x", "no JSON")]
+    [InlineData("{x", "not valid safetensors JSON")]
     [InlineData("""{"a":1}""", "expected a StartObject")]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[2]}}""",
         "lacks its dtype, its shape or its two data_offsets"
     )]
-    [InlineData("""{"a":{"dtype":"Q7","shape":[2],"data_offsets":[0,8]}}""", "the type Q7")]
-    [InlineData("""{"a":{"dtype":"0","shape":[2],"data_offsets":[0,8]}}""", "the type 0")]
+    [InlineData("""{"a":{"dtype":"Q7","shape":[2],"data_offsets":[0,8]}}""", "the unknown type Q7")]
+    [InlineData("""{"a":{"dtype":"0","shape":[2],"data_offsets":[0,8]}}""", "the unknown type 0")]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[-2],"data_offsets":[0,8]}}""",
         "negative number -2"
@@ -106,34 +106,34 @@ public sealed class SafetensorsFileTests : IDisposable
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1.5],"data_offsets":[0,8]}}""",
-        "no JSON of the format"
+        "not valid safetensors JSON"
     )]
     [InlineData("""{"a":{"dtype":"F32","shape":[2],"data_offsets":[0,8,9]}}""", "two data_offsets")]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[3],"data_offsets":[0,8]}}""",
-        "takes 8 bytes, its type and shape ask for 12"
+        "takes 8 bytes, but its type and shape require 12"
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[4611686018427387904,4],"data_offsets":[0,8]}}""",
-        "more than there can be"
+        "more than the maximum size"
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}""",
-        "8 follow the header"
+        "8 bytes follow the header"
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1],"data_offsets":[4,8]}}""",
-        "expected to begin at 0"
+        "expected it to start at 0"
     )]
-    [InlineData("""{"a":{"dtype":"F32","shape":[2],"data_offsets":[8,0]}}""", "placed at 8 to 0")]
-    [InlineData("""{"a":{"dtype":"F32","shape":[4],"data_offsets":[0,16]}}""", "to end by 8")]
+    [InlineData("""{"a":{"dtype":"F32","shape":[2],"data_offsets":[8,0]}}""", "spans bytes 8 to 0")]
+    [InlineData("""{"a":{"dtype":"F32","shape":[4],"data_offsets":[0,16]}}""", "and end by 8")]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1],"data_offsets":[0,4]},"b":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}""",
-        "'b' is placed at 0 to 4"
+        "'b' spans bytes 0 to 4"
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1],"data_offsets":[0,4]},"a":{"dtype":"F32","shape":[1],"data_offsets":[4,8]}}""",
-        "names 'a' twice"
+        "contains 'a' twice"
     )]
     [InlineData(
         """{"__metadata__":{"k":1},"a":{"dtype":"F32","shape":[2],"data_offsets":[0,8]}}""",
@@ -141,15 +141,15 @@ public sealed class SafetensorsFileTests : IDisposable
     )]
     [InlineData(
         """{"__metadata__":{"k":"1","k":"2"},"a":{"dtype":"F32","shape":[2],"data_offsets":[0,8]}}""",
-        "names 'k' twice"
+        "contains the key 'k' twice"
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[2],"shape":[2],"data_offsets":[0,8]}}""",
-        "the key 'shape' twice"
+        "duplicate or unknown key 'shape'"
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[2],"data_offsets":[0,8]}} x""",
-        "no JSON of the format"
+        "not valid safetensors JSON"
     )]
     public void A_malformed_header_is_refused_saying_what_is_wrong(string header, string expected)
     {

@@ -92,7 +92,7 @@ public sealed class QualityAlertsTests
             raised.Standing
         );
 
-        Assert.Contains("no such rule", Assert.Single(cleared.Cleared).Reason);
+        Assert.Contains("removed from the policy", Assert.Single(cleared.Cleared).Reason);
     }
 
     [Fact]
