@@ -78,7 +78,7 @@ public sealed class FileMetadataTests(CasesSilo silo)
 
         var appended = (await LoadAsync("append", "meta-plain", "customers.parquet")).Done();
 
-        Assert.Contains("'customer' is left out: it is a pandas index", appended.Out);
+        Assert.Contains("'customer' was skipped: it is a pandas index", appended.Out);
     }
 
     private Task<OmlRun> LoadAsync(

@@ -8,10 +8,14 @@ public sealed class InboxTests(CasesSilo silo)
     private int _writes;
 
     [Theory]
-    [InlineData("line", 0, "day.csv grew and was read from line 42")]
-    [InlineData("no-newline", 1, "day.csv grew and was read from line 42")]
+    [InlineData("line", 0, "day.csv has grown since its last import and was read from line 42")]
+    [InlineData(
+        "no-newline",
+        1,
+        "day.csv has grown since its last import and was read from line 42"
+    )]
     [InlineData("in-value", 2, "line 41 of day.csv was incomplete")]
-    [InlineData("in-row", 7, "day.csv grew and was read from line 41")]
+    [InlineData("in-row", 7, "day.csv has grown since its last import and was read from line 41")]
     public async Task A_file_that_grew_contributes_only_its_new_rows(
         string name,
         int missingBytes,
@@ -45,7 +49,10 @@ public sealed class InboxTests(CasesSilo silo)
             "day.csv was rewritten, not extended: 19 of its 29 rows",
             repeating.Ended(1).Out
         );
-        Assert.Contains("day.csv was imported before with other content", other.Done().Out);
+        Assert.Contains(
+            "day.csv has changed since its last import and was read again in full",
+            other.Done().Out
+        );
         Assert.Equal(60, (await ExportAsync(name)).Length);
     }
 

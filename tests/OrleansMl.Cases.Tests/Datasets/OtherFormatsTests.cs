@@ -31,7 +31,7 @@ public sealed class OtherFormatsTests(CasesSilo silo)
             "lists",
             CasesSilo.File("data/list.parquet")
         );
-        Assert.Contains("'tags' is left out: it holds lists", imported.Done().Out);
+        Assert.Contains("'tags' was skipped: it contains lists", imported.Done().Out);
         Assert.Contains("6 rows", imported.Out);
     }
 
@@ -75,7 +75,10 @@ public sealed class OtherFormatsTests(CasesSilo silo)
             "--sheet",
             "March"
         );
-        Assert.Contains("has no sheet 'March'; it has 'Read me', 'Orders 2024'", wrong.Error);
+        Assert.Contains(
+            "sheet 'March' was not found. Available sheets: 'Read me', 'Orders 2024'",
+            wrong.Error
+        );
     }
 
     [Fact]

@@ -39,17 +39,17 @@ public sealed class TextTableTests(CasesSilo silo)
     [InlineData(
         "currency-percent",
         "price:number=4.5|12|7.25|18.9|22.1 discount:number=10|15|5|20|12.5",
-        "in percent (10% is 10)"
+        "in percent (10% is read as 10)"
     )]
     [InlineData(
         "long-numbers",
         "parcel:text=98765432109876543210|98765432109876543211|98765432109876543212|98765432109876543213",
-        "longer than 64 bits"
+        "do not fit in 64 bits"
     )]
     [InlineData(
         "index-column",
         "height:number=4.1|5.3|3.9|6|4.4 width:number=2|2.4|1.8|2.2|2.1 kind:text=box|tube|box|tube|box",
-        "column 1 has no name"
+        "column 1 is an unnamed row index"
     )]
     [InlineData(
         "trailing-comma",
@@ -69,7 +69,7 @@ public sealed class TextTableTests(CasesSilo silo)
     [InlineData(
         "pipe-separated",
         "height:number=4.1|5.3|3.9|6|4.4 width:number=2|2.4|1.8|2.2|2.1 kind:text=box|tube|box|tube|box",
-        "'|' between values"
+        "separated by '|'"
     )]
     [InlineData(
         "sep-line",
@@ -79,22 +79,22 @@ public sealed class TextTableTests(CasesSilo silo)
     [InlineData(
         "no-header",
         "column_1:number=4.1|5.3|3.9|6|4.4|5.7 column_2:number=2|2.4|1.8|2.2|2.1|2.3 column_3:text=box|tube|box|tube|box|tube",
-        "names=… names them"
+        "set names=… to name them"
     )]
     [InlineData(
         "missing-spellings",
         "a:number=1.5||1.7|1.8|1.9|2|2.1|2.2 b:integer=20|21||23|24|25|26|27 c:number=3.1|3.2|3.3||3.5|3.6|3.7|3.8 d:integer=400|410|420|430||450|460|470 e:integer=51|52|53|54|55||57|58 f:number=6.5|6.1|6.2|6.3|6.4|6.6||6.8",
-        "1 empty"
+        "1 missing"
     )]
     [InlineData(
         "nan-in-numbers",
         "rain:number=0.5||1.25|0|3.75|0.25 wind:integer=12|14|11||19|10",
-        "1 empty"
+        "1 missing"
     )]
     [InlineData(
         "units-row",
         "run:integer=1|2|3|4 distance:number=5.2|10.1|7.4|3 time:integer=31|58|40|17",
-        "line 2 holds units"
+        "line 2 contains units"
     )]
     [InlineData(
         "title-above-header",
@@ -120,12 +120,12 @@ public sealed class TextTableTests(CasesSilo silo)
     [InlineData(
         "windows-1252",
         "café:text=Zoë|Crème|Jürgen|Señor city:text=Köln|Besançon|Málaga|Århus seats:integer=24|18|40|32",
-        "text in windows-1252"
+        "encoded as windows-1252"
     )]
     [InlineData(
         "utf-16",
         "name:text=Zoë|Crème|Jürgen|Señor city:text=Köln|Besançon|Málaga|Århus seats:integer=24|18|40|32",
-        "tabs between values"
+        "separated by tabs"
     )]
     public async Task A_table_comes_in_as_its_owner_reads_it(
         string file,
@@ -176,7 +176,10 @@ public sealed class TextTableTests(CasesSilo silo)
         var path = CasesSilo.File("data/semicolon-dot-unclear.csv");
         var refused = (await silo.Oml("dataset", "import", "tanks", path)).Ended(2);
         Assert.Contains("'litres'", refused.Error);
-        Assert.Contains("decimal-mark=. reads 1.25, decimal-mark=, reads 1250", refused.Error);
+        Assert.Contains(
+            "Set decimal-mark=. to read 1.25, or decimal-mark=, to read 1250",
+            refused.Error
+        );
 
         var point = (
             await silo.Oml("dataset", "import", "tanks", path, "--decimal-mark", ".", "--json")
@@ -210,7 +213,7 @@ public sealed class TextTableTests(CasesSilo silo)
     {
         var path = CasesSilo.File("data/word-among-numbers.csv");
         var refused = (await silo.Oml("dataset", "import", "rooms", path)).Ended(2);
-        Assert.Contains("line 4, column 'width': 'about 4' stands among 7 numbers", refused.Error);
+        Assert.Contains("line 4, column 'width': found 'about 4' among 7 numbers", refused.Error);
 
         var taken = (
             await silo.Oml("dataset", "import", "rooms", path, "--missing", "about 4", "--json")

@@ -43,7 +43,7 @@ public sealed class WrittenExpectationsTests(CasesSilo silo)
     [InlineData("numbers", "columns: { size: { values: ['1', '2', '90'] } }", "'91' 1 times")]
     [InlineData("unique", "columns: { id: { unique: true } }", "'id' is expected to be unique")]
     [InlineData("missing", "columns: { note: { missing: 0.1 } }", "expected at most 10 %")]
-    [InlineData("condition", "conditions: [id > 5]", "1 rows break 'id > 5'")]
+    [InlineData("condition", "conditions: [id > 5]", "1 rows violate the condition 'id > 5'")]
     public async Task Earlier_rows_do_not_excuse_a_violation(
         string name,
         string expectations,

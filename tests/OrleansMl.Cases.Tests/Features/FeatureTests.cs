@@ -48,7 +48,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
 
         var made = (await Silo.Oml("work", "submit", "training-set", set, "--follow")).Done();
         Assert.Contains(
-            "View told@1 (dataset told@1): 50 % of the rows have values, 33.3 % have none available at their time, 16.7 % have only expired values.",
+            "View told@1 (dataset told@1): 50 % of the rows have values, 33.3 % have no value available at their timestamp, 16.7 % have only expired values.",
             made.Out + made.Error
         );
 
@@ -227,7 +227,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
 
         // What callers need stays.
         var refused = (await Silo.Oml("feature", "rm", "scores")).Ended(4);
-        Assert.Contains("is needed by model buyers@1", refused.Error);
+        Assert.Contains("cannot be deleted because it is used by model buyers@1", refused.Error);
     }
 
     [Fact]
@@ -286,12 +286,12 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
                 ("{ dataset: marks, keys: [whom], time: day }", "'whom'; did you mean 'who'?"),
                 (
                     "{ dataset: marks, keys: [who], time: mark }",
-                    "'mark' of marks@1 holds numbers with fractions"
+                    "'mark' of marks@1 holds floating-point numbers"
                 ),
-                ("{ dataset: marks, keys: [mark], time: day }", "by which nobody is found again"),
+                ("{ dataset: marks, keys: [mark], time: day }", "cannot be used as entity keys"),
                 (
                     "{ dataset: marks, keys: [who], time: day, features: [{ name: n, value: name, take: sum }] }",
-                    "'n' is to be the sum of texts"
+                    "'n' cannot compute the sum of strings"
                 ),
                 (
                     "{ dataset: marks, keys: [who], time: day, features: [{ name: n, value: avg(mark) }] }",
@@ -299,12 +299,12 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
                 ),
                 (
                     "{ dataset: marks, topic: x, view: y, keys: [who] }",
-                    "the values come from one source"
+                    "expected exactly one source"
                 ),
-                ("{ dataset: mark, keys: [who], time: day }", "There is no dataset mark"),
+                ("{ dataset: mark, keys: [who], time: day }", "Dataset mark was not found"),
                 (
                     "{ dataset: marks, keys: [who], time: day, valid: soon }",
-                    "expected a time such as 90s, 15m, 12h or 7d"
+                    "expected a duration such as 90s, 15m, 12h or 7d"
                 ),
             }
         )

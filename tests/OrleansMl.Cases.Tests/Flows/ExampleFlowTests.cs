@@ -39,7 +39,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
             "--flow",
             PathOf("flow.yaml")
         );
-        Assert.Contains("there is none to beat yet", up.Done().Out);
+        Assert.Contains("there is no current version to compare with", up.Done().Out);
         using var silo = JsonDocument.Parse(
             await File.ReadAllTextAsync(PathOf("data/silo.json"), Token)
         );
@@ -60,7 +60,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
         // The right file was kept back with the wrong one, and is not lost with it.
         File.Delete(PathOf("inbox/grams.csv"));
         Assert.Matches(
-            "champion: succeeded.*it beats parcels-late@1.*carrier = Kite.*step 3 of 3.*0 calls",
+            "champion: succeeded.*it beats parcels-late@1.*carrier = Kite.*step 3 of 3.*0 requests",
             await DoAsync("flow", "run", "flow")
         );
 
@@ -109,7 +109,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
         Assert.Contains("parcels@3", await DoAsync("dataset", "validate", "parcels"));
 
         Assert.Contains(
-            "The rows of parcels@4 stay out",
+            "The rows of parcels@4 remain excluded",
             await DoAsync("dataset", "bless", "parcels@5", "--reason", "they are correct")
         );
         Assert.Contains("check: succeeded", await DoAsync("flow", "run", "flow"));

@@ -61,7 +61,7 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
             "trainer: { epochs: 1, optimizer: { type: sgd, learning_rate: 0.000001 } }"
         );
         Assert.Contains(
-            "compared@1 is 'next': it beats compared@2",
+            "compared@1 was promoted to 'next': it beats compared@2",
             (
                 await SubmitAsync(
                     "promote",
@@ -73,7 +73,7 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
         );
         await TrainAsync("{ name: days, type: number }");
         Assert.Contains(
-            "compared@3 predicts 'days' and compared@2 the quantile 0.9 of 'days'",
+            "compared@3 predicts 'days', but compared@2 predicts the quantile 0.9 of 'days'",
             (await SubmitAsync("evaluate", "{ model: compared@3, against: compared@2 }"))
                 .Ended(2)
                 .Error

@@ -114,7 +114,7 @@ public sealed class ForeignModelTests(CasesSilo silo)
 
         var alone = await ImportAsync("two-files", "two-files.onnx");
         Assert.Contains(
-            "'two-files.onnx.data', which was not sent",
+            "'two-files.onnx.data', which was not uploaded",
             alone.Ended(2).Error,
             StringComparison.Ordinal
         );
@@ -131,7 +131,11 @@ public sealed class ForeignModelTests(CasesSilo silo)
     {
         var error = (await ImportAsync("other", file)).Ended(2).Error;
 
-        Assert.Contains($"{file} is no ONNX model", error, StringComparison.Ordinal);
+        Assert.Contains(
+            $"{file} cannot be loaded as an ONNX model",
+            error,
+            StringComparison.Ordinal
+        );
         Assert.Contains(what, error, StringComparison.Ordinal);
         Assert.Contains(how, error, StringComparison.Ordinal);
     }

@@ -28,7 +28,7 @@ public sealed class JoinedCallsTests(CasesSilo silo)
             CasesSilo.File($"onnx/{model}.onnx")
         );
 
-        Assert.Contains("calls run one by one", imported.Done().Out, StringComparison.Ordinal);
+        Assert.Contains("requests are not batched", imported.Done().Out, StringComparison.Ordinal);
         await AskAsync(model);
         using var config = await silo.Http.GetAsync(
             $"/v2/models/{model}/config",
@@ -51,7 +51,7 @@ public sealed class JoinedCallsTests(CasesSilo silo)
             Model,
             CasesSilo.File($"onnx/{Model}.onnx")
         );
-        Assert.DoesNotContain("one by one", imported.Done().Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("not batched", imported.Done().Out, StringComparison.Ordinal);
         // Calls that wait for company are run together however quick the model is.
         using var policy = await silo.Http.PutAsJsonAsync(
             $"/api/v1/models/{Model}/serving",

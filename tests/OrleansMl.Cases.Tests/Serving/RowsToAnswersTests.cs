@@ -140,7 +140,7 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
             lines[4]
         );
         Assert.StartsWith("C2,11,,right,", lines[5]);
-        Assert.Contains("5 rows, 1 without an answer", answered.Error);
+        Assert.Contains("5 rows, 1 without a prediction", answered.Error);
 
         var output = silo.Scratch("scored.csv");
         (await silo.Oml("predict", "file-codes", "--file", rows, "--output", output)).Done();

@@ -13,7 +13,7 @@ public sealed class CallersKeepTheirVersionTests(CasesSilo silo)
         var changed = await TrainAsync("all");
         var after = await silo.Oml("predict", "kept", "--row", "weight=10.2");
 
-        Assert.Contains("needs the input 'code'", changed.Out);
+        Assert.Contains("requires the new input 'code'", changed.Out);
         Assert.Contains("oml model alias kept champion 2", changed.Out);
         Assert.Equal(call.Done().Out, after.Done().Out);
 

@@ -27,7 +27,7 @@ public sealed class ImbalancedTargetTests(CasesSilo silo)
         );
 
         Assert.Contains("The classes of 'y' are imbalanced: 'true' is ", trained.Out);
-        Assert.DoesNotContain("always predicting", trained.Out);
+        Assert.DoesNotContain("always predicts", trained.Out);
         Assert.Matches(@"\npr_auc +0\.\d+ +0\.\d+ \[0\.\d+, 0\.\d+\]", trained.Out);
         var baseline = evaluated.Done().Json.GetProperty("baseline");
         Assert.Equal(0.25, baseline.GetProperty("accuracy").GetDouble());

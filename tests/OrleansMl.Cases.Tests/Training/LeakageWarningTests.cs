@@ -60,7 +60,7 @@ public sealed class LeakageWarningTests(CasesSilo silo)
             "--follow"
         );
 
-        Assert.Contains("champion stayed", trained);
+        Assert.Contains("champion not moved", trained);
         string[] surfaces =
         [
             trained,

@@ -64,7 +64,10 @@ public sealed class LearnedFromSmallTablesTests(CasesSilo silo)
         );
 
         Assert.Equal(1, Accuracy(run));
-        Assert.Contains("6 of 60 rows have no 'outcome' and were left out.", Notes(run));
+        Assert.Contains(
+            "6 of 60 rows have a missing value in 'outcome' and were excluded.",
+            Notes(run)
+        );
     }
 
     [Fact]

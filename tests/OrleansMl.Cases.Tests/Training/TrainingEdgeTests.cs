@@ -119,7 +119,10 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
 
         Assert.Contains("edge-w@2", grown.Done().Out);
         Assert.Contains("trees.monotone_constraints: 'cat' is a category", category.Error);
-        Assert.Contains("no monotone constraints with the quantile loss", quantile.Error);
+        Assert.Contains(
+            "does not support monotone constraints with the quantile loss",
+            quantile.Error
+        );
     }
 
     private static string Edge(string file) => CasesSilo.File($"edges/{file}");

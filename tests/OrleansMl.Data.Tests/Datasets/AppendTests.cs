@@ -86,7 +86,7 @@ public sealed class AppendTests : IDisposable
     {
         var parent = Import.Commit(await RunAsync("a,b\n1,x\n", new SplitPolicy()));
         var message = await _import.RefusalAsync(Request(text, new SplitPolicy(), parent));
-        Assert.StartsWith("Can't append to d@1: ", message);
+        Assert.StartsWith("Cannot append to d@1: ", message);
         Assert.Contains(expected, message);
     }
 
@@ -95,7 +95,7 @@ public sealed class AppendTests : IDisposable
     {
         var parent = Import.Commit(await RunAsync("a,b\n1.5,x\n", new SplitPolicy()));
         Assert.Contains(
-            "line 2, column 'a': expected Number",
+            "line 2, column 'a': expected the declared kind Number",
             await _import.RefusalAsync(Request("a,b\nq,x\n", new SplitPolicy(), parent))
         );
         var request = Request("a,b\n1,x\n", new SplitPolicy(), parent) with
@@ -103,7 +103,7 @@ public sealed class AppendTests : IDisposable
             ColumnKinds = new Dictionary<string, ColumnKind> { ["a"] = ColumnKind.Text },
         };
         Assert.Equal(
-            "Can't append to d@1: column 'a' expected Number, got Text.",
+            "Cannot append to d@1: column 'a' must be Number, got Text.",
             await _import.RefusalAsync(request)
         );
 
@@ -114,7 +114,7 @@ public sealed class AppendTests : IDisposable
             )
         );
         Assert.Equal(
-            "Can't append to d@1: column 'image' expected Image 4x3x1, got Image 4x4x1.",
+            "Cannot append to d@1: column 'image' must be Image 4x3x1, got Image 4x4x1.",
             await _import.RefusalAsync(
                 new DatasetImportRequest
                 {
@@ -166,7 +166,7 @@ public sealed class AppendTests : IDisposable
 
         var large = Import.Commit(await RunAsync("a\n9007199254740995\n", new SplitPolicy()));
         Assert.Contains(
-            "would lose digits",
+            "would lose precision",
             await _import.RefusalAsync(Request("a\n2.5\n", new SplitPolicy(), large))
         );
     }

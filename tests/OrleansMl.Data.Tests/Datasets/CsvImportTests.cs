@@ -99,14 +99,14 @@ public sealed class CsvImportTests : IDisposable
                 .Kind
         );
         Assert.Contains(
-            "2.csv: lacks the column 'b' of 1.csv",
+            "2.csv: column 'b' of 1.csv is missing",
             await _import.RefusalAsync(
                 _import.File("1.csv", "a,b\n1,x\n"),
                 _import.File("2.csv", "a\n2\n")
             )
         );
         Assert.Contains(
-            "2.csv: has a column 'c' that 1.csv lacks",
+            "2.csv: column 'c' is not in 1.csv",
             await _import.RefusalAsync(
                 _import.File("1.csv", "a\n1\n"),
                 _import.File("2.csv", "a,c\n2,2\n")
@@ -122,22 +122,22 @@ public sealed class CsvImportTests : IDisposable
     )]
     [InlineData(
         "a,b,a\n1,2,3\n",
-        "t.csv, line 1: expected different names in the header, got 'a' for the columns 1 and 3."
+        "t.csv, line 1: expected unique names in the header, got 'a' for columns 1 and 3."
     )]
-    [InlineData("", "t.csv: expected a first line with the columns' names, got an empty file.")]
-    [InlineData("\n\n", "t.csv: expected a first line with the columns' names, got an empty file.")]
+    [InlineData("", "t.csv: expected a header line with the column names, got an empty file.")]
+    [InlineData("\n\n", "t.csv: expected a header line with the column names, got an empty file.")]
     [InlineData("a,b\n", "Dataset 'd': expected at least one row, got none in t.csv.")]
     [InlineData(
         "a,b\n1,2.5\n2,-inf\n",
-        "t.csv, line 3, column 'b': expected a finite number, got '-inf'; leave the field empty where the value is missing, or take it as missing (missing='-inf')."
+        "t.csv, line 3, column 'b': expected a finite number, got '-inf'. Leave the field empty if the value is missing, or treat this value as missing (missing='-inf')."
     )]
     [InlineData(
         "a,b\n1,2.5\n2,1e999\n",
-        "t.csv, line 3, column 'b': expected a finite number, got '1e999'; leave the field empty where the value is missing, or take it as missing (missing='1e999')."
+        "t.csv, line 3, column 'b': expected a finite number, got '1e999'. Leave the field empty if the value is missing, or treat this value as missing (missing='1e999')."
     )]
     [InlineData(
         "__split,b\n1,2\n",
-        "Dataset 'd': a column can't be named '__split', which shards use themselves; rename it."
+        "Dataset 'd': the column name '__split' is reserved. Rename the column."
     )]
     public async Task Malformed_csv_is_refused_naming_the_place(string text, string expected) =>
         Assert.Equal(expected, await _import.RefusalAsync(_import.File("t.csv", text)));
@@ -147,7 +147,7 @@ public sealed class CsvImportTests : IDisposable
     [InlineData("a,b\n1,\"x\"y\n2,y\n")]
     public async Task A_quote_that_is_not_closed_is_refused(string text) =>
         Assert.StartsWith(
-            "t.csv, line 2: expected a delimiter or the line's end after a closing quote",
+            "t.csv, line 2: expected a delimiter or the end of the line after a closing quote",
             await _import.RefusalAsync(_import.File("t.csv", text))
         );
 
@@ -210,12 +210,12 @@ public sealed class CsvImportTests : IDisposable
                 }
             );
         Assert.Equal(
-            "t.csv: has no column 'q' whose kind could be set; it has 'a'.",
+            "t.csv: cannot set the kind of column 'q', which was not found. Available columns: 'a'.",
             await RefusalAsync("q", ColumnKind.Text)
         );
         Assert.Contains("got Image", await RefusalAsync("a", ColumnKind.Image));
         Assert.Equal(
-            "t.csv, line 2, column 'a': expected Integer, as its kind was set, got 'x'; mend the value, take it as missing (missing='x'), or set the column's kind to Text.",
+            "t.csv, line 2, column 'a': expected the declared kind Integer, got 'x'. Fix the value, treat it as missing (missing='x'), or set the column's kind to Text.",
             await RefusalAsync("a", ColumnKind.Integer)
         );
     }
@@ -225,7 +225,7 @@ public sealed class CsvImportTests : IDisposable
     {
         byte[] cut = [.. "a\nJos"u8, 0xC3];
         Assert.Contains(
-            "got UTF-8 with the byte 0xC3, which is not UTF-8 there, at byte 5 (line 2)",
+            "the file is UTF-8 but has the invalid byte 0xC3 at offset 5 (line 2)",
             await _import.RefusalAsync(_import.File("t.csv", cut))
         );
         byte[] mixed = [.. "a\nZoë\nJos"u8, 0xE9, .. "\nEve\n"u8];
@@ -261,7 +261,7 @@ public sealed class CsvImportTests : IDisposable
             )
         );
         Assert.StartsWith(
-            "t.csv.gz: expected a whole gzip file",
+            "t.csv.gz: the gzip file is corrupt or truncated",
             await _import.RefusalAsync(_import.File("t.csv.gz", packed[..^20]))
         );
     }
@@ -270,7 +270,7 @@ public sealed class CsvImportTests : IDisposable
     public async Task A_file_that_is_not_there_and_an_unknown_format_are_refused()
     {
         Assert.StartsWith(
-            "gone.csv: expected a readable file, got none.",
+            "gone.csv: the file was not found or is not readable.",
             await _import.RefusalAsync(new DatasetSourceFile("gone.csv", "/nowhere/gone.csv"))
         );
         Assert.Equal(
@@ -289,7 +289,7 @@ public sealed class CsvImportTests : IDisposable
             await _import.RefusalAsync()
         );
         Assert.Contains(
-            "import files of one format at a time",
+            "All files of an import must have the same format",
             await _import.RefusalAsync(
                 _import.File("i", Idx.Images(1)),
                 _import.File("t", "a\n1\n")

@@ -135,16 +135,22 @@ public sealed class DatasetScoringTests : IDisposable
     {
         var manifest = await ImportAsync();
 
-        Refused(Signature with { Inputs = [Tensor("y", "FP32", -1)] }, "has no column of its name");
+        Refused(Signature with { Inputs = [Tensor("y", "FP32", -1)] }, "has no matching column");
         Refused(
             Signature with
             {
                 Inputs = [Tensor("t", "FP32", -1)],
             },
-            "column 't' (Text) can't be"
+            "column 't' (Text) cannot be converted"
         );
         Refused(Signature with { Inputs = [Tensor("x", "FP32", -1, 3)] }, "column 'x' (Number)");
-        Refused(Signature with { Outputs = [Tensor("o", "INT64", -1, 3)] }, "can't be a column");
+        Refused(
+            Signature with
+            {
+                Outputs = [Tensor("o", "INT64", -1, 3)],
+            },
+            "cannot be stored as a column"
+        );
         Refused(Signature, "no column 'z'", "z");
         Refused(Signature with { Outputs = [Tensor("id", "INT64", -1)] }, "two columns", "id");
         void Refused(ModelSignature signature, string expected, params string[] keep)

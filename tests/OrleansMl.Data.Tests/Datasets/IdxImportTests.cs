@@ -97,7 +97,7 @@ public sealed class IdxImportTests : IDisposable
     {
         var message = await _import.RefusalAsync(Named(9));
         Assert.Equal(
-            "labels: row 10 has the label 9, expected 0 to 8: there are 9 class names.",
+            "labels: row 10 has label 9; expected 0 to 8, because 9 class names were specified.",
             message
         );
     }
@@ -108,7 +108,7 @@ public sealed class IdxImportTests : IDisposable
     [InlineData(0, "expected an IDX file, got an empty file")]
     [InlineData(
         16 + (12 * 25) - 1,
-        "expected 316 bytes for 25 rows of 4x3x1 bytes, got 315: the file is cut off"
+        "expected 316 bytes for 25 rows of 4x3x1 bytes, got 315: the file is truncated"
     )]
     public async Task Truncated_idx_is_refused_naming_file_and_sizes(int bytes, string expected)
     {
@@ -159,7 +159,7 @@ public sealed class IdxImportTests : IDisposable
                 ("images.gz", bytes),
                 ("labels", Idx.Labels(500))
             );
-            Assert.StartsWith("images.gz: expected a whole gzip file, got ", message);
+            Assert.StartsWith("images.gz: the gzip file is corrupt or truncated after ", message);
         }
     }
 
@@ -208,14 +208,14 @@ public sealed class IdxImportTests : IDisposable
     {
         var result = await _import.RunAsync(_import.File("train-images", Idx.Images(25)));
         Assert.Equal(["image"], result.Schema.Select(column => column.Name));
-        Assert.Contains("There is no file of labels", Assert.Single(result.Reading));
+        Assert.Contains("No label file was provided", Assert.Single(result.Reading));
     }
 
     [Fact]
     public async Task Some_images_without_labels_are_refused_naming_the_file_that_is_missing()
     {
         Assert.Equal(
-            "train-images-idx3-ubyte.gz: expected a file of labels beside it, such as train-labels-idx1-ubyte.gz; got t10k-labels.",
+            "train-images-idx3-ubyte.gz: expected a matching label file, such as train-labels-idx1-ubyte.gz; got t10k-labels.",
             await RefusalOfIdxAsync(
                 ("train-images-idx3-ubyte.gz", Idx.Images(2)),
                 ("t10k-images", Idx.Images(2)),
@@ -223,7 +223,7 @@ public sealed class IdxImportTests : IDisposable
             )
         );
         Assert.StartsWith(
-            "train-labels: expected a file of images",
+            "train-labels: expected a matching image file",
             await RefusalOfIdxAsync(("train-labels", Idx.Labels(2)))
         );
     }
@@ -233,7 +233,7 @@ public sealed class IdxImportTests : IDisposable
     {
         var absurd = Idx.File([1, int.MaxValue, int.MaxValue], []);
         Assert.Contains(
-            "the IDX header says 2147483647x2147483647",
+            "the IDX header declares 2147483647x2147483647",
             await RefusalOfIdxAsync(("images", absurd), ("labels", Idx.Labels(1)))
         );
         Assert.Contains(

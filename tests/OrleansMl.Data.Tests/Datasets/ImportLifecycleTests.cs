@@ -186,7 +186,7 @@ public sealed class ImportLifecycleTests : IDisposable
         Assert.Equal("x", batch.Columns[0].Texts![0]);
         Assert.Equal(1, batch.Columns[1].Integers![0]);
         Assert.Equal(
-            "The dataset has no column 'q'; it has 'a', 'b'.",
+            "The dataset has no column 'q'. Available columns: 'a', 'b'.",
             Assert.Throws<InvalidInputException>(() => _import.Read(result, "q").ToList()).Message
         );
     }

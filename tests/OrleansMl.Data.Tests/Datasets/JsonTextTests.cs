@@ -42,13 +42,13 @@ public sealed class JsonTextTests
     }
 
     [Theory]
-    [InlineData("[{\"a\":1},\n{\"a\" 1}]", "t.json, line 2: expected JSON")]
-    [InlineData("[{\"a\":1},\n{\"a\":", "t.json, line 2: expected JSON")]
+    [InlineData("[{\"a\":1},\n{\"a\" 1}]", "t.json, line 2: invalid JSON")]
+    [InlineData("[{\"a\":1},\n{\"a\":", "t.json, line 2: invalid JSON")]
     [InlineData(
         "[[1,2]]",
-        "t.json, line 1: expected a list of objects, or an object a line, got a list of lists"
+        "t.json, line 1: expected an array of objects or one object per line, got an array of arrays"
     )]
-    [InlineData("{\"a\":{\"0\":1}}", "t.json: expected a list of objects")]
+    [InlineData("{\"a\":{\"0\":1}}", "t.json: the objects contain only nested arrays and objects")]
     public void What_is_no_list_of_objects_is_refused_with_its_line(string json, string message) =>
         Assert.StartsWith(message, Assert.Throws<InvalidInputException>(() => Text(json)).Message);
 

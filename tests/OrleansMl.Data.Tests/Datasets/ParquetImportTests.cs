@@ -138,7 +138,7 @@ public sealed class ParquetImportTests : IDisposable
         var result = await _import.RunAsync(request);
         Assert.Equal([1.0, null], _import.Rows(result).Select(r => r[0]));
         Assert.Equal(
-            "t.parquet: column 'a' expected Boolean, got Integer.",
+            "t.parquet: column 'a' must be Boolean, got Integer.",
             await _import.RefusalAsync(
                 request with
                 {
@@ -155,7 +155,7 @@ public sealed class ParquetImportTests : IDisposable
             Write(("a", (double[])[1, double.NaN, double.PositiveInfinity]))
         );
         Assert.Equal([1.0, null, null], _import.Rows(result).Select(r => r[0]));
-        Assert.Equal(["'a': 1 values such as Infinity are taken as missing"], result.Reading);
+        Assert.Equal(["'a': 1 values such as Infinity are treated as missing"], result.Reading);
     }
 
     [Fact]
@@ -216,11 +216,11 @@ public sealed class ParquetImportTests : IDisposable
         Assert.Equal(3, _import.Rows(result).Count);
         Assert.Equal(
             [
-                "'tags' is left out: it holds lists",
-                "'ragged' is left out: it holds lists of different lengths",
-                "'uneven' is left out: row 2 has a list of fewer than 2 numbers",
-                "'gaps' is left out: row 2 has a list with NaN",
-                "'bytes' is left out: row 2 has 1 bytes that are no text in UTF-8",
+                "'tags' was skipped: it contains lists",
+                "'ragged' was skipped: it contains lists of different lengths",
+                "'uneven' was skipped: row 2 has a list of fewer than 2 numbers",
+                "'gaps' was skipped: row 2 has a list that contains NaN",
+                "'bytes' was skipped: row 2 has 1 bytes that are not valid UTF-8",
             ],
             result.Reading
         );
@@ -249,11 +249,11 @@ public sealed class ParquetImportTests : IDisposable
             ColumnKinds = new Dictionary<string, ColumnKind> { ["v"] = ColumnKind.Vector },
         };
         Assert.Equal(
-            "t.parquet: column 'v' can't be read: it holds lists of different lengths.",
+            "t.parquet: column 'v' cannot be read: it contains lists of different lengths.",
             await _import.RefusalAsync(request)
         );
         Assert.StartsWith(
-            "t.parquet: none of its columns can be read: 'v' is left out",
+            "t.parquet: none of its columns can be read: 'v' was skipped",
             await _import.RefusalAsync(
                 Write(
                     (
@@ -301,7 +301,7 @@ public sealed class ParquetImportTests : IDisposable
             TestContext.Current.CancellationToken
         );
         Assert.StartsWith(
-            "cut.parquet: expected a whole Parquet file",
+            "cut.parquet: the Parquet file is incomplete or corrupt",
             await _import.RefusalAsync(_import.File("cut.parquet", whole[..^12]))
         );
     }

@@ -46,11 +46,11 @@ public sealed class SplitTests : IDisposable
             await _import.RefusalAsync(Given("s,x\n,1\nhtrain,2\n", "s"))
         );
         Assert.Equal(
-            "splits: there is no column 'q'; expected one of 's', 'x'.",
+            "splits: column 'q' was not found; expected one of 's', 'x'.",
             await _import.RefusalAsync(Given("s,x\ntrain,1\n", "q"))
         );
         Assert.StartsWith(
-            "t.csv: can't tell its split",
+            "t.csv: cannot determine the file's split",
             await _import.RefusalAsync(Given("s,x\ntrain,1\n", null))
         );
     }
@@ -77,7 +77,7 @@ public sealed class SplitTests : IDisposable
     [Fact]
     public async Task A_column_of_numbers_cannot_stratify() =>
         Assert.Equal(
-            "splits: column 'x' expected the kind Text, Integer, Boolean or Date, got Number.",
+            "splits: column 'x' must be of kind Text, Integer, Boolean or Date, got Number.",
             await _import.RefusalAsync(
                 new DatasetImportRequest
                 {

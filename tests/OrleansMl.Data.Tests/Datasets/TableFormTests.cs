@@ -159,7 +159,7 @@ public sealed class TableFormTests : IDisposable
         const string numbers = "tank;litres\nA;1.250\nB;3.400\n";
         var question = await _import.RefusalAsync(_import.File("t.csv", numbers));
         Assert.Equal(
-            "t.csv, column 'litres': nothing tells whether 1.250 (line 2) is 1.25 or 1250; decimal-mark=. reads 1.25, decimal-mark=, reads 1250.",
+            "t.csv, column 'litres': 1.250 (line 2) is ambiguous: it could be 1.25 or 1250. Set decimal-mark=. to read 1.25, or decimal-mark=, to read 1250.",
             question
         );
         Assert.Equal(1.25, await FirstAsync(numbers, new TableOptions { DecimalMark = "." }));
@@ -167,7 +167,7 @@ public sealed class TableFormTests : IDisposable
 
         const string dates = "name,joined\nA,03/04/2025\nB,05/06/2025\n";
         Assert.Contains(
-            "03/04/2025 (line 2) is 3 April 2025 or 4 March 2025",
+            "03/04/2025 (line 2) is ambiguous: it could be 3 April 2025 or 4 March 2025",
             await _import.RefusalAsync(_import.File("t.csv", dates))
         );
         Assert.Equal(
@@ -183,7 +183,7 @@ public sealed class TableFormTests : IDisposable
     {
         const string text = "a,b\nx,1.5\ny,about 4\nz,2.5\nu,3.5\nv,4\n";
         Assert.StartsWith(
-            "t.csv, line 3, column 'b': 'about 4' stands among 4 numbers",
+            "t.csv, line 3, column 'b': found 'about 4' among 4 numbers",
             await _import.RefusalAsync(_import.File("t.csv", text))
         );
         var result = await _import.RunAsync(
@@ -199,10 +199,10 @@ public sealed class TableFormTests : IDisposable
     [Theory]
     [InlineData("a,b\nx,0.8 kg\ny,1.5 kg\nz,12kg\n", "'b' is a number, in kg")]
     [InlineData("a,b\nx,0.8k\ny,1.5k\nz,12k\n", "'b' is a number, in k")]
-    [InlineData("a,b\nx,0.8\ny,1.5\nz,12\nTotal,14.3\n", "line 5 sums up the others and is no row")]
+    [InlineData("a,b\nx,0.8\ny,1.5\nz,12\nTotal,14.3\n", "line 5 is a totals row and was skipped")]
     [InlineData(
         "```csv\na,b\nx,0.8\ny,1.5\nz,12\n```\n",
-        "line 1 ('```csv') stands above the table and is left out"
+        "line 1 ('```csv') precedes the table and was skipped"
     )]
     [InlineData("a,b\nx,0.8\ny,１．５\nz,１２\n", "'b' is a number")]
     [InlineData("a,b\nx,(0.8)\ny,1.5\nz,12\n", "'b' is a number", -0.8)]
@@ -222,7 +222,7 @@ public sealed class TableFormTests : IDisposable
     public async Task Numbers_with_units_among_others_without_are_a_question()
     {
         Assert.Contains(
-            "4 numbers have the unit 'kg' and 1 values have none",
+            "4 numbers have the unit 'kg' and 1 values do not",
             await _import.RefusalAsync(
                 _import.File("t.csv", "a,b\nx,1 kg\ny,2 kg\nz,3 kg\nu,4 kg\nv,5\n")
             )
@@ -238,9 +238,9 @@ public sealed class TableFormTests : IDisposable
             _import.File("t.csv", "a,b,c\n10k,44941,900\n1.5M,45012,44941\n2k,43831,45012\n")
         );
         Assert.Equal(
-            "'a' is text, since its numbers have several units ('1.5M', line 3); "
-                + "'c' is a whole number; 'b' is a whole number, though 44941 may be a spreadsheet's number for "
-                + "15 January 2023 (have it shown as a date there, and save it again)",
+            "'a' is text, because its numbers have different units ('1.5M', line 3); "
+                + "'c' is an integer; 'b' is an integer, but 44941 may be a spreadsheet serial date for "
+                + "15 January 2023 (format it as a date in the spreadsheet and save the file again)",
             result.Reading[1]
         );
     }
@@ -262,7 +262,7 @@ public sealed class TableFormTests : IDisposable
         );
         Assert.Equal(["Köln", "Köln", "Köln"], _import.Rows(result).Select(r => r[1]));
         Assert.Equal(
-            "'a' has 'Kite' 2 times and 'kite' once: they count as different values; write them alike if they mean the same",
+            "'a' has 'Kite' 2 times and 'kite' once, which are treated as different values; use one spelling if they mean the same",
             result.Reading[^1]
         );
     }
@@ -295,7 +295,7 @@ public sealed class TableFormTests : IDisposable
         var result = await _import.RunAsync(
             _import.File("t.csv", "length,mass\ncm,kg\n1,2\n3,4\n")
         );
-        Assert.Equal("line 2 holds units ('cm kg') and is no row", result.Reading[^1]);
+        Assert.Equal("line 2 contains units ('cm kg') and was skipped", result.Reading[^1]);
     }
 
     [Fact]
@@ -307,7 +307,7 @@ public sealed class TableFormTests : IDisposable
             _import.File("t.csv", $"{names}\n{zeros}007\n{zeros}12\n")
         );
         Assert.EndsWith(
-            "'c29' is text, since 007 (line 2) begins with a zero; and 17 more columns",
+            "'c29' is text, because 007 (line 2) has a leading zero; and 17 more columns",
             result.Reading[1]
         );
     }
@@ -323,9 +323,9 @@ public sealed class TableFormTests : IDisposable
         );
         Assert.Equal(
             [
-                "3 rows; semicolons between values; decimal comma",
-                "'name' is text, 1 empty; 'price' is a number, 1 empty; 'joined' is a date, day first",
-                "'NA' in 'name' counts as missing, once (keep-words=true keeps it as a text)",
+                "3 rows; separated by semicolons; decimal comma",
+                "'name' is text, 1 missing; 'price' is a number, 1 missing; 'joined' is a date, day first",
+                "'NA' in 'name' was treated as missing once (set keep-words=true to keep it as text)",
             ],
             result.Reading
         );

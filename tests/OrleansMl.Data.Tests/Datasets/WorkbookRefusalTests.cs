@@ -20,7 +20,7 @@ public sealed class WorkbookRefusalTests : IDisposable
         var packed = Write(new string(' ', 900_000), new string(' ', 900_000));
         Assert.True(new FileInfo(packed.Path).Length < 20_000);
         Assert.Contains(
-            "at most 1000000 bytes unpacked (Data:MaxWorkbookBytes)",
+            "at most 1000000 bytes uncompressed (Data:MaxWorkbookBytes)",
             await _import.RefusalAsync(packed)
         );
     }
@@ -30,7 +30,7 @@ public sealed class WorkbookRefusalTests : IDisposable
     {
         _import.Options.MaxRecordLength = 100_000;
         Assert.Contains(
-            "texts of at most 100000 bytes",
+            "strings of at most 100000 bytes",
             await _import.RefusalAsync(Write("a", new string('x', 1_000_000)))
         );
     }
@@ -96,8 +96,8 @@ public sealed class WorkbookRefusalTests : IDisposable
     }
 
     [Theory]
-    [InlineData("EncryptedPackage", "got an Office document with a password; open it")]
-    [InlineData("Workbook", "got an Excel workbook of the old form (.xls); open it")]
+    [InlineData("EncryptedPackage", "got a password-protected Office document; open it")]
+    [InlineData("Workbook", "got a legacy Excel workbook (.xls); open it")]
     public async Task Documents_of_the_old_container_are_named(string stream, string message)
     {
         var content = new byte[2048];
@@ -112,7 +112,7 @@ public sealed class WorkbookRefusalTests : IDisposable
     [Theory]
     [InlineData("xl/workbook.bin", "got a binary Excel workbook (.xlsb)")]
     [InlineData("word/document.xml", "got a ZIP archive; unpack it first")]
-    [InlineData("Index/Document.iwa", "got a document of Apple's Numbers")]
+    [InlineData("Index/Document.iwa", "got an Apple Numbers, Pages or Keynote document")]
     public async Task Archives_are_named_by_what_is_in_them(string entry, string message)
     {
         using var content = new MemoryStream();

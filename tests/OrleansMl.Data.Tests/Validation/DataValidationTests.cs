@@ -246,7 +246,7 @@ public sealed class DataValidationTests : IDisposable
         );
 
         Assert.Equal("sum", anomaly.Column);
-        Assert.EndsWith("was it moved down by a row?", anomaly.Text);
+        Assert.EndsWith("Was the column shifted down by one row?", anomaly.Text);
         Assert.Contains("(rows.csv, line ", anomaly.Examples[0]);
     }
 
@@ -276,13 +276,13 @@ public sealed class DataValidationTests : IDisposable
         var anomaly = Assert.Single(
             (await CheckAsync(before, overlapping, areAppended: true)).Anomalies
         );
-        Assert.StartsWith("30 of 300 rows are in the data set already", anomaly.Text);
+        Assert.StartsWith("30 of 300 rows are already in the dataset", anomaly.Text);
         Assert.Equal("rows.csv, line 272", anomaly.Examples[0]);
     }
 
     [Theory]
     [InlineData("0", "is 0")]
-    [InlineData("", "has no value")]
+    [InlineData("", "is missing")]
     public async Task Lost_values_stand_out_among_many_gaps_by_where_they_are(
         string gap,
         string told
@@ -302,7 +302,7 @@ public sealed class DataValidationTests : IDisposable
         );
 
         Assert.StartsWith(
-            $"'garage_area' {told} in 55 % of the rows, before in 50 %",
+            $"'garage_area' {told} in 55 % of the rows (previously 50 %)",
             anomaly.Text
         );
     }
