@@ -90,7 +90,7 @@ internal sealed class FlowGrain(
         await causes.RequireNoCycleAsync(Name, plan, cancellationToken);
         await upgrade.RequireAsync(IClusterUpgrade.Since010, "Flows", cancellationToken);
         if (state.Document is null)
-            await RequireRoomAsync(CatalogKinds.Flow, cancellationToken);
+            await RequireCapacityAsync(CatalogKinds.Flow, cancellationToken);
 
         // Subscribe before recording the triggers' current values, so that only later changes start a run.
         await causes.WatchAsync(Name, plan.Document.Triggers, cancellationToken);
@@ -98,7 +98,7 @@ internal sealed class FlowGrain(
         var previousSchedule = previousPlan?.Document.Schedule;
         var keepsSchedule =
             previousSchedule is not null && previousSchedule == plan.Document.Schedule;
-        await CommitRulesAsync(
+        await CommitDefinitionAsync(
             state with
             {
                 Document = document,
@@ -128,7 +128,7 @@ internal sealed class FlowGrain(
         if (State.IsPaused == paused)
             return Snapshot();
 
-        await CommitRulesAsync(
+        await CommitDefinitionAsync(
             State with
             {
                 IsPaused = paused,

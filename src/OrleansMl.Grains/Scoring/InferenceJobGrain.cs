@@ -65,7 +65,7 @@ internal sealed class InferenceJobGrain(
             );
         }
 
-        await PlaceAsync(cancellationToken);
+        await PublishAndEnqueueAsync(cancellationToken);
         return Snapshot();
     }
 

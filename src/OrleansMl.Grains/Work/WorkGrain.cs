@@ -72,7 +72,7 @@ internal sealed class WorkGrain(
                 $"Task '{Id}' already exists with a different spec; choose another id for a new task."
             );
 
-        await PlaceAsync(cancellationToken);
+        await PublishAndEnqueueAsync(cancellationToken);
         return Snapshot();
     }
 

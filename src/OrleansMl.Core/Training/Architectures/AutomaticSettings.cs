@@ -70,7 +70,7 @@ internal static class AutomaticSettings
             newton
             || (
                 IsLinear(config)
-                && !StepKeys.Any(config.Says)
+                && !StepKeys.Any(config.HasKey)
                 && WorkOf(config, dataset) <= MostSolvedWork
             );
         return solved ? Solve(config, dataset, newton) : Step(config, dataset);

@@ -73,7 +73,7 @@ internal sealed class BatchScheduleGrain(
             throw new InvalidInputException($"Schedule '{Name}': {string.Join(' ', problems)}");
 
         if (state.Spec is null)
-            await RequireRoomAsync(CatalogKinds.BatchSchedule, cancellationToken);
+            await RequireCapacityAsync(CatalogKinds.BatchSchedule, cancellationToken);
         await CommitSpecAsync(state, spec);
         return Snapshot();
     }
@@ -161,7 +161,7 @@ internal sealed class BatchScheduleGrain(
             || (old.Cron, old.TimeZone, old.From, old.Until, old.Jitter)
                 != (spec.Cron, spec.TimeZone, spec.From, spec.Until, spec.Jitter);
 
-        return CommitRulesAsync(
+        return CommitDefinitionAsync(
             state with
             {
                 Spec = spec,

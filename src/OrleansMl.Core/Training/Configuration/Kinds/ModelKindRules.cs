@@ -138,7 +138,7 @@ internal static class ModelKindRules
                 key["trainer.".Length..],
                 "this setting does not apply to model_type: trees; configure tree models under 'trees'."
             );
-        foreach (var key in WeightKeys.Where(config.Says))
+        foreach (var key in WeightKeys.Where(config.HasKey))
             reading.ReportKey(
                 "",
                 key,
@@ -207,7 +207,7 @@ internal static class ModelKindRules
         DocumentReading reading
     )
     {
-        foreach (var key in keys.Where(config.Says))
+        foreach (var key in keys.Where(config.HasKey))
             reading.ReportKey("", key, $"{why}.");
     }
 
