@@ -6,8 +6,8 @@ using Microsoft.Build.Framework;
 
 /// <summary>
 /// Copies an ELF library and marks one of its version needs weak, so that the dynamic loader accepts a libstdc++ that
-/// doesn't define that version (ADR 0001). Refuses when a relocation needs a symbol of the version: the library would
-/// load and then miss it. Compiled by MSBuild when the target runs.
+/// doesn't define that version (ADR 0001). Fails if a relocation needs a symbol of that version, since the library
+/// would crash after loading. Compiled by MSBuild when the target runs.
 /// </summary>
 public sealed class WeakenVersionNeed : Microsoft.Build.Utilities.Task
 {
@@ -24,15 +24,15 @@ public sealed class WeakenVersionNeed : Microsoft.Build.Utilities.Task
 
     private byte[] image;
 
-    /// <summary>The library as its package brings it.</summary>
+    /// <summary>The original library from the package.</summary>
     [Required]
     public string Source { get; set; }
 
-    /// <summary>Where the copy goes.</summary>
+    /// <summary>The path of the patched copy.</summary>
     [Required]
     public string Destination { get; set; }
 
-    /// <summary>The need, for example GLIBCXX_3.4.32.</summary>
+    /// <summary>The required version, for example GLIBCXX_3.4.32.</summary>
     [Required]
     public string VersionNeed { get; set; }
 
@@ -194,7 +194,7 @@ public sealed class WeakenVersionNeed : Microsoft.Build.Utilities.Task
         return null;
     }
 
-    /// <summary>Where in the file an address of the loaded library comes from.</summary>
+    /// <summary>Converts a virtual address to a file offset.</summary>
     private long Offset(long address)
     {
         foreach (var header in ProgramHeaders().Where(header => Number(header, 4) == 1))
@@ -234,7 +234,7 @@ public sealed class WeakenVersionNeed : Microsoft.Build.Utilities.Task
         return Encoding.ASCII.GetString(image, start, end - start);
     }
 
-    /// <summary>By rename, so that an interrupted build leaves the old copy or the new one.</summary>
+    /// <summary>Writes by renaming, so that an interrupted build leaves the old copy or the new one.</summary>
     private void Write()
     {
         Directory.CreateDirectory(Path.GetDirectoryName(Destination));

@@ -1,4 +1,4 @@
-# A job for a Prometheus in the cluster: finds the silos of cluster-config/kubernetes and shows them its key (docs/operations/kubernetes.md#scraping).
+# An in-cluster Prometheus job that discovers the silos of cluster-config/kubernetes and sends its API key (docs/operations/kubernetes.md#scraping).
 scrape_configs:
   - job_name: orleansml
     metrics_path: /metrics

@@ -1,4 +1,4 @@
-# All that a cluster needs, its database too, small enough for one machine: kubectl apply -k cluster-config/kubernetes-trial
+# A complete cluster with its database, small enough for one machine: kubectl apply -k cluster-config/kubernetes-trial
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

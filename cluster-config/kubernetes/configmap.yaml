@@ -1,4 +1,4 @@
-# What every silo of the cluster is told. Names, addresses and secrets come from the pod, see statefulset.yaml.
+# Configuration shared by all silos. Names, addresses and secrets are set per pod in statefulset.yaml.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,6 +1,6 @@
-# Traffic between silos has no authentication (Silo:TrustedNetwork): only pods of this cluster may reach its ports, and on Orleans'
-# gateway port those apps of this namespace that are labelled for it. HTTP, gRPC and /metrics are open: they ask for keys.
-# What silos call (DNS, database, object storage, the API server) is not restricted.
+# Traffic between silos is not authenticated (Silo:TrustedNetwork), so only this cluster's pods may reach the silo ports. Labelled apps
+# in this namespace may also reach Orleans' gateway port. HTTP, gRPC and /metrics are open, because they require API keys.
+# Egress (DNS, database, object storage, the API server) is not restricted.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

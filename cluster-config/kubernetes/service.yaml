@@ -1,4 +1,4 @@
-# The front door, and the headless service that gives the pods their names.
+# The service for clients, and the headless service that gives the pods their DNS names.
 apiVersion: v1
 kind: Service
 metadata:

@@ -6,9 +6,9 @@ metadata:
   labels:
     app.kubernetes.io/name: orleansml
 spec:
-  # Kubernetes refuses changes of these in a running cluster: serviceName, podManagementPolicy, selector, volumeClaimTemplates.
+  # These fields are immutable: serviceName, podManagementPolicy, selector, volumeClaimTemplates.
   serviceName: orleansml-silos
-  # Applied again, it is three again. Where an autoscaler decides, ../kubernetes-parts/autoscaling leaves it out.
+  # Applying this file resets the count to three. ../kubernetes-parts/autoscaling removes the field.
   replicas: 3
   podManagementPolicy: Parallel
   selector:
@@ -18,14 +18,14 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: orleansml
-        # Orleans' Kubernetes hosting finds the cluster's pods by these two.
+        # Orleans' Kubernetes hosting finds the cluster's pods by these two labels.
         orleans/serviceId: orleansml
         orleans/clusterId: orleansml
     spec:
       serviceAccountName: orleansml
-      # More than the preStop pause, Workers:HandOverTimeoutSeconds and the 45 s in which grains are written and connections closed.
+      # Must exceed the preStop pause, plus Workers:HandOverTimeoutSeconds, plus 45 s to save grains and close connections.
       terminationGracePeriodSeconds: 120
-      # With the container's below, as the Pod Security Standard "restricted" wants it.
+      # Together with the container's settings below, this meets the "restricted" Pod Security Standard.
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -33,7 +33,7 @@ spec:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
-      # A lost node should cost one silo.
+      # Spread the pods so that a node failure affects only one silo.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -73,13 +73,13 @@ spec:
             - name: OML_Security__ApiKeys
               valueFrom: { secretKeyRef: { name: orleansml, key: api-key-digests } }
           lifecycle:
-            # Callers are sent here until every node has heard that the pod leaves.
+            # Requests keep arriving until every node has removed the pod from its endpoints.
             preStop: { exec: { command: ["sleep", "5"] } }
-          # Ready is a silo that has joined and can answer; whether the database is up has no say. It answers from memory.
+          # A silo is ready once it has joined and can serve, even if the database is down. The probe does no I/O.
           startupProbe:
             httpGet: { path: /health/ready, port: http }
             periodSeconds: 2
-            # A silo waits for the database and its migrations; killed in between, it only begins again.
+            # A silo waits for the database and its migrations. It can safely be restarted during that time.
             failureThreshold: 300
           readinessProbe:
             httpGet: { path: /health/ready, port: http }
@@ -93,7 +93,7 @@ spec:
             failureThreshold: 3
           resources:
             requests: { cpu: "2", memory: 4Gi }
-            # The silo splits it: half for its workers, which are ended before the pod would be (docs/operations/kubernetes.md#memory).
+            # Half of this is for workers, which the silo stops before the pod would be killed (docs/operations/kubernetes.md#memory).
             limits: { memory: 8Gi }
           volumeMounts:
             - { name: config, mountPath: /etc/orleansml }

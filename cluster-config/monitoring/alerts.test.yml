@@ -31,7 +31,7 @@ tests:
   - name: A model is slow when it takes three times as long as on the day before
     interval: 1m
     input_series:
-      # A thousand calls a minute of 4 to 5 ms; after 25 hours, of 40 to 50 ms.
+      # 1,000 requests per minute, taking 4 to 5 ms at first and 40 to 50 ms after 25 hours.
       - series: oml_gateway_inference_duration_seconds_bucket{model="churn",outcome="success",le="0.004"}
         values: 0+0x1600
       - series: oml_gateway_inference_duration_seconds_bucket{model="churn",outcome="success",le="0.005"}

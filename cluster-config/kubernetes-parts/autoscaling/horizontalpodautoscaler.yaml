@@ -1,5 +1,5 @@
-# More silos when models run for most of the inference threads' time. It needs a metrics adapter that serves what the pods export to
-# Prometheus, prometheus-adapter for example (docs/operations/model-placement.md). The processor's use is no signal: training takes all there is.
+# Scales on inference thread utilization. Requires a Prometheus metrics adapter such as prometheus-adapter
+# (docs/operations/model-placement.md). CPU usage is not a useful signal, because training uses all available CPU.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:
@@ -25,7 +25,7 @@ spec:
     scaleUp:
       policies:
         - { type: Pods, value: 2, periodSeconds: 60 }
-    # A silo that goes moves its runs to others and loads its models there: one at a time, and only after a quiet quarter of an hour.
+    # Removing a silo moves its runs and reloads its models elsewhere, so remove one at a time, after 15 quiet minutes.
     scaleDown:
       stabilizationWindowSeconds: 900
       policies:

@@ -4,7 +4,7 @@ kind: Component
 resources:
   - horizontalpodautoscaler.yaml
 patches:
-  # Else each `kubectl apply` would take back what the autoscaler has decided.
+  # Otherwise each `kubectl apply` would reset the autoscaler's replica count.
   - target: { kind: StatefulSet, name: orleansml }
     patch: |-
       - op: remove

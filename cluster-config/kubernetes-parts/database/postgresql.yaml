@@ -51,7 +51,7 @@ spec:
             - { name: POSTGRES_DB, value: oml }
             - name: POSTGRES_PASSWORD
               valueFrom: { secretKeyRef: { name: orleansml, key: database-password } }
-            # A folder of its own: a new volume may hold lost+found, and initdb wants an empty one.
+            # A subfolder, because initdb needs an empty folder and a new volume may contain lost+found.
             - { name: PGDATA, value: /var/lib/postgresql/data/pgdata }
           readinessProbe:
             exec: { command: ["pg_isready", "-U", "oml", "-h", "127.0.0.1"] }

@@ -6,7 +6,7 @@ metadata:
 spec:
   selfSigned: {}
 ---
-# The cluster's own authority: nothing else may issue certificates by it.
+# The cluster's certificate authority. Do not use it for other certificates.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -26,7 +26,7 @@ metadata:
 spec:
   ca: { secretName: orleansml-authority }
 ---
-# Silos: may join the cluster and speak for it.
+# Silo certificates allow joining the cluster and acting as a silo.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -41,7 +41,7 @@ spec:
   privateKey: { algorithm: ECDSA, size: 256, rotationPolicy: Always }
   issuerRef: { name: orleansml-authority, kind: Issuer }
 ---
-# An app that calls grains: it may connect; what it may call, its token says (POST /api/v1/cluster-tokens).
+# A client certificate only allows connecting. The app's token determines what it may call (POST /api/v1/cluster-tokens).
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:

@@ -1,4 +1,4 @@
-# Mutual TLS between the silos and with Orleans clients. It needs cert-manager. All silos have it or none: scale to 0 in between.
+# Mutual TLS between silos and with Orleans clients. Requires cert-manager. Scale to 0 before switching it on or off.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
