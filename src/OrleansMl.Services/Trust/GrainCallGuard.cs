@@ -125,7 +125,8 @@ internal sealed partial class GrainCallGuard(
         target.FullName is Cancellation or CancellationSources
         || (
             target == typeof(IAsyncEnumerableGrainExtension)
-            && request.GetMethodName()
+            // GetMethodName() would return "MoveNext<T>".
+            && request.GetMethod().Name
                 is nameof(IAsyncEnumerableGrainExtension.MoveNext)
                     or nameof(IAsyncEnumerableGrainExtension.DisposeAsync)
         );
