@@ -9,6 +9,7 @@ using OrleansMl.Core.Training.Online;
 using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Engines.Torch.Continuing;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Fitting;
 using OrleansMl.Engines.Torch.Online;
 using OrleansMl.Engines.Torch.Solving;
@@ -64,6 +65,10 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         {
             return TrainAlone(job, observer, rounds, events);
         }
+        catch (Exception e) when (DeviceErrors.Translate(e, job.Device) is { } translated)
+        {
+            throw translated;
+        }
         finally
         {
             Volatile.Write(ref s_busy, 0);
@@ -92,7 +97,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         var device = new Lazy<torch.Device>(() =>
         {
             torch.set_num_threads(Math.Max(job.Threads, plan.Trainer.Threads));
-            return TrainingDevice.Find(job.Device);
+            return _options.OpenDevice(job.Device);
         });
         // Both torch and LightGBM bring OpenMP, and torch's must come first; trees alone need no torch.
         if (

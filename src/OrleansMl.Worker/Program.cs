@@ -4,13 +4,20 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Data;
 using OrleansMl.Engines.Torch;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Worker.Operations;
 using OrleansMl.Worker.Training;
 
+if (args is ["--probe", { Length: > 0 } device])
+{
+    var probe = DeviceProbe.Run(device);
+    Console.Error.WriteLine(probe.Error ?? $"The device '{device}' is available.");
+    return probe.IsAvailable ? WorkerProtocol.ExitDone : WorkerProtocol.ExitDeviceUnavailable;
+}
 if (args is not ["--socket", { Length: > 0 } socketPath])
 {
     Console.Error.WriteLine(
-        "usage: OrleansMl.Worker --socket PATH\nStarted by a silo for a compute slot; PATH is the Unix domain socket that the silo listens on."
+        "usage: OrleansMl.Worker --socket PATH | --probe DEVICE\nStarted by a silo for a compute slot; PATH is the Unix domain socket that the silo listens on.\n--probe checks one device, such as cuda:0, and exits."
     );
     return WorkerProtocol.ExitUsage;
 }

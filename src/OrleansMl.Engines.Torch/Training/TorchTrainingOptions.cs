@@ -1,3 +1,6 @@
+using OrleansMl.Engines.Torch.Devices;
+using TorchSharp;
+
 namespace OrleansMl.Engines.Torch.Training;
 
 /// <summary>Limits of training in one process.</summary>
@@ -8,6 +11,9 @@ public sealed record TorchTrainingOptions
     /// is for the network, its gradients and its activations. Default 0.6; above 0, at most 1.
     /// </summary>
     public double DatasetMemoryShare { get; init; } = 0.6;
+
+    /// <summary>Opens a slot's device. Tests substitute a device that needs no GPU.</summary>
+    internal Func<string, torch.Device> OpenDevice { get; init; } = TrainingDevice.Open;
 
     /// <summary>Checks the values.</summary>
     /// <exception cref="InvalidOperationException">One is outside its range; the message names it.</exception>

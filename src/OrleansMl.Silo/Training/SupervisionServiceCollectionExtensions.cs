@@ -7,6 +7,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Services.Training.Sharing;
 using OrleansMl.Services.Work;
 using OrleansMl.Silo.Operations;
+using OrleansMl.Silo.Training.Devices;
 using OrleansMl.Storage.Artifacts;
 
 namespace OrleansMl.Silo.Training;
@@ -28,6 +29,7 @@ internal static class SupervisionServiceCollectionExtensions
         workers.MemoryLimitBytes ??= MemoryShares.Of(silo).Worker;
         services.AddSingleton(Options.Create(workers));
         services.AddSingleton<IWorkerLauncher, WorkerLauncher>();
+        services.AddSingleton<IDeviceProbe, WorkerDeviceProbe>();
         services.AddSingleton<ITrainingRuns, ClusterTrainingRuns>();
         services.AddSingleton<ITrainedModelCheck, GoldenModelCheck>();
         services.AddSingleton(_ => new WorkerDirectories(data.Path));

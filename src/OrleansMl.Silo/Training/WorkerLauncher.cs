@@ -17,9 +17,22 @@ internal sealed partial class WorkerLauncher(
         options.Value.Path is not null || WorkerLocation.IsInstalled(AppContext.BaseDirectory);
 
     /// <inheritdoc/>
-    public WorkerProcess Start(string socketPath, int threads)
+    public WorkerProcess Start(string socketPath, int threads) =>
+        WorkerProcess.Start(
+            StartInfo(options.Value, threads, "--socket", socketPath),
+            options.Value.LogTailLines,
+            line => LogLine(line)
+        );
+
+    /// <summary>Returns the command line and environment of a worker.</summary>
+    /// <exception cref="InvalidOperationException">The worker program is missing.</exception>
+    internal static ProcessStartInfo StartInfo(
+        WorkerOptions options,
+        int threads,
+        params string[] arguments
+    )
     {
-        var program = WorkerLocation.Find(options.Value.Path, AppContext.BaseDirectory);
+        var program = WorkerLocation.Find(options.Path, AppContext.BaseDirectory);
         var start = new ProcessStartInfo();
         if (program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase))
         {
@@ -30,10 +43,10 @@ internal sealed partial class WorkerLauncher(
         {
             start.FileName = program;
         }
-        start.ArgumentList.Add("--socket");
-        start.ArgumentList.Add(socketPath);
-        SetEnvironment(start.Environment, threads, options.Value.MemoryLimitBytes);
-        return WorkerProcess.Start(start, options.Value.LogTailLines, line => LogLine(line));
+        foreach (var argument in arguments)
+            start.ArgumentList.Add(argument);
+        SetEnvironment(start.Environment, threads, options.MemoryLimitBytes);
+        return start;
     }
 
     /// <summary>Sets what must stand in the environment before native libraries load, and takes the silo's secrets out.</summary>
@@ -68,6 +81,9 @@ internal sealed partial class WorkerLauncher(
                 "x",
                 CultureInfo.InvariantCulture
             );
+        // The worker turns TF32 off, and these two variables could otherwise turn it on again.
+        environment["NVIDIA_TF32_OVERRIDE"] = "0";
+        environment.Remove("TORCH_ALLOW_TF32_CUBLAS_OVERRIDE");
         environment["ORT_DISABLE_TELEMETRY"] = "1";
         environment["DOTNET_NOLOGO"] = "1";
     }

@@ -52,6 +52,9 @@ internal sealed partial class WorkerProcess : IDisposable
         }
     }
 
+    /// <summary>The exit code, once the process has ended.</summary>
+    public int ExitCode => _process.ExitCode;
+
     /// <summary>How it ended, for people.</summary>
     public string ExitDescription =>
         _process.ExitCode is > 128 and < 128 + 65

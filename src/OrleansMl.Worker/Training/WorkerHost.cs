@@ -108,6 +108,18 @@ internal sealed class WorkerHost(
         {
             last = new WorkerFailed { Kind = WorkerFailureKind.InvalidInput, Message = e.Message };
         }
+        catch (Exception e) when (e is DeviceFailureException or DeviceOutOfMemoryException)
+        {
+            System.Console.Error.WriteLine(e);
+            last = new WorkerFailed
+            {
+                Kind =
+                    e is DeviceFailureException
+                        ? WorkerFailureKind.DeviceError
+                        : WorkerFailureKind.OutOfMemory,
+                Message = e.Message,
+            };
+        }
         catch (Exception e)
         {
             System.Console.Error.WriteLine(e);

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Training;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Training;
@@ -157,14 +158,14 @@ public sealed class TorchTrainingEngineTests : IDisposable
     }
 
     [Fact]
-    public void A_device_that_is_not_here_is_refused_naming_the_build_property()
+    public void A_missing_device_is_a_device_failure_and_an_unknown_name_is_invalid_input()
     {
         var engine = new TorchTrainingEngine(Examples.Corners(20), TimeProvider.System);
         var job = _bench.Job(Examples.Corners(20, 8), Configurations.Everything);
-        var error = Assert.Throws<InvalidInputException>(() =>
-            engine.Train(job with { Device = "cuda:0" }, _observer)
+        Exception error = Assert.Throws<DeviceFailureException>(() =>
+            engine.Train(job with { Device = "cuda:99" }, _observer)
         );
-        Assert.Contains("-p:Accelerator=cuda", error.Message, StringComparison.Ordinal);
+        Assert.Contains("'cuda:99' is not available", error.Message, StringComparison.Ordinal);
         error = Assert.Throws<InvalidInputException>(() =>
             engine.Train(job with { Device = "gpu" }, _observer)
         );

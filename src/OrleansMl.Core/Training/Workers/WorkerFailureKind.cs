@@ -14,4 +14,10 @@ public enum WorkerFailureKind
 
     /// <summary>A disk had no room for its files.</summary>
     DiskFull = 3,
+
+    /// <summary>The slot's device is missing or failed. The same job may succeed on another slot.</summary>
+    DeviceError = 4,
+
+    /// <summary>The device works, but the model does not fit in its memory, even with the smallest micro-batch.</summary>
+    OutOfMemory = 5,
 }

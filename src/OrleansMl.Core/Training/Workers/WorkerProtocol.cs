@@ -30,4 +30,7 @@ public static class WorkerProtocol
 
     /// <summary>The worker's exit code when the silo broke the protocol or speaks another version.</summary>
     public const int ExitProtocol = 5;
+
+    /// <summary>The exit code of <c>--probe DEVICE</c> when the device is missing or failing. The last line of output is the reason.</summary>
+    public const int ExitDeviceUnavailable = 6;
 }

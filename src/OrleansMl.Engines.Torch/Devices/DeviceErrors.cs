@@ -1,0 +1,51 @@
+using System.Runtime.InteropServices;
+using OrleansMl.Core.Training;
+
+namespace OrleansMl.Engines.Torch.Devices;
+
+/// <summary>Classifies LibTorch's errors. TorchSharp raises all of them as one exception type, so only the text distinguishes them.</summary>
+internal static class DeviceErrors
+{
+    private static readonly string[] OutOfMemoryTexts =
+    [
+        "CUDA out of memory",
+        "_STATUS_ALLOC_FAILED",
+        "DEVICE_ALLOCATION_FAILED",
+    ];
+
+    // "CUDA error: out of memory" belongs here: it means that another process left no memory even for a context.
+    private static readonly string[] FailureTexts =
+    [
+        "CUDA error",
+        "CUDA driver",
+        "CUDA unknown error",
+        "NVIDIA driver",
+        "No CUDA GPUs",
+        "CUDNN_STATUS_",
+        "CUBLAS_STATUS_",
+    ];
+
+    /// <summary>Whether an allocation on the GPU failed. The device stays usable after that.</summary>
+    public static bool IsOutOfMemory(Exception error) => Mentions(error, OutOfMemoryTexts);
+
+    /// <summary>Returns the exception that reports a native error as the device's, or null if the error has another cause.</summary>
+    public static Exception? Translate(Exception error, string device)
+    {
+        if (IsOutOfMemory(error))
+            return new DeviceOutOfMemoryException(
+                $"The model does not fit in the memory of '{device}', and a smaller micro-batch cannot help. Use a smaller model or input size, a GPU with more memory, or compute.accelerator: cpu. {FirstLine(error)}",
+                error
+            );
+
+        return Mentions(error, FailureTexts)
+            ? new DeviceFailureException($"The device '{device}' failed: {FirstLine(error)}", error)
+            : null;
+    }
+
+    /// <summary>Returns an error's message without the native stack trace that follows it.</summary>
+    public static string FirstLine(Exception error) => error.Message.Trim().Split('\n')[0].Trim();
+
+    private static bool Mentions(Exception error, string[] texts) =>
+        error is ExternalException
+        && texts.Any(text => FirstLine(error).Contains(text, StringComparison.Ordinal));
+}
