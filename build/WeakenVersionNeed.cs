@@ -65,7 +65,7 @@ public sealed class WeakenVersionNeed : Microsoft.Build.Utilities.Task
             )
         {
             Log.LogError(
-                "{0} can't be made to load with an older libstdc++: it is truncated or no ELF library ({1}). Restore the package anew.",
+                "{0} can't be made to load with an older libstdc++: it is truncated or not an ELF library ({1}). Restore the package again.",
                 Source,
                 error.Message
             );
@@ -82,7 +82,7 @@ public sealed class WeakenVersionNeed : Microsoft.Build.Utilities.Task
             || image[2] != 'L'
             || image[3] != 'F'
         )
-            throw new InvalidDataException("it is no ELF file.");
+            throw new InvalidDataException("it is not an ELF file.");
         if (image[4] != 2 || image[5] != 1)
             throw new InvalidDataException("a 64-bit little-endian ELF file was expected.");
 

@@ -51,7 +51,7 @@ internal static class FlowText
     }
 
     public static string Step(FlowStep step) =>
-        $"{step.Name}: {step.Phase.ToString().ToLowerInvariant()}"
+        $"{step.Name}: {Phase(step.Phase)}"
         + (
             step is { StartedAt: { } from, EndedAt: { } to }
                 ? $" in {TextFormat.Seconds((to - from).TotalSeconds)}"
@@ -105,4 +105,7 @@ internal static class FlowText
                 ? "succeeded"
                 : "failed"
             : firing.Outcome.ToString().ToLowerInvariant();
+
+    private static string Phase(FlowStepPhase phase) =>
+        phase is FlowStepPhase.Refused ? "rejected" : phase.ToString().ToLowerInvariant();
 }

@@ -104,7 +104,7 @@ internal static class JobStatistics
         return
         [
             Curve("accepted", round => round.Accepted),
-            Curve("refused", Refused),
+            Curve("rejected", Refused),
             Curve("silent", Silent),
         ];
 

@@ -60,5 +60,7 @@ internal static class DisplayFormat
 
     /// <summary>A name of code as words: <c>RolledBack</c> is "rolled back".</summary>
     public static string Words(Enum value) =>
-        JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString()).Replace('-', ' ');
+        value is Contracts.Flows.FlowStepPhase.Refused
+            ? "rejected"
+            : JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString()).Replace('-', ' ');
 }

@@ -51,7 +51,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
         Parcels("inbox/grams.csv", rows: 2_000, unit: 1_000);
         Parcels("inbox/more.csv", rows: 8_000);
         Assert.Matches(
-            "check: refused.*'weight_kg'",
+            "check: rejected.*'weight_kg'",
             (await Oml("flow", "run", "flow")).Ended(1).Out
         );
 
@@ -105,7 +105,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
     {
         await DoAsync("dataset", "append", "parcels", Parcels("wrong.csv", rows: 301, unit: 1_000));
         await DoAsync("dataset", "append", "parcels", Parcels("right.csv", rows: 302));
-        Assert.Contains("check: refused", (await Oml("flow", "run", "flow")).Ended(1).Out);
+        Assert.Contains("check: rejected", (await Oml("flow", "run", "flow")).Ended(1).Out);
         Assert.Contains("parcels@3", await DoAsync("dataset", "validate", "parcels"));
 
         Assert.Contains(

@@ -68,8 +68,8 @@ public sealed class NativeLibraryTests : IDisposable
     }
 
     [Theory]
-    [InlineData("no library at all", "it is no ELF file")]
-    [InlineData(null, "it is truncated or no ELF library")]
+    [InlineData("no library at all", "it is not an ELF file")]
+    [InlineData(null, "it is truncated or not an ELF library")]
     public async Task A_file_that_is_no_whole_library_is_refused(string? text, string expected)
     {
         var path = Path.Combine(folder.FullName, "broken.so");
