@@ -91,7 +91,7 @@ internal sealed class EventStream : IAsyncDisposable
                 throw new OrleansMlException(
                     response.StatusCode,
                     OrleansMlErrorCodes.UnexpectedAnswer,
-                    $"{call} was answered with '{response.Content.Headers.ContentType}', expected text/event-stream."
+                    $"{call} returned the content type '{response.Content.Headers.ContentType}', expected text/event-stream."
                 );
             return new EventStream(
                 call,

@@ -17,5 +17,5 @@ internal sealed class GatewayCallState(GatewayCall call, CancellationToken calle
     public bool MayBeDone { get; set; }
 
     /// <summary>The last attempt's failure, for the message when all attempts fail.</summary>
-    public string LastFailure { get; set; } = "no endpoint was asked";
+    public string LastFailure { get; set; } = "no endpoint was tried";
 }

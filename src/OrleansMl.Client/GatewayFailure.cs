@@ -56,7 +56,7 @@ internal static class GatewayFailure
             : new OrleansMlException(
                 response.StatusCode,
                 OrleansMlErrorCodes.UnexpectedAnswer,
-                $"{call} got {(int)response.StatusCode} {response.ReasonPhrase} with a body that isn't the gateway's. Is {response.RequestMessage?.RequestUri?.GetLeftPart(UriPartial.Authority)} an OrleansMl gateway?"
+                $"{call} returned {(int)response.StatusCode} {response.ReasonPhrase} with an unrecognized body. Is {response.RequestMessage?.RequestUri?.GetLeftPart(UriPartial.Authority)} an OrleansMl gateway?"
             )
             {
                 Failure = FailureOf(response.StatusCode),

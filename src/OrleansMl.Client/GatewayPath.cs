@@ -24,7 +24,7 @@ internal sealed class GatewayPath(GatewayTransport transport, string root)
         {
             // An empty or dotted segment would silently name another route.
             if (segment is "" or "." or "..")
-                throw new InvalidInputException($"'{segment}' is not a name.");
+                throw new InvalidInputException($"'{segment}' is not a valid name.");
             _text.Append('/').Append(Uri.EscapeDataString(segment));
         }
         return this;

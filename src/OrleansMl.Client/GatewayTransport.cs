@@ -84,7 +84,7 @@ internal sealed class GatewayTransport : IDisposable
             throw new OrleansMlException(
                 response.StatusCode,
                 OrleansMlErrorCodes.UnexpectedAnswer,
-                $"{call} was answered with a body that can't be read as {typeof(T).Name}: {e.Message}",
+                $"{call} returned a body that can't be read as {typeof(T).Name}: {e.Message}",
                 innerException: e
             );
         }
@@ -156,7 +156,7 @@ internal sealed class GatewayTransport : IDisposable
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Timeout,
-                $"{state.Call} got no answer in time after {Retries.Count(state.Tries)}: {state.LastFailure}. A command may have been carried out; repeat it with the same id.",
+                $"{state.Call} timed out after {Retries.Count(state.Tries)}: {state.LastFailure}. A command may have been executed; repeat it with the same id.",
                 innerException: e
             );
         }
@@ -166,7 +166,7 @@ internal sealed class GatewayTransport : IDisposable
                 null,
                 OrleansMlErrorCodes.Unavailable,
                 state is { MayBeDone: true, Call.IsRepeatable: false }
-                    ? $"{state.Call} got no answer: {state.LastFailure}. It may have been carried out, so that it was not repeated."
+                    ? $"{state.Call} got no response: {state.LastFailure}. It was not retried, because it may have been executed."
                     : $"{state.Call} reached no gateway after {Retries.Count(state.Tries)}: {state.LastFailure}. Is a silo running there?",
                 innerException: e
             );
@@ -222,7 +222,7 @@ internal sealed class GatewayTransport : IDisposable
         }
         catch (OperationCanceledException) when (!state.Caller.IsCancellationRequested)
         {
-            Failed("no answer in time", CallFailure.Lost);
+            Failed("timed out", CallFailure.Lost);
             throw;
         }
 

@@ -34,7 +34,7 @@ internal sealed class IdleTimeoutStream(Stream inner, TimeSpan limit, TimeProvid
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IOException($"nothing came for {limit.TotalSeconds:0.#} s", e);
+            throw new IOException($"no data was received for {limit.TotalSeconds:0.#} s", e);
         }
     }
 

@@ -124,7 +124,7 @@ public sealed class OrleansMlClientOptions
             && Endpoints.FirstOrDefault(e => e.Scheme == "https") is { } secure
         )
             throw new InvalidInputException(
-                $"{nameof(Discovery)}: {Discovery} takes http addresses alone, got '{secure}': a certificate names a host, not its addresses."
+                $"{nameof(Discovery)}: {Discovery} supports only http addresses, got '{secure}': a TLS certificate is issued for a host name, not its IP addresses."
             );
         Hedging?.Validate();
         Breaker?.Validate();

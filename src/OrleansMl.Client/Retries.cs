@@ -9,7 +9,7 @@ internal sealed class Retries(OrleansMlClientOptions options)
     private readonly Lock _gate = new();
 
     /// <summary>Formats a number of attempts for a message.</summary>
-    public static string Count(int tries) => tries == 1 ? "1 try" : $"{tries} tries";
+    public static string Count(int tries) => tries == 1 ? "1 attempt" : $"{tries} attempts";
 
     /// <summary>The jitter's next number, 0 to 1.</summary>
     public double NextRandom()

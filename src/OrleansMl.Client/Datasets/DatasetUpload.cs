@@ -57,7 +57,7 @@ internal sealed class DatasetUpload
                 new(DatasetImportStage.Importing, read.BytesRead, read.BytesTotal, read.Rows)
             );
         }
-        throw new UnreachableException("The events go on until the last one came.");
+        throw new UnreachableException("The event stream ended before its final event.");
     }
 
     private MultipartFormDataContent Body()

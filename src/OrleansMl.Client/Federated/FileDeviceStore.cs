@@ -62,7 +62,7 @@ public sealed class FileDeviceStore : IDeviceStore
         && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_')
             ? Path.Combine(_folder, name)
             : throw new ArgumentException(
-                $"'{name}' is no name of an entry: expected letters, digits, '.', '-' and '_'.",
+                $"'{name}' is not a valid entry name: expected letters, digits, '.', '-' and '_'.",
                 nameof(name)
             );
 }

@@ -37,7 +37,7 @@ internal static class RoundFile
             var found = file.Get(prefix + tensor.Name).AsSingles();
             if (found.Length != tensor.Elements)
                 throw new InvalidDataException(
-                    $"'{tensor.Name}' has {found.Length} values, the plan says {tensor.Elements}."
+                    $"Tensor '{tensor.Name}' has {found.Length} values, but the round's plan expects {tensor.Elements}."
                 );
             found.CopyTo(values.AsSpan(place));
             place += found.Length;

@@ -122,7 +122,7 @@ internal sealed class RoundWork(
         var delta = Change(told);
         if (!float.IsFinite(TensorPrimitives.Norm<float>(delta)))
             throw new SecureFailedException(
-                "The training diverged: its change has values that are infinite or not a number, which no sum can take."
+                "Training diverged: the update contains infinite or NaN values and cannot be aggregated."
             );
         Clip(delta);
         if (UpdateCodecs.Create(_plan.Update) is RandomMaskCodec codec)
@@ -173,7 +173,7 @@ internal sealed class RoundWork(
     {
         if (steps < 1)
             throw new ArgumentException(
-                $"The plan's strategy is {_plan.Strategy}: {nameof(LocalUpdate.Steps)} must say how many steps were taken, got {steps}.",
+                $"The strategy {_plan.Strategy} requires {nameof(LocalUpdate.Steps)} to be the number of training steps taken, got {steps}.",
                 nameof(steps)
             );
         var rate = (float)(1 / (steps * _plan.Work!.LearningRate));
@@ -196,7 +196,7 @@ internal sealed class RoundWork(
             );
         if (_plan.Clusters > 1 && Task.Chosen is null)
             throw new InvalidOperationException(
-                $"Job '{Task.Job}' has {_plan.Clusters} models: the training must take the one that fits the device's examples by {nameof(LocalTask)}.{nameof(LocalTask.Choose)}."
+                $"Job '{Task.Job}' has {_plan.Clusters} models: call {nameof(LocalTask)}.{nameof(LocalTask.Choose)} to select the one that best fits the device's examples."
             );
         var delta = new float[layout.Elements];
         // The other models' changes are 0.

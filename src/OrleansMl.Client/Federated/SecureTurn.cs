@@ -32,7 +32,7 @@ internal sealed class SecureTurn(
                 _spec,
                 _group
                     ?? throw new InvalidDataException(
-                        "The gateway told no group of devices for secure aggregation."
+                        "The gateway did not assign a device group for secure aggregation."
                     ),
                 // The server's alone.
                 size: 0

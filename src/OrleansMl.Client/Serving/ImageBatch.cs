@@ -12,7 +12,7 @@ public readonly struct ImageBatch
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
         if (pixels.Length == 0 || pixels.Length % count != 0)
             throw new ArgumentException(
-                $"{pixels.Length} pixels can't be {count} images of one size.",
+                $"{pixels.Length} pixels can't be divided into {count} images of equal size.",
                 nameof(pixels)
             );
         Pixels = pixels;
@@ -38,7 +38,7 @@ public readonly struct ImageBatch
         {
             if (images[i].Length != size)
                 throw new ArgumentException(
-                    $"image {i} has {images[i].Length} pixels, the ones before it {size}.",
+                    $"image {i} has {images[i].Length} pixels, but the preceding images have {size}.",
                     nameof(images)
                 );
             images[i].CopyTo(pixels.AsMemory(i * size));

@@ -39,7 +39,7 @@ internal static class InferenceResponseJson
             )
         {
             throw new FormatException(
-                $"not an answer of the Open Inference Protocol: {e.Message}",
+                $"not a valid Open Inference Protocol response: {e.Message}",
                 e
             );
         }
@@ -75,7 +75,7 @@ internal static class InferenceResponseJson
         return count == TensorData.Elements(shape)
             ? TensorData.Make(name, datatype, buffer.WrittenMemory, shape)
             : throw new FormatException(
-                $"tensor '{name}' of shape [{string.Join(',', shape)}] came with {count} elements."
+                $"tensor '{name}' has {count} elements, which does not match its shape [{string.Join(',', shape)}]."
             );
     }
 
@@ -108,7 +108,7 @@ internal static class InferenceResponseJson
             "FP32" => (b, e) => Put(b, Single(e)),
             "FP64" => (b, e) => Put(b, Number(e)),
             "BYTES" => (b, e) => Text.Write(e.GetString() ?? "", b),
-            _ => throw new FormatException($"'{datatype}' is not a type of the protocol's JSON."),
+            _ => throw new FormatException($"'{datatype}' is not a supported JSON tensor datatype."),
         };
 
     private static void Put<T>(ArrayBufferWriter<byte> buffer, T value)

@@ -230,7 +230,7 @@ public sealed class ModelClient
             : throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.UnexpectedAnswer,
-                $"'{Name}' gave {response.Predictions.Count} predictions for 1 example."
+                $"'{Name}' returned {response.Predictions.Count} predictions for 1 example."
             );
     }
 
@@ -278,7 +278,7 @@ public sealed class ModelClient
         // Images of variable size need the tensor form, which gives the shape.
         if (Array.Exists(perImage, d => d < 0) || TensorData.Elements(perImage) != pixels)
             throw new InvalidInputException(
-                $"model '{Name}' takes images of [{string.Join(',', perImage)}] pixels, got {pixels} an image."
+                $"model '{Name}' takes images of [{string.Join(',', perImage)}] pixels, got {pixels} per image."
             );
         return TensorData.UInt8(input.Name, images.Pixels, [images.Count, .. perImage]);
     }

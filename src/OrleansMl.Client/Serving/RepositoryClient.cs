@@ -77,7 +77,7 @@ public sealed class RepositoryClient
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.UnexpectedAnswer,
-                $"{call} was answered with a body that can't be read as statistics: {e.Message}",
+                $"{call} returned a body that can't be read as statistics: {e.Message}",
                 innerException: e
             );
         }

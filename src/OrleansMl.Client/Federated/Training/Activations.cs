@@ -37,7 +37,7 @@ internal static class Activations
                 return;
             default:
                 throw new NotSupportedException(
-                    $"The model has the activation {activation}, which this client doesn't know."
+                    $"The model uses the activation {activation}, which this client does not support."
                 );
         }
     }

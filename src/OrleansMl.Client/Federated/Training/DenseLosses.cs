@@ -61,7 +61,7 @@ internal static class DenseLosses
     {
         if (examples.Outputs != outputs.Length)
             throw new ArgumentException(
-                $"The examples have {examples.Outputs} wanted numbers each, the model gives {outputs.Length}.",
+                $"The examples have {examples.Outputs} target values each, but the model outputs {outputs.Length}.",
                 nameof(examples)
             );
         TensorPrimitives.Subtract(outputs, examples.TargetsOf(example), gradient);
@@ -74,14 +74,14 @@ internal static class DenseLosses
     {
         if (examples.Outputs != 0)
             throw new ArgumentException(
-                "The model learns classes, and the examples have numbers.",
+                "The model is a classifier, but the examples have numeric targets.",
                 nameof(examples)
             );
         var expected = examples.ClassOf(example);
         return (uint)expected < (uint)classes
             ? expected
             : throw new ArgumentException(
-                $"Example {example} has the class {expected}, the model knows 0 to {classes - 1}.",
+                $"Example {example} has the class {expected}, but the model's classes are 0 to {classes - 1}.",
                 nameof(examples)
             );
     }

@@ -21,11 +21,11 @@ internal sealed class DenseTrainer
         _network =
             task.Plan.Model.Network
             ?? throw new NotSupportedException(
-                $"The model of job '{task.Job}' is not made of dense layers alone: train it by a delegate of your own."
+                $"The model of job '{task.Job}' has layers other than dense ones; train it with your own delegate."
             );
         if (examples.Width != _network.Inputs)
             throw new ArgumentException(
-                $"The examples have {examples.Width} values, the model takes {_network.Inputs}.",
+                $"The examples have {examples.Width} values each, but the model expects {_network.Inputs}.",
                 nameof(examples)
             );
         _batch = new DenseBatch(_network, Math.Min(mostAtOnce, examples.Count));

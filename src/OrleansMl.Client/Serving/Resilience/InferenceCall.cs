@@ -21,7 +21,7 @@ internal sealed class InferenceCall(
     private readonly Lock _gate = new();
     private readonly List<Uri> _tried = [];
     private readonly HashSet<Uri> _asked = [];
-    private string _lastFailure = "no endpoint was asked";
+    private string _lastFailure = "no endpoint was tried";
     private int _running;
     private int _tries;
 

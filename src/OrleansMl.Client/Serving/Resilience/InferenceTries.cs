@@ -78,7 +78,7 @@ internal sealed partial class InferenceTries
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Timeout,
-                $"{call} gave no answer in {call.Timeout.TotalSeconds:0.###} s after {Retries.Count(call.Tries)}: {call.LastFailure}.",
+                $"{call} timed out after {call.Timeout.TotalSeconds:0.###} s and {Retries.Count(call.Tries)}: {call.LastFailure}.",
                 innerException: e
             );
         }
@@ -88,7 +88,7 @@ internal sealed partial class InferenceTries
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Unavailable,
-                $"{call} reached no endpoint after {Retries.Count(call.Tries)}: {call.LastFailure}, and those that there are did not answer before.",
+                $"{call} reached no endpoint after {Retries.Count(call.Tries)}: {call.LastFailure}. All endpoints are being skipped after recent failures.",
                 innerException: e
             )
             {
@@ -101,7 +101,7 @@ internal sealed partial class InferenceTries
             throw new OrleansMlException(
                 null,
                 e.Code,
-                $"{call} got no answer after {Retries.Count(call.Tries)}: {call.LastFailure}.",
+                $"{call} got no response after {Retries.Count(call.Tries)}: {call.LastFailure}.",
                 innerException: e
             );
         }
@@ -149,7 +149,7 @@ internal sealed partial class InferenceTries
         }
         catch (OperationCanceledException) when (!call.Caller.IsCancellationRequested)
         {
-            failure = $"{health.Endpoint.GetLeftPart(UriPartial.Authority)}: no answer in time";
+            failure = $"{health.Endpoint.GetLeftPart(UriPartial.Authority)}: timed out";
             throw;
         }
         finally
@@ -276,8 +276,8 @@ internal sealed partial class InferenceTries
     private static string Describe(Exception exception) =>
         exception switch
         {
-            TimeoutRejectedException => "no answer in time",
-            BrokenCircuitException => "left alone, since it did not answer before",
+            TimeoutRejectedException => "timed out",
+            BrokenCircuitException => "skipped after recent failures (circuit breaker open)",
             OrleansMlException { Status: { } status } e => $"{(int)status} {e.Message}",
             _ => exception.Message,
         };

@@ -44,7 +44,7 @@ internal static class BinaryResponse
             if (model is null || outputs is null)
                 throw new FormatException("model_name or outputs is missing");
             if (tensors.Length > 0)
-                throw new FormatException($"{tensors.Length} bytes belong to no output");
+                throw new FormatException($"{tensors.Length} bytes remain after the last output");
             return new InferenceResponse
             {
                 Model = model,
@@ -63,7 +63,7 @@ internal static class BinaryResponse
             )
         {
             throw new FormatException(
-                $"not an answer of the Open Inference Protocol: {e.Message}",
+                $"not a valid Open Inference Protocol response: {e.Message}",
                 e
             );
         }
@@ -112,7 +112,7 @@ internal static class BinaryResponse
             return InferenceResponseJson.ReadTensor(name, datatype, [.. shape], json[elements]);
         if (size < 0 || size > tensors.Length || shape is null)
             throw new FormatException(
-                $"output '{name}' of {size} bytes, of which {tensors.Length} came"
+                $"output '{name}' should have {size} bytes, got {tensors.Length}"
             );
         var data = tensors[..(int)size];
         tensors = tensors[(int)size..];

@@ -128,13 +128,13 @@ internal sealed class GrpcInferenceTransport : IInferenceTransport
         new(
             null,
             OrleansMlErrorCodes.UnexpectedAnswer,
-            $"not an answer of the Open Inference Protocol: {e.Message}",
+            $"not a valid Open Inference Protocol response: {e.Message}",
             innerException: e
         );
 
     // gRPC's own clock may be ahead of the one that limits the try.
     private static OrleansMlException Late(OperationCanceledException e) =>
-        new(null, OrleansMlErrorCodes.Timeout, "no answer before the deadline", innerException: e)
+        new(null, OrleansMlErrorCodes.Timeout, "no response before the deadline", innerException: e)
         {
             Failure = CallFailure.Lost,
         };

@@ -161,7 +161,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             throw TooLarge();
         if (head > response.Content.Headers.ContentLength)
             throw new FormatException(
-                $"{InferenceRequestContent.HeaderLength} is {head}, expected 0 to {response.Content.Headers.ContentLength}, the body's bytes."
+                $"{InferenceRequestContent.HeaderLength} is {head}, expected 0 to {response.Content.Headers.ContentLength} (the body's length)."
             );
         var json = ArrayPool<byte>.Shared.Rent(head);
         try
@@ -174,7 +174,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             );
             if (got < head)
                 throw new FormatException(
-                    $"{InferenceRequestContent.HeaderLength} is {head}, expected 0 to {got}, the body's bytes."
+                    $"{InferenceRequestContent.HeaderLength} is {head}, expected 0 to {got} (the body's length)."
                 );
             // On their own, the first tensor's elements stand at a multiple of their size.
             var tensors = await ReadAsync(
@@ -232,7 +232,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             var most = (int)Math.Min(buffer.Length, known ?? buffer.Length) - length;
             var read = await body.ReadAsync(buffer.AsMemory(length, most), cancellationToken);
             if (read == 0 && known is not null)
-                throw new EndOfStreamException($"the answer ended after {length} of {known} bytes");
+                throw new EndOfStreamException($"the response ended after {length} of {known} bytes");
             if (read == 0)
                 break;
             length += read;
@@ -244,7 +244,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
         new(
             HttpStatusCode.OK,
             OrleansMlErrorCodes.UnexpectedAnswer,
-            $"the answer is larger than {nameof(OrleansMlClientOptions.MaxResponseBytes)}, {_options.MaxResponseBytes} bytes."
+            $"the response is larger than {nameof(OrleansMlClientOptions.MaxResponseBytes)}, {_options.MaxResponseBytes} bytes."
         );
 
     private static async Task<ModelDescription> ReadDescriptionAsync(
@@ -278,7 +278,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
                         or ArgumentNullException
             )
         {
-            throw new FormatException($"not a model's metadata: {e.Message}", e);
+            throw new FormatException($"not valid model metadata: {e.Message}", e);
         }
 
         static TensorSignature[] Tensors(JsonElement tensors) =>

@@ -78,6 +78,6 @@ internal static class TensorJson
         T.IsFinite(value)
             ? value
             : throw new InvalidInputException(
-                $"tensor '{tensor.Name}' holds {value}: a model takes finite numbers alone."
+                $"tensor '{tensor.Name}' contains {value}: models accept only finite numbers."
             );
 }

@@ -70,7 +70,7 @@ public static class InferenceClientExtensions
         ArgumentNullException.ThrowIfNull(response);
         return response.Outputs.FirstOrDefault(o => o.Name == name)
             ?? throw new InvalidInputException(
-                $"'{response.Model}@{response.Version}' gave no output '{name}', but {string.Join(", ", response.Outputs.Select(o => o.Name))}."
+                $"'{response.Model}@{response.Version}' returned no output '{name}'; its outputs are {string.Join(", ", response.Outputs.Select(o => o.Name))}."
             );
     }
 }

@@ -25,7 +25,7 @@ internal sealed class InputMapping<TRow>
             var tensor = property.Fit(model, model.Inputs, "input", "takes");
             if (!taken.Add(tensor.Name))
                 throw new InvalidInputException(
-                    $"{property.Place} and another property stand for the input '{tensor.Name}' of {name}."
+                    $"{property.Place} and another property both map to the input '{tensor.Name}' of {name}."
                 );
             columns.Add(
                 (InputColumn<TRow>)

@@ -25,7 +25,7 @@ internal static class NumberTensor
             float => From(MemoryMarshal.Cast<T, float>(values), tensor),
             double => From(MemoryMarshal.Cast<T, double>(values), tensor),
             _ => throw new InvalidInputException(
-                $"{ModelText.Of(tensor)} takes no {typeof(T).Name}: expected numbers, truth values or texts."
+                $"{ModelText.Of(tensor)} does not accept {typeof(T).Name}: expected numbers, booleans or strings."
             ),
         };
 
@@ -45,7 +45,7 @@ internal static class NumberTensor
             "FP32" => To<T, float>(values, tensor),
             "FP64" => To<T, double>(values, tensor),
             _ => throw new InvalidInputException(
-                $"{ModelText.Of(tensor)} takes no numbers{(tensor.Datatype == "BF16" ? " of a .NET type: give its bytes in a tensor" : "")}."
+                $"{ModelText.Of(tensor)} does not accept numbers{(tensor.Datatype == "BF16" ? " of a .NET type: pass its raw bytes in a tensor" : "")}."
             ),
         };
 
@@ -69,7 +69,7 @@ internal static class NumberTensor
                 : T.CreateSaturating(converted[i]) != values[i];
             if (isLost)
                 throw new InvalidInputException(
-                    $"{ModelText.Of(tensor)}: {values[i]} (element {i}) is no {tensor.Datatype}."
+                    $"{ModelText.Of(tensor)}: {values[i]} (element {i}) is not a valid {tensor.Datatype}."
                 );
         }
         return MemoryMarshal.AsBytes(converted.AsSpan()).ToArray();

@@ -20,7 +20,7 @@ internal sealed class OutputMapping<TRow>
         var outputs = new List<(TypedProperty, string)>();
         foreach (var property in TypedProperty.Of(typeof(TRow)))
         {
-            var tensor = property.Fit(model, model.Outputs, "output", "gives");
+            var tensor = property.Fit(model, model.Outputs, "output", "returns");
             outputs.Add((property, tensor.Name));
         }
         _outputs = [.. outputs];
@@ -42,7 +42,7 @@ internal sealed class OutputMapping<TRow>
             var tensor =
                 response.Outputs.FirstOrDefault(o => o.Name == name)
                 ?? throw new InvalidOperationException(
-                    $"{property.Place}: '{response.Model}@{response.Version}' gave no output '{name}'."
+                    $"{property.Place}: '{response.Model}@{response.Version}' returned no output '{name}'."
                 );
             columns[i] = (OutputColumn)
                 Activator.CreateInstance(
@@ -70,7 +70,7 @@ internal sealed class OutputMapping<TRow>
             .MaxBy(c => c.GetParameters().Length);
         if (constructor is null && !typeof(TRow).IsValueType)
             throw new InvalidInputException(
-                $"{typeof(TRow).Name} has no public constructor whose parameters are all properties that stand for outputs."
+                $"{typeof(TRow).Name} has no public constructor whose parameters all match properties that map to outputs."
             );
         var parameters = constructor?.GetParameters() ?? [];
         var made = constructor is null
@@ -83,7 +83,7 @@ internal sealed class OutputMapping<TRow>
                 continue;
             if (!properties[i].Property.CanWrite)
                 throw new InvalidInputException(
-                    $"{properties[i].Place} can't be set: give it 'init' or a constructor's parameter, or leave it out by [Tensor(Ignore = true)]."
+                    $"{properties[i].Place} can't be set: add an 'init' accessor or a constructor parameter, or exclude it with [Tensor(Ignore = true)]."
                 );
             set.Add(Expression.Bind(properties[i].Property, Value(i)));
         }

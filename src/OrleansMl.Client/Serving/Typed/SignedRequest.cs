@@ -27,7 +27,7 @@ public sealed class SignedRequest
             typeof(T) == typeof(bool)
                 ? tensor.Datatype == "BOOL"
                     ? MemoryMarshal.AsBytes(values).ToArray()
-                    : throw Refused(tensor, "truth values")
+                    : throw Refused(tensor, "booleans")
                 : NumberTensor.Convert(values, tensor);
         return Add(tensor, data, values.Length);
     }
@@ -39,7 +39,7 @@ public sealed class SignedRequest
         ArgumentNullException.ThrowIfNull(values);
         var tensor = Find(input);
         if (tensor.Datatype != "BYTES")
-            throw Refused(tensor, "texts");
+            throw Refused(tensor, "strings");
         return Add(tensor, TensorData.Text(input, values, values.Count).Data, values.Count);
     }
 
@@ -59,7 +59,7 @@ public sealed class SignedRequest
     {
         if (tensor.Shape.Count(d => d < 0) > 1)
             throw new InvalidInputException(
-                $"{ModelText.Of(tensor)} leaves more than one dimension open: give the tensor itself, with its shape, by TensorData."
+                $"{ModelText.Of(tensor)} has more than one dynamic dimension: create the tensor with an explicit shape using TensorData."
             );
         var known = TensorData.Elements(tensor.Shape.Where(d => d >= 0));
         var open = tensor.Shape.Any(d => d < 0);
@@ -83,5 +83,5 @@ public sealed class SignedRequest
         );
 
     private static InvalidInputException Refused(TensorSignature tensor, string got) =>
-        new($"{ModelText.Of(tensor)} takes no {got}.");
+        new($"{ModelText.Of(tensor)} does not accept {got}.");
 }

@@ -41,7 +41,7 @@ internal sealed record TypedProperty(
             var (datatype, value) =
                 TensorTypes.Of(property.PropertyType)
                 ?? throw new InvalidInputException(
-                    $"{type.Name}.{property.Name} is {property.PropertyType.Name}, which stands for no tensor: expected bool, a number, string, an array of one of them (of numbers with several dimensions too), Memory<T> or ReadOnlyMemory<T>; or leave it out by [Tensor(Ignore = true)]."
+                    $"{type.Name}.{property.Name} is {property.PropertyType.Name}, which can't be mapped to a tensor: expected bool, a number, string, an array of these (multidimensional for numbers), Memory<T> or ReadOnlyMemory<T>. To exclude it, use [Tensor(Ignore = true)]."
                 );
             found.Add(
                 new TypedProperty(property, attribute?.Name, attribute?.Shape, datatype, value)
@@ -50,7 +50,7 @@ internal sealed record TypedProperty(
         return found.Count > 0
             ? found
             : throw new InvalidInputException(
-                $"{type.Name} has no public property that stands for a tensor."
+                $"{type.Name} has no public property that maps to a tensor."
             );
     }
 
@@ -71,7 +71,7 @@ internal sealed record TypedProperty(
         var tensor =
             Find(tensors)
             ?? throw new InvalidInputException(
-                $"{Place}: {name} has no {kind} '{Tensor ?? Property.Name}', it {verb} {ModelText.Of(tensors)}; rename the property by [Tensor(\"…\")] or leave it out by [Tensor(Ignore = true)]."
+                $"{Place}: {name} has no {kind} '{Tensor ?? Property.Name}', it {verb} {ModelText.Of(tensors)}; map the property with [Tensor(\"…\")] or exclude it with [Tensor(Ignore = true)]."
             );
         return tensor.Datatype == Datatype
             ? tensor

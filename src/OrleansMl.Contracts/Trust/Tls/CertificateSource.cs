@@ -85,13 +85,13 @@ public sealed class CertificateSource
             _digest = digest;
             var certificate = _current.TargetCertificate;
             _onProblem(
-                $"The certificate '{_certificate}' was read again: {certificate.Subject}, valid until {certificate.NotAfter.ToUniversalTime():u}."
+                $"The certificate '{_certificate}' was reloaded: {certificate.Subject}, valid until {certificate.NotAfter.ToUniversalTime():u}."
             );
         }
         catch (Exception error) when (IsReadError(error))
         {
             _onProblem(
-                $"The changed certificate '{_certificate}' can't be used, the one before stays: {error.Message}"
+                $"The changed certificate '{_certificate}' can't be used, so the previous one stays in use: {error.Message}"
             );
         }
     }

@@ -39,7 +39,7 @@ public sealed class PeerCertificateCheck
     {
         ArgumentNullException.ThrowIfNull(roles);
         if (certificate is null)
-            return "it showed no certificate";
+            return "the peer presented no certificate";
         X509Certificate2Collection authority;
         try
         {

@@ -59,7 +59,7 @@ public sealed partial class TlsConnectionMiddleware(
                     refusal
                     ?? (
                         error is OperationCanceledException
-                            ? $"it did not finish the handshake within {HandshakeTimeout.TotalSeconds} s"
+                            ? $"the peer did not finish the handshake within {HandshakeTimeout.TotalSeconds} s"
                             : error.Message
                     );
                 LogRefused(isServer ? "from" : "to", context.RemoteEndPoint?.ToString(), reason);
