@@ -1,6 +1,6 @@
 # Serves the imported encoder and the model trained on its outputs under one name. Save it with:
 # oml pipeline save fashion-encoded examples/encoder-pipeline.yaml
-description: An imported encoder, then a model trained on what it gives.
+description: An imported encoder, then a model trained on its outputs.
 steps:
   - { name: encoder, model: fashion@champion }
   - { name: head, model: fashion-head, inputs: { features: encoder.probabilities } }

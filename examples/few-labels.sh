@@ -10,7 +10,7 @@ oml dataset import fashion "$data"/train-images-idx3-ubyte*
 oml train "$here/fashion-code.yaml" --follow
 oml feature save fashion-code "$here/fashion-code-view.yaml"
 
-# A thousand labelled images to learn from, nine thousand to judge by. Under their own name, t10k, all of them would judge.
+# 1,000 labelled images for training, 9,000 for evaluation. Under their original name, t10k, all would go to the test split.
 few=$(mktemp -d)
 trap 'rm -r "$few"' EXIT
 for file in "$data"/t10k-*-ubyte*; do

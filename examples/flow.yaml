@@ -1,7 +1,7 @@
 # Retrains on new files and promotes the model only if it is better. On a fresh machine, one command starts everything:
 #   oml up --detach --flow examples/flow.yaml
 schedule: { cron: "*/15 * * * *" }            # checks for new files
-values: { model: parcels-late, target: late }
+parameters: { model: parcels-late, target: late }
 steps:
   files:                                      # imports files whose content is new to the dataset
     do: import
@@ -15,11 +15,11 @@ steps:
     after: [check]
     if: files.files > 0
     with:
-      model: ${values.model}
+      model: ${parameters.model}
       dataset: parcels
-      start_from: { model: "${values.model}", optional: true }
+      start_from: { model: "${parameters.model}", optional: true }
       input_features: all
-      output_features: [{ name: "${values.target}", type: binary }]
+      output_features: [{ name: "${parameters.target}", type: binary }]
       model_type: trees
   champion:                                   # promotes the new version if it is better on the same rows
     do: promote

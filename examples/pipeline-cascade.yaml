@@ -1,6 +1,6 @@
 # A cascade over three versions of one model: the cheapest handles most images, and only those with low confidence
 # are passed on. Save it with: oml pipeline save fashion-cascade examples/pipeline-cascade.yaml
-description: The cheap network first; unsure images go on to the better ones.
+description: The cheap network first; images with low confidence are passed to the better ones.
 steps:
   - name: answer
     type: cascade

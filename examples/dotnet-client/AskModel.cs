@@ -8,19 +8,19 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Examples.DotnetClient;
 
 /// <summary>
-/// An app that asks a model which it knows by name only: the signature says what it takes. Each further argument gives an input its
-/// values, and each output is written on a line.
+/// An app that calls a model by name and reads its inputs from the signature. Each further argument sets the values of one
+/// input, and each output is printed on its own line.
 /// <code>dotnet run --project examples/dotnet-client -- http://127.0.0.1:8080 iris x=5.1,3.5,1.4,0.2</code>
 /// </summary>
 public static class AskModel
 {
     private const string Usage = "usage: ask-model GATEWAY MODEL INPUT=VALUE,VALUE… …";
 
-    /// <summary>Asks once.</summary>
-    /// <returns>0 for an answer, 1 for a refusal or none, 2 for arguments that can't be understood.</returns>
+    /// <summary>Sends one request.</summary>
+    /// <returns>0 on success, 1 if the request failed, 2 for invalid arguments.</returns>
     public static Task<int> Main(string[] args) => RunAsync(args, Console.Out, Console.Error);
 
-    /// <summary>Asks once, and writes what came to the writers.</summary>
+    /// <summary>Sends one request and writes the response or error to the writers.</summary>
     public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter error)
     {
         ArgumentNullException.ThrowIfNull(args);
@@ -36,13 +36,13 @@ public static class AskModel
             return 2;
         }
 
-        // One client an app: it is safe for threads and keeps its connections.
+        // Use one client per app: it is thread-safe and reuses its connections.
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions
             {
                 Endpoints = [gateway],
                 ApiKey = Environment.GetEnvironmentVariable("OML_API_KEY"),
-                // A call is over after five seconds, whatever happens; a slow try is overtaken by one at another gateway.
+                // A call times out after five seconds; a slow attempt is hedged with one at another gateway.
                 Timeout = TimeSpan.FromSeconds(5),
                 AttemptTimeout = TimeSpan.FromSeconds(2),
                 Hedging = new HedgingOptions { Budget = 0.05 },
@@ -77,7 +77,7 @@ public static class AskModel
         }
     }
 
-    // Numbers if all are, else texts; the client checks them against the model's datatype.
+    // Numbers if all values are numeric, otherwise strings; the client checks them against the model's datatype.
     private static void Give(SignedRequest request, string argument)
     {
         var name = argument[..argument.IndexOf('=', StringComparison.Ordinal)];

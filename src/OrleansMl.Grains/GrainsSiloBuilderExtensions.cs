@@ -1,3 +1,5 @@
+using System.Reflection;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
@@ -235,6 +237,23 @@ public static class GrainsSiloBuilderExtensions
         where T : class
     {
         services.AddSingleton<IValidateOptions<T>>(new OptionsCheck<T>($"{section}:"));
-        services.AddOptions<T>().BindConfiguration(section).ValidateOnStart();
+        services
+            .AddOptions<T>()
+            .Configure<IConfiguration>((options, configuration) => BindEarlierNames(options, configuration.GetSection(section)))
+            .BindConfiguration(section)
+            .ValidateOnStart();
+    }
+
+    // The framework's binder knows only the properties' own names.
+    private static void BindEarlierNames<T>(T options, IConfigurationSection section)
+    {
+        foreach (var property in typeof(T).GetProperties())
+        {
+            if (
+                property.GetCustomAttribute<EarlierNameAttribute>() is { } earlier
+                && section.GetValue(property.PropertyType, earlier.Name) is { } value
+            )
+                property.SetValue(options, value);
+        }
     }
 }

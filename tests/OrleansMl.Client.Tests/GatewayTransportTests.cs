@@ -178,7 +178,7 @@ public sealed class GatewayTransportTests
         Assert.Null(error.Status);
         Assert.Equal(OrleansMlErrorCodes.Unavailable, error.Code);
         Assert.Contains($"127.0.0.1:{closed.Port}", error.Message);
-        Assert.Contains("1 try", error.Message);
+        Assert.Contains("1 attempt", error.Message);
     }
 
     [Fact]

@@ -191,9 +191,11 @@ internal static class FlowCommand
         var command = new Command("run", "Run a flow now, and watch it.");
         var name = Name(command);
         var values = command.Option<string[]>(
-            "--value NAME=VALUE",
+            "--parameter NAME=VALUE",
             "Override one of the flow's parameters; repeatable."
         );
+        var earlier = command.Option<string[]>("--value NAME=VALUE", "Earlier name of --parameter.");
+        earlier.Hidden = true;
         var from = command.Option<string?>(
             "--from STEP",
             "Start at this step, reusing an earlier run's results for the preceding steps."
@@ -209,18 +211,19 @@ internal static class FlowCommand
         );
         command.Examples(
             $"oml flow run {Example}",
-            $"oml flow run {Example} --value target=late",
+            $"oml flow run {Example} --parameter target=late",
             $"oml flow run {Example} --from train"
         );
         return command.Runs(async session =>
         {
+            string[] given = [.. session.Get(values) ?? [], .. session.Get(earlier) ?? []];
             var firing = await session.Client.Flows.RunAsync(
                 session.Get(name),
                 new FlowRunRequest
                 {
-                    Values = session.Get(values) is { Length: > 0 } given ? Values(given) : null,
+                    Parameters = given.Length > 0 ? Values(given) : null,
                     From = session.Get(from),
-                    Of = session.Get(of),
+                    SourceRunId = session.Get(of),
                 },
                 session.Get(id),
                 session.Stopping
@@ -358,7 +361,7 @@ internal static class FlowCommand
                 value.Split('=', 2) is [_, var text]
                     ? text
                     : throw new InvalidInputException(
-                        $"--value: expected NAME=VALUE, got '{value}'."
+                        $"--parameter: expected NAME=VALUE, got '{value}'."
                     )
         );
 

@@ -67,7 +67,7 @@ internal static class FlowFollower
     }
 
     private static FlowRun? RunOf(WorkSnapshot work) =>
-        (work.Result ?? work.Reached) is { } json
+        (work.Result ?? work.Checkpoint) is { } json
             ? JsonSerializer.Deserialize<FlowRun>(json, ContractsJson.Options)
             : null;
 }

@@ -57,7 +57,7 @@ internal static class FlowText
                 ? $" in {TextFormat.Seconds((to - from).TotalSeconds)}"
                 : ""
         )
-        + (step.WasThere ? " (cached result)" : "")
+        + (step.IsCached ? " (cached result)" : "")
         + (step.Reason is null ? "" : $": {step.Reason}");
 
     public static string Firing(ScheduleFiring firing) =>
@@ -97,7 +97,7 @@ internal static class FlowText
     }
 
     private static string Why(ScheduleFiring firing) =>
-        firing.Cause ?? (firing.ByHand ? "manual" : TextFormat.Time(firing.Due));
+        firing.Cause ?? (firing.IsManual ? "manual" : TextFormat.Time(firing.Due));
 
     private static string Word(ScheduleFiring firing) =>
         firing.Succeeded is { } succeeded

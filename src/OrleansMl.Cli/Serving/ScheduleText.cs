@@ -34,7 +34,7 @@ internal static class ScheduleText
                             : $"{Word($"{f.Outcome}")} ({TextFormat.Count(f.Count)})"
                 ),
                 ("job", f => f.Job ?? ""),
-                ("", f => (f.ByHand ? "manual " : "") + f.Error)
+                ("", f => (f.IsManual ? "manual " : "") + f.Error)
             );
     }
 

@@ -27,7 +27,7 @@ internal static class WorkText
             session.Line(
                 $"attempt {attempt.Number} on {attempt.Slot}{(attempt.Error is null || attempt.Error == work.Error ? "" : $": {attempt.Error}")}"
             );
-        if (work.FoundIn is { } same)
+        if (work.ReusedFromId is { } same)
             session.Line(
                 $"reused the result of identical task {same}; pass --again to run it again"
             );

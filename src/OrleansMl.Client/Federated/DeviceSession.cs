@@ -61,11 +61,11 @@ public sealed class DeviceSession
         CancellationToken cancellationToken
     )
     {
-        if (options.Patience < TimeSpan.Zero || options.Patience > TimeSpan.FromMinutes(1))
+        if (options.LongPollTimeout < TimeSpan.Zero || options.LongPollTimeout > TimeSpan.FromMinutes(1))
             throw new ArgumentOutOfRangeException(
                 nameof(options),
-                options.Patience,
-                $"{nameof(options.Patience)} must be 0 to 60 s."
+                options.LongPollTimeout,
+                $"{nameof(options.LongPollTimeout)} must be 0 to 60 s."
             );
         var secret = await options.Store.ReadAsync(SecretEntry, cancellationToken);
         if (secret?.Length != SecretBytes)
@@ -104,7 +104,7 @@ public sealed class DeviceSession
                 Capabilities = _options.Identity is null
                     ? Capabilities
                     : [.. Capabilities, "secure_active"],
-                WaitSeconds = (int)Math.Ceiling(_options.Patience.TotalSeconds),
+                WaitSeconds = (int)Math.Ceiling(_options.LongPollTimeout.TotalSeconds),
             },
             cancellationToken
         );
@@ -114,7 +114,7 @@ public sealed class DeviceSession
                 Reason = X25519Agreement.IsAvailable
                     ? answer.Reason
                     : $"{answer.Reason} Rounds with secure aggregation need the package OrleansMl.Devices.",
-                ComeBackIn = answer.RetryAfterSeconds is { } seconds
+                RetryAfter = answer.RetryAfterSeconds is { } seconds
                     ? TimeSpan.FromSeconds(seconds)
                     : Pause,
             };
@@ -152,7 +152,7 @@ public sealed class DeviceSession
                 Job = answer.Job,
                 Refusal = RoundOutcome.Unsafe,
                 Reason = e.Message,
-                ComeBackIn = Pause,
+                RetryAfter = Pause,
             };
         }
         // The round ended, or didn't want this update: the next one may.
@@ -168,7 +168,7 @@ public sealed class DeviceSession
                 Job = answer.Job,
                 Refusal = e.Reason ?? e.Code,
                 Reason = e.Message,
-                ComeBackIn = e.RetryAfter ?? Pause,
+                RetryAfter = e.RetryAfter ?? Pause,
             };
         }
     }
@@ -196,12 +196,12 @@ public sealed class DeviceSession
                 outcome = new RoundOutcome
                 {
                     Reason = e.Message,
-                    ComeBackIn = e.RetryAfter ?? Pause,
+                    RetryAfter = e.RetryAfter ?? Pause,
                 };
             }
             onRound?.Invoke(outcome);
-            if (outcome.ComeBackIn > TimeSpan.Zero)
-                await Task.Delay(outcome.ComeBackIn, _connection.Time, cancellationToken);
+            if (outcome.RetryAfter > TimeSpan.Zero)
+                await Task.Delay(outcome.RetryAfter, _connection.Time, cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();
         }
     }

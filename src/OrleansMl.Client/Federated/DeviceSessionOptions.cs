@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Text.Json.Serialization;
 using OrleansMl.Core.Federated.Secure;
 using OrleansMl.Updates.Secure;
 
@@ -32,6 +34,18 @@ public sealed record DeviceSessionOptions
     /// How long one request waits for work (long polling), 0 to 60 s. A connected session learns of a round immediately. Default 0: the
     /// device checks in again at the time the server specifies, which suits phones.
     /// </summary>
+    [JsonIgnore]
+    public TimeSpan LongPollTimeout
+    {
+        get => Patience;
+        init => Patience = value;
+    }
+
+    /// <summary>
+    /// How long one request waits for work (long polling), 0 to 60 s. A connected session learns of a round immediately. Default 0: the
+    /// device checks in again at the time the server specifies, which suits phones.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan Patience { get; init; }
 
     /// <summary>

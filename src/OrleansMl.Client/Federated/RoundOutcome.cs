@@ -1,3 +1,6 @@
+using System.ComponentModel;
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Client.Federated;
 
 /// <summary>The outcome of one check-in.</summary>
@@ -31,6 +34,15 @@ public sealed record RoundOutcome
     public string? Reason { get; init; }
 
     /// <summary>How long the server asks to wait before the next check-in.</summary>
+    [JsonIgnore]
+    public TimeSpan RetryAfter
+    {
+        get => ComeBackIn;
+        init => ComeBackIn = value;
+    }
+
+    /// <summary>How long the server asks to wait before the next check-in.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan ComeBackIn { get; init; }
 
     /// <summary>Whether the update was durably accepted. In a secure round, it counts only if enough devices stay until the end.</summary>

@@ -22,7 +22,7 @@ internal sealed class FlowReader(IGrainFactory grains)
         var work = await grains
             .GetGrain<IWorkGrain>(QueryReading.Name(run, "run"))
             .GetAsync(cancellationToken);
-        return (work?.Result ?? work?.Reached) is { } json
+        return (work?.Result ?? work?.Checkpoint) is { } json
             ? JsonSerializer.Deserialize<FlowRun>(json, ContractsJson.Options)
             : null;
     }

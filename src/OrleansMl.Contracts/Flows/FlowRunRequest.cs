@@ -1,11 +1,22 @@
+using System.ComponentModel;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Flows;
 
 /// <summary>A request to run a flow manually.</summary>
 public sealed record FlowRunRequest
 {
-    /// <summary>Values that override the document's values.</summary>
+    /// <summary>Values that override the flow's parameters.</summary>
+    [JsonIgnore]
+    public IReadOnlyDictionary<string, string>? Parameters
+    {
+        get => Values;
+        init => Values = value;
+    }
+
+    /// <summary>Values that override the flow's parameters.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyDictionary<string, string>? Values { get; init; }
 
     /// <summary>The triggering event, with its <c>id</c>, <c>key</c>, <c>type</c> and <c>data</c>.</summary>
@@ -15,5 +26,14 @@ public sealed record FlowRunRequest
     public string? From { get; init; }
 
     /// <summary>The earlier run; null for the latest.</summary>
+    [JsonIgnore]
+    public string? SourceRunId
+    {
+        get => Of;
+        init => Of = value;
+    }
+
+    /// <summary>The earlier run; null for the latest.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string? Of { get; init; }
 }

@@ -1,4 +1,6 @@
+using System.ComponentModel;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Flows;
 
@@ -12,9 +14,27 @@ public sealed record FlowStep
     public FlowStepPhase Phase { get; init; }
 
     /// <summary>The task, training run or scoring job that executes the step: <c>work/ID</c>, <c>run/ID</c> or <c>job/ID</c>.</summary>
+    [JsonIgnore]
+    public string? ExecutionId
+    {
+        get => By;
+        init => By = value;
+    }
+
+    /// <summary>The task, training run or scoring job that executes the step: <c>work/ID</c>, <c>run/ID</c> or <c>job/ID</c>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string? By { get; init; }
 
     /// <summary>Whether the result was reused from an identical earlier execution.</summary>
+    [JsonIgnore]
+    public bool IsCached
+    {
+        get => WasThere;
+        init => WasThere = value;
+    }
+
+    /// <summary>Whether the result was reused from an identical earlier execution.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool WasThere { get; init; }
 
     /// <summary>The step's result, which later steps can reference.</summary>

@@ -37,7 +37,7 @@ public interface IFlowGrain : IGrainWithStringKey
 
     /// <summary>Runs the flow now, even if it is paused. The overlap policy applies.</summary>
     /// <param name="commandId">An idempotency key: repeating it returns the same run while that run is in the history.</param>
-    /// <param name="ask">A <see cref="FlowRunRequest"/> as JSON; null runs the entire flow with the document's values.</param>
+    /// <param name="ask">A <see cref="FlowRunRequest"/> as JSON; null runs the entire flow with its default parameters.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="NotFoundException">No such flow.</exception>
     /// <exception cref="UnavailableException">An earlier run is not submitted yet.</exception>

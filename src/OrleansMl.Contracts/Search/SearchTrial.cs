@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Artifacts;
 
@@ -22,6 +23,15 @@ public sealed record SearchTrial
     public bool IsDone { get; init; }
 
     /// <summary>Whether the trial was pruned at a rung because other trials scored better.</summary>
+    [JsonIgnore]
+    public bool IsPruned
+    {
+        get => IsLeft;
+        init => IsLeft = value;
+    }
+
+    /// <summary>Whether the trial was pruned at a rung because other trials scored better.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool IsLeft { get; init; }
 
     /// <summary>The reason why the trial failed.</summary>
@@ -43,6 +53,15 @@ public sealed record SearchTrial
     public double Seconds { get; init; }
 
     /// <summary>The average number of trees or epochs that sufficed; 0 if the trial did not determine it.</summary>
+    [JsonIgnore]
+    public double BestIteration
+    {
+        get => Length;
+        init => Length = value;
+    }
+
+    /// <summary>The average number of trees or epochs that sufficed; 0 if the trial did not determine it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public double Length { get; init; }
 
     /// <summary>The trial's held-out predictions for all rows.</summary>
@@ -53,5 +72,5 @@ public sealed record SearchTrial
 
     /// <summary>Whether the trial has completed, been pruned or failed.</summary>
     [JsonIgnore]
-    public bool IsEnded => IsDone || IsLeft || Error is not null;
+    public bool IsEnded => IsDone || IsPruned || Error is not null;
 }

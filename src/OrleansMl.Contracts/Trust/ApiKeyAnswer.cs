@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>The HTTP response to an API key change.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ApiKeyAnswer
 {
     /// <summary>The key.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>The response to a rotation of the key that signs cluster tokens.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterKeyAnswer
 {
     /// <summary>The new key's id.</summary>

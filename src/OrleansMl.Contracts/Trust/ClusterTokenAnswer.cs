@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>A token for grain calls.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterTokenAnswer
 {
     /// <summary>The token; a secret while it is valid.</summary>

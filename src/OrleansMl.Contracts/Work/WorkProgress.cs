@@ -1,3 +1,6 @@
+using System.ComponentModel;
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Work;
 
 /// <summary>The progress of an attempt.</summary>
@@ -10,7 +13,16 @@ public sealed record WorkProgress
     public required long Done { get; init; }
 
     /// <summary>The total number of units; null if unknown.</summary>
+    [JsonIgnore]
+    public long? Total
+    {
+        get => Of;
+        init => Of = value;
+    }
+
+    /// <summary>The total number of units; null if unknown.</summary>
     [Id(1)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public long? Of { get; init; }
 
     /// <summary>The unit, such as <c>rows</c> or <c>bytes</c>.</summary>

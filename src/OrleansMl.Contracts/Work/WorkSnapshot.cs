@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Training;
 
@@ -78,11 +79,29 @@ public sealed record WorkSnapshot
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>The id of an identical earlier task whose result was reused; null if this task was executed.</summary>
+    [JsonIgnore]
+    public string? ReusedFromId
+    {
+        get => FoundIn;
+        init => FoundIn = value;
+    }
+
+    /// <summary>The id of an identical earlier task whose result was reused; null if this task was executed.</summary>
     [Id(17)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string? FoundIn { get; init; }
+
+    /// <summary>The latest checkpoint from which the task would resume, as JSON specific to its kind; set only until there is a result.</summary>
+    [JsonIgnore]
+    public string? Checkpoint
+    {
+        get => Reached;
+        init => Reached = value;
+    }
 
     /// <summary>The latest checkpoint from which the task would resume, as JSON specific to its kind; set only until there is a result.</summary>
     [Id(18)]
     [JsonConverter(typeof(RawJsonConverter))]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string? Reached { get; init; }
 }

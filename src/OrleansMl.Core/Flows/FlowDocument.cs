@@ -5,7 +5,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Flows;
 
-/// <summary>What is done again and again, and what for.</summary>
+/// <summary>A workflow: its steps, schedule and triggers.</summary>
 public sealed record FlowDocument
 {
     /// <summary>When it runs by itself.</summary>
@@ -24,13 +24,14 @@ public sealed record FlowDocument
     [Words("queue", "skip", "cancel")]
     public OverlapPolicy Overlap { get; init; } = OverlapPolicy.Queue;
 
-    /// <summary>Values for its steps.</summary>
+    /// <summary>The parameters that its steps can reference.</summary>
     [Key(
-        "Parameters available to steps as ${values.name}; a manual run can override them.",
+        "Parameters available to steps as ${parameters.name}; a manual run can override them.",
+        Alias = "values",
         Unset = "none"
     )]
     [Form(typeof(StepInputRule), "a mapping of names to values")]
-    public StepInput? Values { get; init; }
+    public StepInput? Parameters { get; init; }
 
     /// <summary>Steps at a time.</summary>
     [Key("Maximum number of concurrent steps.")]

@@ -10,7 +10,10 @@ public sealed partial class FlowPlan
     /// <summary>The most steps of one run, each item of a list counted.</summary>
     public const int MostSteps = 2_500;
 
-    /// <summary>Names that are no step's.</summary>
+    /// <summary>The name under which steps reference parameters. It is not reserved: released flows may have a step of this name, which wins.</summary>
+    internal const string Parameters = "parameters";
+
+    /// <summary>Reserved names, which no step may have.</summary>
     private static readonly string[] Given =
     [
         "values",
@@ -31,6 +34,9 @@ public sealed partial class FlowPlan
 
     /// <summary>Its steps, in the document's order.</summary>
     public IReadOnlyList<PlannedStep> Steps { get; }
+
+    /// <summary>Whether the flow uses a spelling that silos of release 0.2.0 cannot read.</summary>
+    public bool HasNewSpellings { get; private init; }
 
     /// <summary>A step and all that need it, one through another.</summary>
     /// <exception cref="Contracts.InvalidInputException">There is no such step.</exception>
@@ -61,8 +67,8 @@ public sealed partial class FlowPlan
                     "expected exactly one of dataset, flow, alert or topic; use a separate trigger for each."
                 );
         }
-        if (document.Values is { IsMapping: false })
-            reading.ReportKey("values", "expected a mapping of names to values.");
+        if (document.Parameters is { IsMapping: false })
+            reading.ReportKey(Parameters, "expected a mapping of names to values.");
         List<PlannedStep> steps = [];
         foreach (var (name, step) in document.Steps)
         {
@@ -75,7 +81,12 @@ public sealed partial class FlowPlan
         }
         if (reading.Failed)
             return null;
-        var plan = new FlowPlan(document, steps);
+        var plan = new FlowPlan(document, steps)
+        {
+            HasNewSpellings =
+                reading.Spellings.Overlaps([Parameters, "timeout"])
+                || steps.Exists(step => UsesNewSpelling(step, document)),
+        };
         if (plan.FindCircle() is not { } circle)
             return plan;
         reading.ReportKey(
@@ -83,6 +94,28 @@ public sealed partial class FlowPlan
             $"steps have a circular dependency: {string.Join(" → ", circle)}."
         );
         return null;
+    }
+
+    private static bool UsesNewSpelling(PlannedStep planned, FlowDocument flow)
+    {
+        var step = planned.Document;
+        var renamedKey = step.Do switch
+        {
+            "notify" => "body",
+            "search" => "warm_start",
+            _ => null,
+        };
+        if (renamedKey is not null && step.With?.HasKey(renamedKey) == true)
+            return true;
+
+        string[] names =
+        [
+            .. step.With?.Names ?? [],
+            .. step.ForEach?.Names ?? [],
+            .. planned.Condition?.Names ?? [],
+        ];
+        return !flow.Steps.ContainsKey(Parameters)
+            && names.Any(name => name.Split('.')[0] is Parameters);
     }
 
     private static PlannedStep Plan(
@@ -117,11 +150,11 @@ public sealed partial class FlowPlan
             {
                 if (steps.ContainsKey(first))
                     needs.Add(first);
-                else if (key == "after" || !Given.Contains(first))
+                else if (key == "after" || !(first is Parameters || Given.Contains(first)))
                     reading.ReportKey(
                         path,
                         key,
-                        $"unknown step '{first}'{NearestName.Hint(first, [.. steps.Keys, .. key == "after" ? [] : Given])}"
+                        $"unknown step '{first}'{NearestName.Hint(first, [.. steps.Keys, .. key == "after" ? [] : Given.Prepend(Parameters)])}"
                     );
             }
         }

@@ -212,7 +212,7 @@ public sealed class FlowRunScheduler
         _steps[name] = CreateEndedStep(name, worst) with
         {
             Reason = items.Find(item => item.Phase == worst)?.Reason,
-            WasThere = items.TrueForAll(item => item.WasThere),
+            IsCached = items.TrueForAll(item => item.IsCached),
         };
         _values.Add(name, result);
     }

@@ -56,8 +56,8 @@ public sealed record StepDocument
     [Range(0, 100)]
     public int Retries { get; init; }
 
-    /// <summary>How long one try may take.</summary>
-    [Key("Timeout for each attempt.", Unset = "no timeout")]
+    /// <summary>The timeout for each attempt.</summary>
+    [Key("Timeout for each attempt.", Alias = "within", Unset = "no timeout")]
     [Form(typeof(DurationRule))]
-    public TimeSpan? Within { get; init; }
+    public TimeSpan? Timeout { get; init; }
 }

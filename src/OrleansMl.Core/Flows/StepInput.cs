@@ -23,6 +23,9 @@ public sealed partial class StepInput
     /// <summary>Whether it is a mapping.</summary>
     public bool IsMapping => _node is MappingNode;
 
+    /// <summary>Checks whether this is a mapping with the key at its top level.</summary>
+    internal bool HasKey(string key) => (_node as MappingNode)?.Find(key) is not null;
+
     /// <summary>The document with the values in their places.</summary>
     /// <param name="find">A value by its name.</param>
     public string Write(Func<string, JsonElement> find)

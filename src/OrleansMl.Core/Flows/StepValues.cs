@@ -23,12 +23,11 @@ public sealed class StepValues
         ArgumentNullException.ThrowIfNull(run);
         ArgumentNullException.ThrowIfNull(plan);
         const string Data = "data/";
-        var values = new Dictionary<string, JsonElement>
+        var values = new Dictionary<string, JsonElement>(Parameters(plan, run.Ask?.Parameters))
         {
             ["run"] = JsonSerializer.SerializeToElement(id),
             ["cause"] = JsonSerializer.SerializeToElement(run.Cause),
             ["due"] = JsonSerializer.SerializeToElement(run.Due),
-            ["values"] = Merge(plan, run.Ask?.Values),
         };
         if (run.Cause.StartsWith(Data, StringComparison.Ordinal))
             values["dataset"] = JsonSerializer.SerializeToElement(run.Cause[Data.Length..]);
@@ -48,7 +47,7 @@ public sealed class StepValues
     public static StepValues Of(FlowPlan plan, IReadOnlyDictionary<string, string>? given = null)
     {
         ArgumentNullException.ThrowIfNull(plan);
-        return new(new Dictionary<string, JsonElement> { ["values"] = Merge(plan, given) });
+        return new(Parameters(plan, given));
     }
 
     /// <summary>Whether there is something under a name's first part.</summary>
@@ -103,9 +102,21 @@ public sealed class StepValues
                 StringComparison.OrdinalIgnoreCase
             );
 
+    private static Dictionary<string, JsonElement> Parameters(
+        FlowPlan plan,
+        IReadOnlyDictionary<string, string>? given
+    )
+    {
+        var merged = Merge(plan, given);
+        var values = new Dictionary<string, JsonElement> { ["values"] = merged };
+        if (!plan.Document.Steps.ContainsKey(FlowPlan.Parameters))
+            values[FlowPlan.Parameters] = merged;
+        return values;
+    }
+
     private static JsonElement Merge(FlowPlan plan, IReadOnlyDictionary<string, string>? given)
     {
-        var usual = plan.Document.Values?.ToJson(name =>
+        var usual = plan.Document.Parameters?.ToJson(name =>
             throw new InvalidInputException($"parameters: '{name}' cannot be referenced here.")
         );
         var values =

@@ -4,7 +4,7 @@ using OrleansMl.Core.Models;
 
 namespace OrleansMl.Core.Flows;
 
-/// <summary>Makes a flow of a training configuration that proved itself: its parameters become the flow's values.</summary>
+/// <summary>Makes a flow of a training configuration that proved itself: its hyperparameters become the flow's parameters.</summary>
 public static class TrainingFlowGenerator
 {
     /// <summary>Where a configuration has what people turn.</summary>
@@ -46,7 +46,7 @@ public static class TrainingFlowGenerator
                 trained = DocumentWriter.Put(
                     trained,
                     $"{section.Text}.{key.Text}",
-                    Word($"${{values.{name}}}")
+                    Word($"${{parameters.{name}}}")
                 );
             }
         }
@@ -76,7 +76,7 @@ public static class TrainingFlowGenerator
                 ? Map(("triggers", triggers), ("steps", steps))
                 : Map(
                     ("triggers", triggers),
-                    ("values", new MappingNode(1, 1, values)),
+                    ("parameters", new MappingNode(1, 1, values)),
                     ("steps", steps)
                 )
         );

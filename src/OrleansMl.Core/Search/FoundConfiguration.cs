@@ -34,7 +34,7 @@ internal static class FoundConfiguration
     {
         var roots = chosen
             .Select(one =>
-                Settle(ReadNode(one.Space.Space.Write(one.Trial.Values)), one.Trial.Length)
+                Settle(ReadNode(one.Space.Space.Write(one.Trial.Values)), one.Trial.BestIteration)
             )
             .ToList();
         var root = roots[0];

@@ -70,7 +70,7 @@ public sealed class Leaderboard
     public static Leaderboard? Of(WorkSnapshot work)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return (work.Result ?? work.Reached) is { } json
+        return (work.Result ?? work.Checkpoint) is { } json
             ? new Leaderboard(JsonSerializer.Deserialize<SearchState>(json, ContractsJson.Options)!)
             : null;
     }

@@ -146,11 +146,12 @@ public sealed record SearchDocument
     [Range(1, 64)]
     public int? Parallel { get; init; }
 
-    /// <summary>Whether earlier searches tell what to try early.</summary>
+    /// <summary>Whether the best configurations of earlier searches are tried first.</summary>
     [Key(
-        "Warm-start from the best configurations of earlier searches on similar datasets. Applies only if training is omitted."
+        "Warm-start from the best configurations of earlier searches on similar datasets. Applies only if training is omitted.",
+        Alias = "past"
     )]
-    public bool Past { get; init; } = true;
+    public bool WarmStart { get; init; } = true;
 
     /// <summary>The seed of the sampler.</summary>
     [Key("The same seed samples the same trials.")]

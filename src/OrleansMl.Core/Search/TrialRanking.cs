@@ -26,7 +26,7 @@ internal static class TrialRanking
                 places[order[i].Number] += i;
         }
         return scored
-            .OrderByDescending(trial => trial.Folds > 0 && !trial.IsLeft)
+            .OrderByDescending(trial => trial.Folds > 0 && !trial.IsPruned)
             .ThenBy(trial => places[trial.Number])
             .ThenBy(trial => trial.Number);
     }

@@ -15,7 +15,7 @@ public static class ProgressText
         ArgumentNullException.ThrowIfNull(bytes);
         var isSize = progress.Unit == "bytes";
         var unit = isSize || progress.Unit.Length == 0 ? "" : $" {progress.Unit}";
-        var done = progress.Of is { } all
+        var done = progress.Total is { } all
             ? $"{Amount(progress.Done)} of {Amount(all)}{unit}{Share(progress.Done, all)}"
             : $"{Amount(progress.Done)}{unit}";
         return string.Join(

@@ -67,7 +67,7 @@ internal sealed class DatasetImports(
                         new DatasetImportProgress(
                             progress.Counts.GetValueOrDefault(ImportWork.Rows),
                             progress.Done,
-                            progress.Of ?? 0
+                            progress.Total ?? 0
                         )
                     );
                 seen = await AskAsync(() => work.WaitAsync(seen.Revision, cancellationToken));

@@ -52,7 +52,7 @@ internal sealed class ImportStep(
                 ?? throw new InvalidInputException(
                     $"no files were found for the first import: {string.Join(", ", ask.Files)}"
                 );
-            return new StepResult(Result(there, files: 0), WasThere: true)
+            return new StepResult(Result(there, files: 0), IsCached: true)
             {
                 Note = string.Join("; ", notes.Prepend("no new files")),
             };

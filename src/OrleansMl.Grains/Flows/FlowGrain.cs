@@ -89,6 +89,12 @@ internal sealed class FlowGrain(
         }
         await causes.RequireNoCycleAsync(Name, plan, cancellationToken);
         await upgrade.RequireAsync(IClusterUpgrade.Since010, "Flows", cancellationToken);
+        if (plan.HasNewSpellings)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "The flow keys 'parameters', 'timeout', 'body' and 'warm_start'",
+                cancellationToken
+            );
         if (state.Document is null)
             await RequireCapacityAsync(CatalogKinds.Flow, cancellationToken);
 
@@ -321,7 +327,7 @@ internal sealed class FlowGrain(
         if (await run.GetAsync(cancellationToken) is not null)
             return;
 
-        var cause = firing.Cause ?? (firing.ByHand ? "by hand" : $"{firing.Due:O}");
+        var cause = firing.Cause ?? (firing.IsManual ? "by hand" : $"{firing.Due:O}");
         var request = firing.Ask is { } json
             ? JsonSerializer.Deserialize<FlowRunRequest>(json, ContractsJson.Options)
             : null;

@@ -131,7 +131,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
                 Due = Now,
                 Outcome = FiringOutcome.Starting,
                 Job = job,
-                ByHand = true,
+                IsManual = true,
                 Ask = ask,
             },
             State,
@@ -360,7 +360,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
             };
             var isPermanent =
                 error is InvalidInputException or NotFoundException or ConflictException
-                || result.Tries >= Options.SubmitTries;
+                || result.Tries >= Options.MaxSubmitAttempts;
             if (isPermanent)
                 result = result with { Outcome = FiringOutcome.Failed };
         }
@@ -383,7 +383,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         );
 
         if (
-            result is { Outcome: FiringOutcome.Started, ByHand: false, Cause: null }
+            result is { Outcome: FiringOutcome.Started, IsManual: false, Cause: null }
             && Timetable is { } timetable
         )
             ScheduleTelemetry.LateSeconds.Record(
@@ -392,7 +392,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         RecordOutcome(result);
     }
 
-    private bool MayStart(ScheduleFiring waiting) => waiting.ByHand || (IsThere && !IsPaused);
+    private bool MayStart(ScheduleFiring waiting) => waiting.IsManual || (IsThere && !IsPaused);
 
     private IReadOnlyList<ScheduleFiring> AddToHistory(
         IReadOnlyList<ScheduleFiring> firings,

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Schedules;
@@ -29,5 +30,6 @@ public sealed class ScheduleOptions
     /// Default 10.
     /// </summary>
     [Range(1, 10_000)]
-    public int SubmitTries { get; set; } = 10;
+    [EarlierName("SubmitTries")]
+    public int MaxSubmitAttempts { get; set; } = 10;
 }

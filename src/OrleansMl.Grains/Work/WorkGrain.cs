@@ -108,8 +108,8 @@ internal sealed class WorkGrain(
             StartedAt = course.StartedAt,
             EndedAt = course.EndedAt,
             ExpiresAt = state.ExpiresAt,
-            FoundIn = state.FoundIn,
-            Reached = state.Result is null ? state.Checkpoint : null,
+            ReusedFromId = state.FoundIn,
+            Checkpoint = state.Result is null ? state.Checkpoint : null,
         };
     }
 

@@ -185,7 +185,7 @@ public sealed class PromoteWork(
             new()
             {
                 Done = 1,
-                Of = 1,
+                Total = 1,
                 Unit = "comparisons",
             },
             found

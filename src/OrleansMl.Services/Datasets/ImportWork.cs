@@ -290,7 +290,7 @@ public sealed class ImportWork(
                         new WorkProgress
                         {
                             Done = newest.BytesRead,
-                            Of = newest.BytesTotal,
+                            Total = newest.BytesTotal,
                             Unit = "bytes",
                             Counts = new Dictionary<string, long> { [Rows] = newest.Rows },
                         }

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Federated.Updates;
 
 namespace OrleansMl.Services.Federated;
@@ -32,7 +33,8 @@ public sealed class FederatedOptions : ICheckedOptions
 
     /// <summary>Time that an update waits for an unavailable database before the device is asked to retry. Default 20 s.</summary>
     [Range(0.1, 600)]
-    public TimeSpan CommitPatience { get; set; } = TimeSpan.FromSeconds(20);
+    [EarlierName("CommitPatience")]
+    public TimeSpan CommitTimeout { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>Rounds whose updates stay in the ledger, so that a device that resends an update gets the original response. Default 10.</summary>
     [Range(1, 10_000)]
@@ -62,7 +64,8 @@ public sealed class FederatedOptions : ICheckedOptions
     /// 60.
     /// </summary>
     [Range(1, 10_000)]
-    public int WorkTries { get; set; } = 60;
+    [EarlierName("WorkTries")]
+    public int MaxWorkAttempts { get; set; } = 60;
 
     /// <summary>
     /// The Ed25519 public key (64 hexadecimal digits) of the authority that certifies devices for <c>secure.mode: active</c>. Invalid

@@ -132,8 +132,8 @@ public sealed class FlowSteps(
         var result = JsonSerializer.Deserialize<JsonElement>(done.Result!);
         return new StepResult(
             result,
-            $"work/{done.FoundIn ?? done.Id}",
-            found is not null || done.FoundIn is not null,
+            $"work/{done.ReusedFromId ?? done.Id}",
+            found is not null || done.ReusedFromId is not null,
             Text("refusal")
         )
         {

@@ -159,7 +159,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         CancellationToken cancellationToken
     )
     {
-        if (run.Ask is not { From: { } from, Of: { } sourceRunId })
+        if (run.Ask is not { From: { } from, SourceRunId: { } sourceRunId })
             return null;
 
         var stepsToRerun = plan.From(from);
@@ -168,7 +168,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             time,
             cancellationToken
         );
-        if ((earlier?.Result ?? earlier?.Reached) is not { } json)
+        if ((earlier?.Result ?? earlier?.Checkpoint) is not { } json)
             throw new InvalidInputException(
                 $"run {sourceRunId} no longer exists, so its steps cannot be reused."
             );
@@ -208,7 +208,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             {
                 var id = GetTaskId(run, due.Name, step.Tries);
                 using var timeout = new CancellationTokenSource(
-                    due.Step.Document.Within ?? Timeout.InfiniteTimeSpan,
+                    due.Step.Document.Timeout ?? Timeout.InfiniteTimeSpan,
                     time
                 );
                 using var attemptCancellation = CancellationTokenSource.CreateLinkedTokenSource(
@@ -234,8 +234,8 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                             : FlowStepPhase.Refused,
                         Reason = result.Refusal ?? result.Note,
                         Result = result.Value,
-                        By = result.By,
-                        WasThere = result.WasThere,
+                        ExecutionId = result.By,
+                        IsCached = result.IsCached,
                         EndedAt = time.GetUtcNow(),
                     };
                 }
@@ -245,7 +245,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                     )
                 {
                     var reason = attemptCancellation.IsCancellationRequested
-                        ? $"the step timed out after {DurationText.Format(due.Step.Document.Within!.Value)}"
+                        ? $"the step timed out after {DurationText.Format(due.Step.Document.Timeout!.Value)}"
                         : error.Message;
                     if (attemptCancellation.IsCancellationRequested)
                         await steps.CancelAsync(due.Step.Document.Do, id);
@@ -259,7 +259,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                             EndedAt = time.GetUtcNow(),
                         };
 
-                    step = step with { By = CreateRunningStep(run, due, step.Tries).By };
+                    step = step with { ExecutionId = CreateRunningStep(run, due, step.Tries).ExecutionId };
                     updates.TryWrite(step);
                 }
             }
@@ -280,7 +280,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             Name = due.Name,
             Phase = FlowStepPhase.Running,
             Tries = tries,
-            By = steps.GetExecutionId(due.Step.Document.Do, GetTaskId(run, due.Name, tries)),
+            ExecutionId = steps.GetExecutionId(due.Step.Document.Do, GetTaskId(run, due.Name, tries)),
         };
 
     /// <summary>Applies the queued step updates and returns how many steps have ended.</summary>
@@ -306,7 +306,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         return new WorkProgress
         {
             Done = ended,
-            Of = all,
+            Total = all,
             Unit = "steps",
         };
     }

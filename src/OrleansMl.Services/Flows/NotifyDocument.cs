@@ -4,7 +4,7 @@ using OrleansMl.Core.Flows;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>Whom a flow tells what.</summary>
+/// <summary>The arguments of a notify step.</summary>
 public sealed record NotifyDocument
 {
     /// <summary>Where it goes.</summary>
@@ -12,8 +12,8 @@ public sealed record NotifyDocument
     [Text("a URL", 2_000, "^https?://")]
     public required string Url { get; init; }
 
-    /// <summary>What is told.</summary>
-    [Key("The notification's content, as JSON.", Unset = "the run's id")]
+    /// <summary>The notification's content.</summary>
+    [Key("The notification's content, as JSON.", Alias = "tell", Unset = "the run's id")]
     [Form(typeof(StepInputRule), "anything")]
-    public StepInput? Tell { get; init; }
+    public StepInput? Body { get; init; }
 }

@@ -59,7 +59,7 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
                 $"'{document.Url}' is not an allowed webhook URL. Add it to {FlowOptions.Section}:{nameof(FlowOptions.NotifyUrls)}."
             );
         var body = JsonSerializer.SerializeToUtf8Bytes(
-            document.Tell?.ToJson(_ => default)
+            document.Body?.ToJson(_ => default)
                 ?? JsonSerializer.SerializeToElement(new { id = call.Id })
         );
 

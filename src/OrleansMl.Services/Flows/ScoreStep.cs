@@ -39,7 +39,7 @@ public sealed class ScoreStep(IGrainFactory grains, ScoringSubmission submission
         )
             return Describe(lineage.Job, lineage.Model, there.Id, there.Rows) with
             {
-                WasThere = true,
+                IsCached = true,
             };
         var job = await CallAsync(() =>
             submission.SubmitAsync(call.Document, call.Id, _ => { }, call.By, stop)

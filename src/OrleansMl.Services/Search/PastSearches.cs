@@ -27,7 +27,7 @@ public sealed partial class PastSearches(
         CancellationToken cancellationToken
     )
     {
-        if (ask.Training is not null || !ask.Past)
+        if (ask.Training is not null || !ask.WarmStart)
             return state;
         var rows = await catalog.ListAsync(
             new CatalogQuery(CatalogKinds.Found, [], Limit: Newest),

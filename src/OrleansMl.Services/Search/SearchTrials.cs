@@ -66,7 +66,7 @@ internal sealed class SearchTrials(
             Spread = evaluation.Spread,
             Baseline = evaluation.Baseline,
             Seconds = trial.Seconds + result.Seconds,
-            Length = result.Length,
+            BestIteration = result.Length,
             HeldOut = result.HeldOut,
             Checkpoint = result.Checkpoint,
             Error = _constraints.Refuse(result),

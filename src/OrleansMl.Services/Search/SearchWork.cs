@@ -186,7 +186,7 @@ public sealed partial class SearchWork(
                     // Null means that the decision waits for an earlier trial's score.
                     var survives = plan.SurvivesPruning(trial, current.Trials);
                     if (survives is false)
-                        current = WithTrial(current, trial with { IsLeft = true });
+                        current = WithTrial(current, trial with { IsPruned = true });
                     if (survives is not true)
                         continue;
                 }

@@ -63,7 +63,7 @@ public sealed class WorkContext<TDocument, TResult>
             new WorkProgress
             {
                 Done = done,
-                Of = of,
+                Total = of,
                 Unit = unit,
             },
             checkpoint
@@ -77,7 +77,7 @@ public sealed class WorkContext<TDocument, TResult>
         if (
             checkpoint is null
             && _reportedAt != 0
-            && progress.Done != progress.Of
+            && progress.Done != progress.Total
             && _time.GetElapsedTime(_reportedAt) < ReportPeriod
         )
             return;

@@ -4,7 +4,9 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Work;
 
@@ -76,10 +78,26 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
         IServiceProvider services,
         string document,
         CancellationToken cancellationToken
-    ) =>
-        services.GetRequiredService<TWork>() is IDerivedWork<TDocument, TResult> derived
-            ? await derived.FindInputsAsync(Read(document), cancellationToken)
-            : null;
+    )
+    {
+        if (services.GetRequiredService<TWork>() is not IDerivedWork<TDocument, TResult> derived)
+            return null;
+
+        var usesWarmStart = false;
+        var read = Read(
+            document,
+            reading => usesWarmStart = reading.Spellings.Contains("warm_start")
+        );
+        if (usesWarmStart)
+            await services
+                .GetRequiredService<IClusterUpgrade>()
+                .RequireAsync(
+                    IClusterUpgrade.Since020,
+                    "Searches with 'warm_start'",
+                    cancellationToken
+                );
+        return await derived.FindInputsAsync(read, cancellationToken);
+    }
 
     public override async Task<bool> IsThereAsync(
         IServiceProvider services,
@@ -108,14 +126,18 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
         return JsonSerializer.Serialize(result, ContractsJson.Options);
     }
 
-    private TDocument Read(string text)
+    private TDocument Read(string text, Action<DocumentReading>? inspect = null)
     {
         if (!IsOpen)
             return JsonSerializer.Deserialize<TDocument>(text, ContractsJson.Options)!;
         return Document.TryRead(
             text,
             Limits,
-            (TDocument read, DocumentReading _) => read,
+            (TDocument read, DocumentReading reading) =>
+            {
+                inspect?.Invoke(reading);
+                return read;
+            },
             out var document,
             out var errors
         )

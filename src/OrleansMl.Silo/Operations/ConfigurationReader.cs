@@ -2,6 +2,7 @@ using System.Collections;
 using System.ComponentModel;
 using System.Globalization;
 using System.Reflection;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Silo.Operations;
 
@@ -43,16 +44,35 @@ internal sealed class ConfigurationReader(IConfiguration configuration)
             .GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(property => property.SetMethod is { IsPublic: true } || IsNested(property))
             .ToDictionary(property => property.Name, StringComparer.OrdinalIgnoreCase);
+        var read = new Dictionary<PropertyInfo, IConfigurationSection>();
         foreach (var child in section.GetChildren())
         {
-            if (!properties.TryGetValue(child.Key, out var property))
+            if (
+                !properties.TryGetValue(child.Key, out var property)
+                && (property = FindRenamed(properties.Values, child.Key)) is null
+            )
                 _errors.Add(Unknown(child.Path, child.Key, properties.Keys));
             else if (
                 TryRead(child, property.PropertyType, property.GetValue(options), out var value)
             )
+            {
+                // Only an option with an earlier name can be read twice.
+                if (!read.TryAdd(property, child) && !Equals(value, property.GetValue(options)))
+                    _errors.Add(
+                        $"{child.Path} ('{child.Value}') and {read[property].Path} ('{read[property].Value}') are two names of the same option; set only {property.Name}."
+                    );
                 property.SetMethod?.Invoke(options, [value]);
+            }
         }
     }
+
+    private static PropertyInfo? FindRenamed(IEnumerable<PropertyInfo> properties, string key) =>
+        properties.FirstOrDefault(property =>
+            key.Equals(
+                property.GetCustomAttribute<EarlierNameAttribute>()?.Name,
+                StringComparison.OrdinalIgnoreCase
+            )
+        );
 
     private bool TryRead(
         IConfigurationSection section,

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Silo.Operations;
 
@@ -68,7 +69,8 @@ internal sealed class WorkerOptions : ICheckedOptions
     /// Seconds for which a report is retried while the run's grain, the database or the artifact store is unavailable; training continues
     /// meanwhile. Default 900. The attempt then fails.
     /// </summary>
-    public double ReportPatienceSeconds { get; set; } = 900;
+    [EarlierName("ReportPatienceSeconds")]
+    public double ReportRetryTimeoutSeconds { get; set; } = 900;
 
     /// <summary>Seconds between a silo's reports of its slots to the pool. Default 2; the pool's lease must be several times that.</summary>
     public double SlotReportSeconds { get; set; } = 2;
@@ -98,7 +100,7 @@ internal sealed class WorkerOptions : ICheckedOptions
             (nameof(ProgressSeconds), ProgressSeconds),
             (nameof(StopTimeoutSeconds), StopTimeoutSeconds),
             (nameof(HandOverTimeoutSeconds), HandOverTimeoutSeconds),
-            (nameof(ReportPatienceSeconds), ReportPatienceSeconds),
+            (nameof(ReportRetryTimeoutSeconds), ReportRetryTimeoutSeconds),
             (nameof(SlotReportSeconds), SlotReportSeconds),
         ];
         foreach (var (key, value) in seconds)

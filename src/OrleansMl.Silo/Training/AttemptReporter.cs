@@ -29,7 +29,7 @@ internal sealed partial class AttemptReporter
         _attempt = assignment.Attempt;
         _grain = services.Runs.Get(_run);
         _retry = ReportRetry.Create(
-            TimeSpan.FromSeconds(services.Options.ReportPatienceSeconds),
+            TimeSpan.FromSeconds(services.Options.ReportRetryTimeoutSeconds),
             services.Time,
             services.Disks.Refused,
             (number, e) => LogRetry(_run, _attempt, number + 1, e.Message)

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 
-/// <summary>docs/reference/dotnet: a page for each namespace of what client apps link, from the public types and their doc comments.</summary>
+/// <summary>docs/reference/dotnet: a page for each namespace of the client libraries, from the public types and their doc comments.</summary>
 internal sealed class ApiPages
 {
     private const BindingFlags Public =
@@ -23,6 +23,7 @@ internal sealed class ApiPages
         var pages = new ApiPages();
         var index = new StringBuilder(
             "# API reference\n\nGenerated from the code's doc comments by `scripts/docs`. The HTTP API is in [http-api.md](../http-api.md).\n"
+                + "\nSignatures show the current names of [renamed types](../earlier-names.md#net-types). They are declared with the earlier types, which convert implicitly.\n"
         );
         foreach (var name in assemblies)
         {
@@ -45,7 +46,7 @@ internal sealed class ApiPages
             .GetExportedTypes()
             .Where(type =>
                 type.Namespace?.StartsWith("OrleansMl.", StringComparison.Ordinal) == true
-                && !IsGenerated(type)
+                && IsListed(type)
             )
             .OrderBy(type => type.Name, StringComparer.Ordinal)
             .GroupBy(type => type.Namespace!)
@@ -78,7 +79,7 @@ internal sealed class ApiPages
         Table(
             page,
             "constant",
-            type.GetFields(Public).Where(f => !IsGenerated(f)),
+            type.GetFields(Public).Where(f => IsListed(f)),
             docs,
             f => $"{f.Name}: {TypeText.Of(f)}"
         );
@@ -86,13 +87,13 @@ internal sealed class ApiPages
             page,
             "property",
             type.GetProperties(Public)
-                .Where(p => p.GetMethod is { IsPublic: true } && !IsGenerated(p)),
+                .Where(p => p.GetMethod is { IsPublic: true } && IsListed(p)),
             docs,
             p => $"{p.Name}: {TypeText.Of(p)}"
         );
         foreach (
             var constructor in type.GetConstructors()
-                .Where(c => docs.Summary(c).Length > 0 && !IsGenerated(c))
+                .Where(c => docs.Summary(c).Length > 0 && IsListed(c))
         )
             Method(
                 page,
@@ -113,7 +114,7 @@ internal sealed class ApiPages
         type.GetMethods(Public)
             .Where(method =>
                 !method.IsSpecialName
-                && !IsGenerated(method)
+                && IsListed(method)
                 // Those of System.Object, which records override.
                 && method.GetBaseDefinition().DeclaringType != typeof(object)
             )
@@ -176,6 +177,9 @@ internal sealed class ApiPages
             ? $"Static {form}"
             : char.ToUpperInvariant(form[0]) + form[1..];
     }
+
+    private static bool IsListed(MemberInfo member) =>
+        !IsGenerated(member) && !TypeText.IsHidden(member);
 
     private static bool IsGenerated(MemberInfo member) =>
         member.IsDefined(typeof(CompilerGeneratedAttribute), false)

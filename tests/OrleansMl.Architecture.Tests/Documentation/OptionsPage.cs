@@ -14,11 +14,11 @@ internal static class OptionsPage
 
         Generated from the options classes by `scripts/docs`; edit the doc comments in the code, not this page.
 
-        Keys are read from three places; later ones win: the JSON file of `--config`, the environment (`OML_Silo__Name=silo-2`:
-        the prefix `OML_`, two underscores between parts), the command line (`--Silo:Name silo-2`). A list is a JSON array, or one
-        value with commas (`--Silo:Roles gateway,serve`). Times of the type *time* are written `hh:mm:ss` (`00:00:10`). A key that
-        no option has, a value of the wrong kind or out of range ends the start with exit code 2 and an error that names the key;
-        `OrleansMl.Silo --check` only checks. All changes need a restart.
+        Keys are read from three sources, and later ones take precedence: the JSON file of `--config`, the environment
+        (`OML_Silo__Name=silo-2`: the prefix `OML_`, with two underscores between sections) and the command line (`--Silo:Name silo-2`).
+        A list is a JSON array or a comma-separated value (`--Silo:Roles gateway,serve`). A duration (type *time*) is written `hh:mm:ss` (`00:00:10`).
+        An unknown key, or a value of the wrong type or out of range, stops the silo at startup with exit code 2 and an error that names
+        the key. `OrleansMl.Silo --check` validates the configuration without starting. All changes require a restart.
 
         Log levels are set as usual in .NET, in the section `Logging`: `--Logging:LogLevel:OrleansMl Debug`.
 
@@ -67,7 +67,7 @@ internal static class OptionsPage
                     yield return key;
                 continue;
             }
-            // Options by names of the user's: the class's keys below any of them.
+            // Options under user-defined names: list the class's keys below a placeholder.
             if (NamedOptions(property.PropertyType) is { } named)
             {
                 foreach (var key in Keys($"{path}:NAME", Activator.CreateInstance(named)!))
@@ -94,7 +94,7 @@ internal static class OptionsPage
     public static bool IsNested(Type type) =>
         type.Name.EndsWith("Options", StringComparison.Ordinal);
 
-    /// <summary>The options class of a property that holds several by names of the user's; null: it is none.</summary>
+    /// <summary>The options class of a property that holds options under user-defined names; null for any other property.</summary>
     public static Type? NamedOptions(Type type) =>
         type.IsGenericType && type.GetGenericArguments() is [_, var options] && IsNested(options)
             ? options

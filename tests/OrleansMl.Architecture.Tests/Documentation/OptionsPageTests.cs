@@ -6,6 +6,7 @@ using OrleansMl.Gateway;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Grains.Datasets;
 using OrleansMl.Grains.Models;
+using OrleansMl.Grains.Schedules;
 using OrleansMl.Grains.Training;
 using OrleansMl.Grains.Work;
 using OrleansMl.Services.Serving;
@@ -97,6 +98,10 @@ public sealed class OptionsPageTests
                 "4",
                 "--Telemetry:TraceRatio",
                 "0.5",
+                "--Workers:ReportPatienceSeconds",
+                "82",
+                "--OrleansMl:Schedules:SubmitTries",
+                "83",
                 "--Workers:Threads",
                 "2",
                 "--Storage:Artifacts:Collector:GraceHours",
@@ -130,6 +135,9 @@ public sealed class OptionsPageTests
             Assert.Equal(4, configuration.Membership.MissedProbes);
             Assert.Equal(0.5, configuration.Telemetry.TraceRatio);
             Assert.Equal(2, configuration.Workers.Threads);
+            // Set by their earlier names.
+            Assert.Equal(82, configuration.Workers.ReportRetryTimeoutSeconds);
+            Assert.Equal(83, Used<ScheduleOptions>().MaxSubmitAttempts);
             Assert.Equal(25, configuration.Storage.Artifacts.Collector.GraceHours);
         }
         finally
@@ -154,6 +162,23 @@ public sealed class OptionsPageTests
             )
         );
         Assert.Contains(expected, error.Errors);
+    }
+
+    [Fact]
+    public void Both_names_of_an_option_must_agree()
+    {
+        Assert.Equal(5, Load("5.0").Workers.ReportRetryTimeoutSeconds);
+        Assert.EndsWith(
+            "are two names of the same option; set only ReportRetryTimeoutSeconds.",
+            Assert.Single(Assert.Throws<ConfigurationException>(() => Load("6")).Errors),
+            StringComparison.Ordinal
+        );
+
+        static SiloConfiguration Load(string earlier) =>
+            SiloConfiguration.Load(
+                SiloCommandLine.Parse(["--Workers:ReportRetryTimeoutSeconds", "5", "--Workers:ReportPatienceSeconds", earlier]),
+                new Dictionary<string, string?>()
+            );
     }
 
     private static IEnumerable<Type> WithNested(Type type) =>

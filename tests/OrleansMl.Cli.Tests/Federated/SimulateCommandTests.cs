@@ -177,7 +177,7 @@ public sealed class SimulateCommandTests : IDisposable
         var run = await RunAsync(federation, "seed: 4");
 
         Assert.Equal(2, run.Code);
-        Assert.Contains("The examples have 1 values, the model takes 4.", run.Error);
+        Assert.Contains("The examples have 1 values each, but the model expects 4.", run.Error);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

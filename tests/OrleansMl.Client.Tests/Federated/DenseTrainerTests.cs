@@ -183,13 +183,13 @@ public sealed class DenseTrainerTests
             )
         );
 
-        Assert.Contains("The examples have 5 values, the model takes 4.", width.Message);
-        Assert.Contains("Example 0 has the class 2, the model knows 0 to 1.", unknown.Message);
+        Assert.Contains("The examples have 5 values each, but the model expects 4.", width.Message);
+        Assert.Contains("Example 0 has the class 2, but the model's classes are 0 to 1.", unknown.Message);
         Assert.Contains(
-            "The model learns classes, and the examples have numbers.",
+            "The model is a classifier, but the examples have numeric targets.",
             numbers.Message
         );
-        Assert.Contains("not made of dense layers alone", foreign.Message);
+        Assert.Contains("has layers other than dense ones", foreign.Message);
 
         ArgumentException Refused(ExampleSet examples) =>
             Assert.Throws<ArgumentException>(() =>

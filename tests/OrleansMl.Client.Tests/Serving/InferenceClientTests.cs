@@ -182,7 +182,7 @@ public sealed class InferenceClientTests
         var error = await Assert.ThrowsAsync<OrleansMlException>(() => AskAsync(client, "s"));
 
         Assert.Equal(OrleansMlErrorCodes.Unavailable, error.Code);
-        Assert.Contains("1 try", error.Message);
+        Assert.Contains("1 attempt", error.Message);
         Assert.Single(dying.Requests);
     }
 
@@ -330,7 +330,7 @@ public sealed class InferenceClientTests
 
         Assert.Equal(OrleansMlErrorCodes.Unavailable, last!.Code);
         Assert.Equal(TimeSpan.FromSeconds(2), last.RetryAfter);
-        Assert.Contains("did not answer before", last.Message);
+        Assert.Contains("after recent failures", last.Message);
     }
 
     [Fact]

@@ -242,7 +242,7 @@ public sealed class ModelClientTests
         );
 
         Assert.Equal(OrleansMlErrorCodes.UnexpectedAnswer, error.Code);
-        Assert.Contains("'y' of shape [3] came with 2 elements", error.Message);
+        Assert.Contains("'y' has 2 elements, which does not match its shape [3]", error.Message);
     }
 
     private static void Registry(FakeGateway gateway, int version, ModelSignature signature) =>

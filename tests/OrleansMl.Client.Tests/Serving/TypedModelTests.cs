@@ -151,7 +151,7 @@ public sealed class TypedModelTests
             "is-member BOOL[-1,1]"
         );
         await RefusedAsync<Fewer, Anything>("Fewer has no property for the input is-member");
-        await RefusedAsync<Odd, Anything>("Odd.Age is DateTime, which stands for no tensor");
+        await RefusedAsync<Odd, Anything>("Odd.Age is DateTime, which can't be mapped to a tensor");
         await RefusedAsync<Nothing, Anything>("Nothing has no public property");
         await RefusedAsync<Passenger, Elsewhere>(
             "Elsewhere.Score is Int64 (INT64), expected Single"
@@ -201,7 +201,7 @@ public sealed class TypedModelTests
                 .InferAsync([new Vector([1, 2]), new Vector([1, 2, 3])], Token)
         );
 
-        Assert.Contains("row 1 has the shape [3], the rows before it [2]", error.Message);
+        Assert.Contains("row 1 has the shape [3], but the preceding rows have [2]", error.Message);
     }
 
     [Fact]
@@ -273,11 +273,11 @@ public sealed class TypedModelTests
 
     [Theory]
     [InlineData(0, "no input 'y'")]
-    [InlineData(1, "1.5 (element 1) is no INT64")]
+    [InlineData(1, "1.5 (element 1) is not a valid INT64")]
     [InlineData(2, "a multiple of 2")]
-    [InlineData(3, "takes no texts")]
+    [InlineData(3, "does not accept strings")]
     [InlineData(4, "n INT64[-1] of 'm@1' was given no values")]
-    [InlineData(5, "is no FP32")]
+    [InlineData(5, "is not a valid FP32")]
     public async Task Values_that_fit_no_signature_are_named(int wrong, string text)
     {
         var client = new ScriptedClient(

@@ -29,7 +29,7 @@ public sealed class DotnetClientExampleTests(GatewayCluster cluster)
     [Theory]
     [InlineData("nobody", "x=1", 1, "not_found")]
     [InlineData("example", "z=1", 1, "'z'")]
-    [InlineData("example", "x=Oslo", 1, "takes no texts")]
+    [InlineData("example", "x=Oslo", 1, "does not accept strings")]
     [InlineData("example", "x", 2, "usage")]
     public async Task It_says_what_was_wrong(string model, string input, int expected, string says)
     {

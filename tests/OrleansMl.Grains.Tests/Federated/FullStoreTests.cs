@@ -22,7 +22,7 @@ public sealed class FullStoreTests
             Assert.True((await world.SendAsync(round, device)).Accepted);
 
         // More tries than any other trouble may take.
-        var left = new FederatedOptions().WorkTries + 10;
+        var left = new FederatedOptions().MaxWorkAttempts + 10;
         var tried = new TaskCompletionSource<bool>(
             TaskCreationOptions.RunContinuationsAsynchronously
         );

@@ -72,7 +72,7 @@ internal sealed class SimulatedDevice(
                 tally.Add(outcome, isAttacker, isFirst: !_hasTakenPart);
                 _hasTakenPart = true;
             }
-            return outcome.ComeBackIn;
+            return outcome.RetryAfter;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

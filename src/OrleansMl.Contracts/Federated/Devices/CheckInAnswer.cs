@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Federated;
 
 /// <summary>The response to a check-in: a task, or the time to check in again.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CheckInAnswer
 {
     /// <summary>The task ID, which identifies the device's participation in the round in later requests; null if no task is available.</summary>

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Federated;
 
 /// <summary>The response to a device's update.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UpdateAnswer")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UpdateAnswer
 {
     /// <summary>The round in which the update is counted; 0 if it is not counted.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Events;
 
 /// <summary>The response to a negative acknowledgement.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NackAnswer
 {
     /// <summary>The number of failed attempts for the event.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Events;
 
 /// <summary>The response to a publish request, sent once the events are durable.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PublishAnswer
 {
     /// <summary>One receipt per event, in order.</summary>

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Jobs;
 
 /// <summary>A request to score a dataset with a model, before names are resolved to versions.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.BatchAsk")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BatchAsk
 {
     /// <summary>The model's name.</summary>

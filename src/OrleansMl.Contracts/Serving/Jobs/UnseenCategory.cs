@@ -19,5 +19,5 @@ public sealed record UnseenCategory
 
     /// <summary>Formats the category as the start of a sentence: <c>training never saw 'Z9' in 'code' (3 rows)</c>.</summary>
     public override string ToString() =>
-        $"'{Value}' in '{Column}' was not seen in training ({Rows:N0} {(Rows == 1 ? "row" : "rows")})";
+        $"training never saw '{Value}' in '{Column}' ({Rows:N0} {(Rows == 1 ? "row" : "rows")})";
 }

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Limits;
 
 /// <summary>The remaining quotas; null means unlimited.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.QuotaRest")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QuotaRest
 {
     /// <summary>The remaining requests for the day.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Limits;
 
 /// <summary>The HTTP response with the usage of a key or model. The counts are reported by silos and lag by up to the flush interval.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UsageAnswer
 {
     /// <summary>The key's id or the model's name.</summary>

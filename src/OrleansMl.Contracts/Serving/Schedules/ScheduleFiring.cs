@@ -1,3 +1,6 @@
+using System.ComponentModel;
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Serving.Schedules;
 
 /// <summary>A firing, or several missed ones, in a schedule's history.</summary>
@@ -34,7 +37,16 @@ public sealed record ScheduleFiring
     public string? Error { get; init; }
 
     /// <summary>Whether the firing was triggered manually instead of by the cron expression.</summary>
+    [JsonIgnore]
+    public bool IsManual
+    {
+        get => ByHand;
+        init => ByHand = value;
+    }
+
+    /// <summary>Whether the firing was triggered manually instead of by the cron expression.</summary>
     [Id(7)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool ByHand { get; init; }
 
     /// <summary>The number of failed attempts to submit the job.</summary>

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>Aggregated comparisons of a shadow version's predictions with those returned to callers.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ShadowTally")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ShadowTally
 {
     /// <summary>The version that served the callers.</summary>

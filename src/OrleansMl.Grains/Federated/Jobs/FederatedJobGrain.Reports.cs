@@ -230,7 +230,7 @@ internal sealed partial class FederatedJobGrain
             return;
 
         LogWorkFailed(_logger, Job, round, error, mayRetry);
-        if (mayRetry && ++_workFailures < _options.WorkTries)
+        if (mayRetry && ++_workFailures < _options.MaxWorkAttempts)
         {
             await HeldUpAsync(round, error);
             return;

@@ -186,7 +186,7 @@ internal sealed partial class RoundLeafGrain(
     /// <summary>Runs a database write with a timeout, so that the leaf waits no longer than the device does.</summary>
     private async Task WriteAsync(Func<Task> write)
     {
-        var timeout = options.Value.CommitPatience;
+        var timeout = options.Value.CommitTimeout;
         try
         {
             await write().WaitAsync(timeout, time);

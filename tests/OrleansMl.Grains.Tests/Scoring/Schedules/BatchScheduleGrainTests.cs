@@ -241,7 +241,7 @@ public sealed class BatchScheduleGrainTests
     [Fact]
     public async Task A_job_that_can_not_be_submitted_now_is_tried_again_and_one_that_never_can_has_failed()
     {
-        await using var cluster = await StartAsync(options => options.SubmitTries = 3);
+        await using var cluster = await StartAsync(options => options.MaxSubmitAttempts = 3);
         await cluster.SetAsync(Spec);
         cluster.Cluster.Faults.Arm(0, false, only: $"state inference-job");
         cluster.Cluster.Faults.Down = true;
@@ -267,7 +267,7 @@ public sealed class BatchScheduleGrainTests
     [Fact]
     public async Task Tries_have_an_end()
     {
-        await using var cluster = await StartAsync(options => options.SubmitTries = 2);
+        await using var cluster = await StartAsync(options => options.MaxSubmitAttempts = 2);
         await cluster.SetAsync(Spec);
         cluster.Cluster.Faults.Arm(0, false, only: "state inference-job");
         cluster.Cluster.Faults.Down = true;

@@ -1,0 +1,18 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace OrleansMl.Contracts.Serving.Events;
+
+/// <summary>The events fetched from the partitions currently assigned to a consumer.</summary>
+public sealed record FetchResponse
+{
+    /// <summary>One entry per partition with events. Each fetch redelivers the events until they are acknowledged.</summary>
+    public required IReadOnlyList<FetchedPartition> Partitions { get; init; }
+
+    /// <summary>Converts from this type's earlier name.</summary>
+    [return: NotNullIfNotNull(nameof(value))]
+    public static implicit operator FetchResponse?(FetchAnswer? value) => value is null ? null : new() { Partitions = value.Partitions, };
+
+    /// <summary>Converts to this type's earlier name.</summary>
+    [return: NotNullIfNotNull(nameof(value))]
+    public static implicit operator FetchAnswer?(FetchResponse? value) => value is null ? null : new() { Partitions = value.Partitions, };
+}

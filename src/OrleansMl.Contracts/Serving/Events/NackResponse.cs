@@ -1,0 +1,21 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace OrleansMl.Contracts.Serving.Events;
+
+/// <summary>The response to a negative acknowledgement.</summary>
+public sealed record NackResponse
+{
+    /// <summary>The number of failed attempts for the event.</summary>
+    public required int Tries { get; init; }
+
+    /// <summary>Whether the event is now a dead letter, so that the group continues with the next event.</summary>
+    public required bool Dead { get; init; }
+
+    /// <summary>Converts from this type's earlier name.</summary>
+    [return: NotNullIfNotNull(nameof(value))]
+    public static implicit operator NackResponse?(NackAnswer? value) => value is null ? null : new() { Tries = value.Tries, Dead = value.Dead, };
+
+    /// <summary>Converts to this type's earlier name.</summary>
+    [return: NotNullIfNotNull(nameof(value))]
+    public static implicit operator NackAnswer?(NackResponse? value) => value is null ? null : new() { Tries = value.Tries, Dead = value.Dead, };
+}

@@ -1,0 +1,45 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace OrleansMl.Contracts.Serving.Jobs;
+
+/// <summary>A request to score a dataset with a model, before names are resolved to versions.</summary>
+public sealed record BatchScoringRequest
+{
+    /// <summary>The model's name.</summary>
+    public required string Model { get; init; }
+
+    /// <summary>A version number, an alias or <c>latest</c>; empty resolves like a prediction request without a reference.</summary>
+    public string Reference { get; init; } = "";
+
+    /// <summary>The dataset's name.</summary>
+    public required string Dataset { get; init; }
+
+    /// <summary>The dataset version; null for the latest.</summary>
+    public int? DatasetVersion { get; init; }
+
+    /// <summary><c>train</c>, <c>validation</c> or <c>test</c>; null: all rows.</summary>
+    public string? Split { get; init; }
+
+    /// <summary>The dataset columns to include with the outputs.</summary>
+    public IReadOnlyList<string> Keep { get; init; } = [];
+
+    /// <summary>The prefix for the names of output columns; at most 50 characters.</summary>
+    public string Prefix { get; init; } = "";
+
+    /// <summary>The dataset that receives the scored rows as a new version; null produces files to download.</summary>
+    public string? Output { get; init; }
+
+    /// <summary>The number of rows between progress checkpoints, 1 to 1,000,000; null derives it from the width and number of rows.</summary>
+    public int? ChunkRows { get; init; }
+
+    /// <summary>How long the result is retained after the job ends, 1 minute to 3,650 days; null for the silo's default.</summary>
+    public TimeSpan? KeepFor { get; init; }
+
+    /// <summary>Converts from this type's earlier name.</summary>
+    [return: NotNullIfNotNull(nameof(value))]
+    public static implicit operator BatchScoringRequest?(BatchAsk? value) => value is null ? null : new() { Model = value.Model, Reference = value.Reference, Dataset = value.Dataset, DatasetVersion = value.DatasetVersion, Split = value.Split, Keep = value.Keep, Prefix = value.Prefix, Output = value.Output, ChunkRows = value.ChunkRows, KeepFor = value.KeepFor, };
+
+    /// <summary>Converts to this type's earlier name.</summary>
+    [return: NotNullIfNotNull(nameof(value))]
+    public static implicit operator BatchAsk?(BatchScoringRequest? value) => value is null ? null : new() { Model = value.Model, Reference = value.Reference, Dataset = value.Dataset, DatasetVersion = value.DatasetVersion, Split = value.Split, Keep = value.Keep, Prefix = value.Prefix, Output = value.Output, ChunkRows = value.ChunkRows, KeepFor = value.KeepFor, };
+}

@@ -1,0 +1,33 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace OrleansMl.Contracts.Trust;
+
+/// <summary>A token for grain calls.</summary>
+public sealed record ClusterTokenResponse
+{
+    /// <summary>The token; a secret while it is valid.</summary>
+    public required string Token { get; init; }
+
+    /// <summary>The name recorded in the audit log.</summary>
+    public required string Subject { get; init; }
+
+    /// <summary>The token's permissions, for example <c>read, predict</c>.</summary>
+    public required string Permissions { get; init; }
+
+    /// <summary>The models that the token may access.</summary>
+    public required IReadOnlyList<string> Models { get; init; }
+
+    /// <summary>When it expires, by the cluster's clock.</summary>
+    public required DateTimeOffset ExpiresAt { get; init; }
+
+    /// <summary>Seconds from now until it expires, for callers whose clock differs.</summary>
+    public required double ExpiresInSeconds { get; init; }
+
+    /// <summary>Converts from this type's earlier name.</summary>
+    [return: NotNullIfNotNull(nameof(value))]
+    public static implicit operator ClusterTokenResponse?(ClusterTokenAnswer? value) => value is null ? null : new() { Token = value.Token, Subject = value.Subject, Permissions = value.Permissions, Models = value.Models, ExpiresAt = value.ExpiresAt, ExpiresInSeconds = value.ExpiresInSeconds, };
+
+    /// <summary>Converts to this type's earlier name.</summary>
+    [return: NotNullIfNotNull(nameof(value))]
+    public static implicit operator ClusterTokenAnswer?(ClusterTokenResponse? value) => value is null ? null : new() { Token = value.Token, Subject = value.Subject, Permissions = value.Permissions, Models = value.Models, ExpiresAt = value.ExpiresAt, ExpiresInSeconds = value.ExpiresInSeconds, };
+}
