@@ -239,7 +239,10 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<IValidateOptions<T>>(new OptionsCheck<T>($"{section}:"));
         services
             .AddOptions<T>()
-            .Configure<IConfiguration>((options, configuration) => BindEarlierNames(options, configuration.GetSection(section)))
+            .Configure<IConfiguration>(
+                (options, configuration) =>
+                    BindEarlierNames(options, configuration.GetSection(section))
+            )
             .BindConfiguration(section)
             .ValidateOnStart();
     }

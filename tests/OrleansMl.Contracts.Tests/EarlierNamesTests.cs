@@ -35,7 +35,11 @@ public sealed partial class EarlierNamesTests
     [InlineData(typeof(FlowRunRequest), "Parameters", "Values")]
     [InlineData(typeof(SearchTrial), "IsPruned", "IsLeft")]
     [InlineData(typeof(SearchTrial), "BestIteration", "Length")]
-    public void A_renamed_property_is_one_value_and_one_json_field(Type type, string current, string earlier)
+    public void A_renamed_property_is_one_value_and_one_json_field(
+        Type type,
+        string current,
+        string earlier
+    )
     {
         var (property, hidden) = (type.GetProperty(current)!, type.GetProperty(earlier)!);
         var record = Activator.CreateInstance(type)!;
@@ -66,13 +70,18 @@ public sealed partial class EarlierNamesTests
     [MemberData(nameof(EarlierTypes))]
     public void A_renamed_type_converts_every_property_both_ways(Type earlier)
     {
-        var current = Types.Single(type => type.GetMethod("op_Implicit", [earlier])?.ReturnType == type);
+        var current = Types.Single(type =>
+            type.GetMethod("op_Implicit", [earlier])?.ReturnType == type
+        );
         var record = Activator.CreateInstance(earlier)!;
         foreach (var (index, property) in earlier.GetProperties().Where(p => p.CanWrite).Index())
             property.SetValue(record, Sample(property.PropertyType, index + 1));
 
         var converted = current.GetMethod("op_Implicit", [earlier])!.Invoke(null, [record]);
-        var back = current.GetMethods().Single(m => m.ReturnType == earlier).Invoke(null, [converted]);
+        var back = current
+            .GetMethods()
+            .Single(m => m.ReturnType == earlier)
+            .Invoke(null, [converted]);
 
         Assert.Equal(record, back);
         Assert.Equal(Shape(earlier), Shape(current));
@@ -82,7 +91,8 @@ public sealed partial class EarlierNamesTests
         );
 
         static IEnumerable<(string, bool)> Shape(Type type) =>
-            type.GetProperties().Select(p => (p.Name, p.IsDefined(typeof(RequiredMemberAttribute))));
+            type.GetProperties()
+                .Select(p => (p.Name, p.IsDefined(typeof(RequiredMemberAttribute))));
     }
 
     [Fact]
@@ -110,7 +120,11 @@ public sealed partial class EarlierNamesTests
         if (type == typeof(DateTimeOffset))
             return DateTimeOffset.UnixEpoch.AddDays(number);
         if (type.IsPrimitive || type == typeof(string))
-            return Convert.ChangeType(number, type, System.Globalization.CultureInfo.InvariantCulture);
+            return Convert.ChangeType(
+                number,
+                type,
+                System.Globalization.CultureInfo.InvariantCulture
+            );
         return type.GenericTypeArguments switch
         {
             [var item] => Array.CreateInstance(item, number),

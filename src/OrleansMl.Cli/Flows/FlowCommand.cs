@@ -194,7 +194,10 @@ internal static class FlowCommand
             "--parameter NAME=VALUE",
             "Override one of the flow's parameters; repeatable."
         );
-        var earlier = command.Option<string[]>("--value NAME=VALUE", "Earlier name of --parameter.");
+        var earlier = command.Option<string[]>(
+            "--value NAME=VALUE",
+            "Earlier name of --parameter."
+        );
         earlier.Hidden = true;
         var from = command.Option<string?>(
             "--from STEP",

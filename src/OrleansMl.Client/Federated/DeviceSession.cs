@@ -61,7 +61,10 @@ public sealed class DeviceSession
         CancellationToken cancellationToken
     )
     {
-        if (options.LongPollTimeout < TimeSpan.Zero || options.LongPollTimeout > TimeSpan.FromMinutes(1))
+        if (
+            options.LongPollTimeout < TimeSpan.Zero
+            || options.LongPollTimeout > TimeSpan.FromMinutes(1)
+        )
             throw new ArgumentOutOfRangeException(
                 nameof(options),
                 options.LongPollTimeout,

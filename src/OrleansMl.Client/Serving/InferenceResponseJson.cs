@@ -108,7 +108,9 @@ internal static class InferenceResponseJson
             "FP32" => (b, e) => Put(b, Single(e)),
             "FP64" => (b, e) => Put(b, Number(e)),
             "BYTES" => (b, e) => Text.Write(e.GetString() ?? "", b),
-            _ => throw new FormatException($"'{datatype}' is not a supported JSON tensor datatype."),
+            _ => throw new FormatException(
+                $"'{datatype}' is not a supported JSON tensor datatype."
+            ),
         };
 
     private static void Put<T>(ArrayBufferWriter<byte> buffer, T value)

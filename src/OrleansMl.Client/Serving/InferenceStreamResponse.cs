@@ -10,9 +10,11 @@ public sealed record InferenceStreamResponse(InferenceResponse? Response, Orlean
 {
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator InferenceStreamResponse?(InferenceStreamAnswer? value) => value is null ? null : new(value.Response, value.Error);
+    public static implicit operator InferenceStreamResponse?(InferenceStreamAnswer? value) =>
+        value is null ? null : new(value.Response, value.Error);
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator InferenceStreamAnswer?(InferenceStreamResponse? value) => value is null ? null : new(value.Response, value.Error);
+    public static implicit operator InferenceStreamAnswer?(InferenceStreamResponse? value) =>
+        value is null ? null : new(value.Response, value.Error);
 }

@@ -38,7 +38,10 @@ public sealed class TensorMemory
         else if (place >= 0)
             _more![place] = larger;
         else
-            throw new ArgumentException("The buffer was not rented from this pool.", nameof(buffer));
+            throw new ArgumentException(
+                "The buffer was not rented from this pool.",
+                nameof(buffer)
+            );
         ArrayPool<byte>.Shared.Return(buffer);
         return larger;
     }

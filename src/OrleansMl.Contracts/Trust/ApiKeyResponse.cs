@@ -22,9 +22,29 @@ public sealed record ApiKeyResponse
 
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator ApiKeyResponse?(ApiKeyAnswer? value) => value is null ? null : new() { Key = value.Key, Secret = value.Secret, Confirmed = value.Confirmed, Unconfirmed = value.Unconfirmed, WithinSeconds = value.WithinSeconds, };
+    public static implicit operator ApiKeyResponse?(ApiKeyAnswer? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Key = value.Key,
+                Secret = value.Secret,
+                Confirmed = value.Confirmed,
+                Unconfirmed = value.Unconfirmed,
+                WithinSeconds = value.WithinSeconds,
+            };
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator ApiKeyAnswer?(ApiKeyResponse? value) => value is null ? null : new() { Key = value.Key, Secret = value.Secret, Confirmed = value.Confirmed, Unconfirmed = value.Unconfirmed, WithinSeconds = value.WithinSeconds, };
+    public static implicit operator ApiKeyAnswer?(ApiKeyResponse? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Key = value.Key,
+                Secret = value.Secret,
+                Confirmed = value.Confirmed,
+                Unconfirmed = value.Unconfirmed,
+                WithinSeconds = value.WithinSeconds,
+            };
 }

@@ -13,9 +13,11 @@ public sealed record ClusterKeyResponse
 
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator ClusterKeyResponse?(ClusterKeyAnswer? value) => value is null ? null : new() { Id = value.Id, SignsFrom = value.SignsFrom, };
+    public static implicit operator ClusterKeyResponse?(ClusterKeyAnswer? value) =>
+        value is null ? null : new() { Id = value.Id, SignsFrom = value.SignsFrom };
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator ClusterKeyAnswer?(ClusterKeyResponse? value) => value is null ? null : new() { Id = value.Id, SignsFrom = value.SignsFrom, };
+    public static implicit operator ClusterKeyAnswer?(ClusterKeyResponse? value) =>
+        value is null ? null : new() { Id = value.Id, SignsFrom = value.SignsFrom };
 }

@@ -25,9 +25,31 @@ public sealed record ClusterTokenResponse
 
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator ClusterTokenResponse?(ClusterTokenAnswer? value) => value is null ? null : new() { Token = value.Token, Subject = value.Subject, Permissions = value.Permissions, Models = value.Models, ExpiresAt = value.ExpiresAt, ExpiresInSeconds = value.ExpiresInSeconds, };
+    public static implicit operator ClusterTokenResponse?(ClusterTokenAnswer? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Token = value.Token,
+                Subject = value.Subject,
+                Permissions = value.Permissions,
+                Models = value.Models,
+                ExpiresAt = value.ExpiresAt,
+                ExpiresInSeconds = value.ExpiresInSeconds,
+            };
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator ClusterTokenAnswer?(ClusterTokenResponse? value) => value is null ? null : new() { Token = value.Token, Subject = value.Subject, Permissions = value.Permissions, Models = value.Models, ExpiresAt = value.ExpiresAt, ExpiresInSeconds = value.ExpiresInSeconds, };
+    public static implicit operator ClusterTokenAnswer?(ClusterTokenResponse? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Token = value.Token,
+                Subject = value.Subject,
+                Permissions = value.Permissions,
+                Models = value.Models,
+                ExpiresAt = value.ExpiresAt,
+                ExpiresInSeconds = value.ExpiresInSeconds,
+            };
 }

@@ -259,7 +259,10 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                             EndedAt = time.GetUtcNow(),
                         };
 
-                    step = step with { ExecutionId = CreateRunningStep(run, due, step.Tries).ExecutionId };
+                    step = step with
+                    {
+                        ExecutionId = CreateRunningStep(run, due, step.Tries).ExecutionId,
+                    };
                     updates.TryWrite(step);
                 }
             }
@@ -280,7 +283,10 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             Name = due.Name,
             Phase = FlowStepPhase.Running,
             Tries = tries,
-            ExecutionId = steps.GetExecutionId(due.Step.Document.Do, GetTaskId(run, due.Name, tries)),
+            ExecutionId = steps.GetExecutionId(
+                due.Step.Document.Do,
+                GetTaskId(run, due.Name, tries)
+            ),
         };
 
     /// <summary>Applies the queued step updates and returns how many steps have ended.</summary>

@@ -86,8 +86,7 @@ internal sealed class ApiPages
         Table(
             page,
             "property",
-            type.GetProperties(Public)
-                .Where(p => p.GetMethod is { IsPublic: true } && IsListed(p)),
+            type.GetProperties(Public).Where(p => p.GetMethod is { IsPublic: true } && IsListed(p)),
             docs,
             p => $"{p.Name}: {TypeText.Of(p)}"
         );

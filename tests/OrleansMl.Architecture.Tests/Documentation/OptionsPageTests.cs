@@ -176,7 +176,12 @@ public sealed class OptionsPageTests
 
         static SiloConfiguration Load(string earlier) =>
             SiloConfiguration.Load(
-                SiloCommandLine.Parse(["--Workers:ReportRetryTimeoutSeconds", "5", "--Workers:ReportPatienceSeconds", earlier]),
+                SiloCommandLine.Parse([
+                    "--Workers:ReportRetryTimeoutSeconds",
+                    "5",
+                    "--Workers:ReportPatienceSeconds",
+                    earlier,
+                ]),
                 new Dictionary<string, string?>()
             );
     }

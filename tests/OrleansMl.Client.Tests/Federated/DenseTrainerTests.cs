@@ -184,7 +184,10 @@ public sealed class DenseTrainerTests
         );
 
         Assert.Contains("The examples have 5 values each, but the model expects 4.", width.Message);
-        Assert.Contains("Example 0 has the class 2, but the model's classes are 0 to 1.", unknown.Message);
+        Assert.Contains(
+            "Example 0 has the class 2, but the model's classes are 0 to 1.",
+            unknown.Message
+        );
         Assert.Contains(
             "The model is a classifier, but the examples have numeric targets.",
             numbers.Message

@@ -92,7 +92,7 @@ public sealed class SecureSessionTests
             outcome =>
             {
                 Assert.Equal(RoundOutcome.Unsafe, outcome.Refusal);
-                Assert.Contains("This device tells nothing", outcome.Reason);
+                Assert.Contains("This device will not reveal its secret shares", outcome.Reason);
             }
         );
     }

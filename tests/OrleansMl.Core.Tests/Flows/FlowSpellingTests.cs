@@ -10,7 +10,9 @@ public sealed class FlowSpellingTests
     [InlineData("values", "within")]
     public void Both_spellings_mean_the_same(string parameters, string timeout)
     {
-        var plan = Parse($"{{ {parameters}: {{ n: 3 }}, steps: {{ a: {{ do: x, {timeout}: 2m }} }} }}");
+        var plan = Parse(
+            $"{{ {parameters}: {{ n: 3 }}, steps: {{ a: {{ do: x, {timeout}: 2m }} }} }}"
+        );
 
         Assert.Equal(TimeSpan.FromMinutes(2), plan.Steps[0].Document.Timeout);
         Assert.Equal(3, StepValues.Of(plan).Find("parameters.n").GetInt32());
@@ -25,12 +27,17 @@ public sealed class FlowSpellingTests
     [InlineData("{ do: search, with: { warm_start: false } }", true)]
     [InlineData("{ do: notify, within: 1m, with: { tell: { body: '${values.n}' } } }", false)]
     public void A_spelling_that_the_last_release_cannot_read_is_detected(string step, bool isNew) =>
-        Assert.Equal(isNew, Parse($"{{ values: {{ n: 3 }}, steps: {{ a: {step} }} }}").HasNewSpellings);
+        Assert.Equal(
+            isNew,
+            Parse($"{{ values: {{ n: 3 }}, steps: {{ a: {step} }} }}").HasNewSpellings
+        );
 
     [Fact]
     public void A_step_may_still_be_named_parameters()
     {
-        var plan = Parse("steps: { parameters: { do: x }, b: { do: x, with: { n: '${parameters.n}' } } }");
+        var plan = Parse(
+            "steps: { parameters: { do: x }, b: { do: x, with: { n: '${parameters.n}' } } }"
+        );
 
         Assert.Equal(["parameters"], plan.Steps[1].Needs);
         Assert.False(plan.HasNewSpellings);
@@ -39,7 +46,10 @@ public sealed class FlowSpellingTests
 
     private static FlowPlan Parse(string text)
     {
-        Assert.True(FlowDocument.TryParse(text, out var plan, out var errors), string.Join('\n', errors));
+        Assert.True(
+            FlowDocument.TryParse(text, out var plan, out var errors),
+            string.Join('\n', errors)
+        );
         return plan;
     }
 }

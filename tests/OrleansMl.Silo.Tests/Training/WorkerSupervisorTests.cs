@@ -234,7 +234,9 @@ public sealed class WorkerSupervisorTests
     [Fact]
     public async Task Reports_that_can_not_be_delivered_end_the_attempt()
     {
-        using var fixture = new SupervisorFixture(options => options.ReportRetryTimeoutSeconds = 0.5);
+        using var fixture = new SupervisorFixture(options =>
+            options.ReportRetryTimeoutSeconds = 0.5
+        );
         fixture.Run.Answer = what =>
             what is AttemptReport
                 ? throw new TimeoutException("The database is away.")

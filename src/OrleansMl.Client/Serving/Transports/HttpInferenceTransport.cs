@@ -232,7 +232,9 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             var most = (int)Math.Min(buffer.Length, known ?? buffer.Length) - length;
             var read = await body.ReadAsync(buffer.AsMemory(length, most), cancellationToken);
             if (read == 0 && known is not null)
-                throw new EndOfStreamException($"the response ended after {length} of {known} bytes");
+                throw new EndOfStreamException(
+                    $"the response ended after {length} of {known} bytes"
+                );
             if (read == 0)
                 break;
             length += read;

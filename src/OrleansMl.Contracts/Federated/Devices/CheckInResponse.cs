@@ -37,9 +37,39 @@ public sealed record CheckInResponse
 
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator CheckInResponse?(CheckInAnswer? value) => value is null ? null : new() { Task = value.Task, Job = value.Job, Round = value.Round, Plan = value.Plan, Group = value.Group, Base = value.Base, Deadline = value.Deadline, RemainingSeconds = value.RemainingSeconds, RetryAfterSeconds = value.RetryAfterSeconds, Reason = value.Reason, };
+    public static implicit operator CheckInResponse?(CheckInAnswer? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Task = value.Task,
+                Job = value.Job,
+                Round = value.Round,
+                Plan = value.Plan,
+                Group = value.Group,
+                Base = value.Base,
+                Deadline = value.Deadline,
+                RemainingSeconds = value.RemainingSeconds,
+                RetryAfterSeconds = value.RetryAfterSeconds,
+                Reason = value.Reason,
+            };
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator CheckInAnswer?(CheckInResponse? value) => value is null ? null : new() { Task = value.Task, Job = value.Job, Round = value.Round, Plan = value.Plan, Group = value.Group, Base = value.Base, Deadline = value.Deadline, RemainingSeconds = value.RemainingSeconds, RetryAfterSeconds = value.RetryAfterSeconds, Reason = value.Reason, };
+    public static implicit operator CheckInAnswer?(CheckInResponse? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Task = value.Task,
+                Job = value.Job,
+                Round = value.Round,
+                Plan = value.Plan,
+                Group = value.Group,
+                Base = value.Base,
+                Deadline = value.Deadline,
+                RemainingSeconds = value.RemainingSeconds,
+                RetryAfterSeconds = value.RetryAfterSeconds,
+                Reason = value.Reason,
+            };
 }

@@ -19,9 +19,25 @@ public sealed record UpdateResponse
 
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator UpdateResponse?(UpdateAnswer? value) => value is null ? null : new() { Round = value.Round, Refusal = value.Refusal, Error = value.Error, };
+    public static implicit operator UpdateResponse?(UpdateAnswer? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Round = value.Round,
+                Refusal = value.Refusal,
+                Error = value.Error,
+            };
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator UpdateAnswer?(UpdateResponse? value) => value is null ? null : new() { Round = value.Round, Refusal = value.Refusal, Error = value.Error, };
+    public static implicit operator UpdateAnswer?(UpdateResponse? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Round = value.Round,
+                Refusal = value.Refusal,
+                Error = value.Error,
+            };
 }

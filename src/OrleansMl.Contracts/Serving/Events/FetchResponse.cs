@@ -10,9 +10,11 @@ public sealed record FetchResponse
 
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator FetchResponse?(FetchAnswer? value) => value is null ? null : new() { Partitions = value.Partitions, };
+    public static implicit operator FetchResponse?(FetchAnswer? value) =>
+        value is null ? null : new() { Partitions = value.Partitions };
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator FetchAnswer?(FetchResponse? value) => value is null ? null : new() { Partitions = value.Partitions, };
+    public static implicit operator FetchAnswer?(FetchResponse? value) =>
+        value is null ? null : new() { Partitions = value.Partitions };
 }

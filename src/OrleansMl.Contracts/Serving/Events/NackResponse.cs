@@ -13,9 +13,11 @@ public sealed record NackResponse
 
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator NackResponse?(NackAnswer? value) => value is null ? null : new() { Tries = value.Tries, Dead = value.Dead, };
+    public static implicit operator NackResponse?(NackAnswer? value) =>
+        value is null ? null : new() { Tries = value.Tries, Dead = value.Dead };
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator NackAnswer?(NackResponse? value) => value is null ? null : new() { Tries = value.Tries, Dead = value.Dead, };
+    public static implicit operator NackAnswer?(NackResponse? value) =>
+        value is null ? null : new() { Tries = value.Tries, Dead = value.Dead };
 }

@@ -10,9 +10,11 @@ public sealed record PublishResponse
 
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator PublishResponse?(PublishAnswer? value) => value is null ? null : new() { Receipts = value.Receipts, };
+    public static implicit operator PublishResponse?(PublishAnswer? value) =>
+        value is null ? null : new() { Receipts = value.Receipts };
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator PublishAnswer?(PublishResponse? value) => value is null ? null : new() { Receipts = value.Receipts, };
+    public static implicit operator PublishAnswer?(PublishResponse? value) =>
+        value is null ? null : new() { Receipts = value.Receipts };
 }

@@ -37,9 +37,39 @@ public sealed record BatchScoringRequest
 
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator BatchScoringRequest?(BatchAsk? value) => value is null ? null : new() { Model = value.Model, Reference = value.Reference, Dataset = value.Dataset, DatasetVersion = value.DatasetVersion, Split = value.Split, Keep = value.Keep, Prefix = value.Prefix, Output = value.Output, ChunkRows = value.ChunkRows, KeepFor = value.KeepFor, };
+    public static implicit operator BatchScoringRequest?(BatchAsk? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Model = value.Model,
+                Reference = value.Reference,
+                Dataset = value.Dataset,
+                DatasetVersion = value.DatasetVersion,
+                Split = value.Split,
+                Keep = value.Keep,
+                Prefix = value.Prefix,
+                Output = value.Output,
+                ChunkRows = value.ChunkRows,
+                KeepFor = value.KeepFor,
+            };
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator BatchAsk?(BatchScoringRequest? value) => value is null ? null : new() { Model = value.Model, Reference = value.Reference, Dataset = value.Dataset, DatasetVersion = value.DatasetVersion, Split = value.Split, Keep = value.Keep, Prefix = value.Prefix, Output = value.Output, ChunkRows = value.ChunkRows, KeepFor = value.KeepFor, };
+    public static implicit operator BatchAsk?(BatchScoringRequest? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Model = value.Model,
+                Reference = value.Reference,
+                Dataset = value.Dataset,
+                DatasetVersion = value.DatasetVersion,
+                Split = value.Split,
+                Keep = value.Keep,
+                Prefix = value.Prefix,
+                Output = value.Output,
+                ChunkRows = value.ChunkRows,
+                KeepFor = value.KeepFor,
+            };
 }

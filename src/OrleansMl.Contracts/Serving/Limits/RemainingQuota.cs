@@ -19,9 +19,27 @@ public sealed record RemainingQuota
 
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator RemainingQuota?(QuotaRest? value) => value is null ? null : new() { RequestsToday = value.RequestsToday, RowsToday = value.RowsToday, RequestsThisMonth = value.RequestsThisMonth, RowsThisMonth = value.RowsThisMonth, };
+    public static implicit operator RemainingQuota?(QuotaRest? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                RequestsToday = value.RequestsToday,
+                RowsToday = value.RowsToday,
+                RequestsThisMonth = value.RequestsThisMonth,
+                RowsThisMonth = value.RowsThisMonth,
+            };
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator QuotaRest?(RemainingQuota? value) => value is null ? null : new() { RequestsToday = value.RequestsToday, RowsToday = value.RowsToday, RequestsThisMonth = value.RequestsThisMonth, RowsThisMonth = value.RowsThisMonth, };
+    public static implicit operator QuotaRest?(RemainingQuota? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                RequestsToday = value.RequestsToday,
+                RowsToday = value.RowsToday,
+                RequestsThisMonth = value.RequestsThisMonth,
+                RowsThisMonth = value.RowsThisMonth,
+            };
 }

@@ -34,9 +34,37 @@ public sealed record UsageResponse
 
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator UsageResponse?(UsageAnswer? value) => value is null ? null : new() { Subject = value.Subject, Limits = value.Limits, IsDefault = value.IsDefault, Day = value.Day, Today = value.Today, Month = value.Month, ReservedRequests = value.ReservedRequests, ReservedRows = value.ReservedRows, Remaining = value.Remaining, };
+    public static implicit operator UsageResponse?(UsageAnswer? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Subject = value.Subject,
+                Limits = value.Limits,
+                IsDefault = value.IsDefault,
+                Day = value.Day,
+                Today = value.Today,
+                Month = value.Month,
+                ReservedRequests = value.ReservedRequests,
+                ReservedRows = value.ReservedRows,
+                Remaining = value.Remaining,
+            };
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator UsageAnswer?(UsageResponse? value) => value is null ? null : new() { Subject = value.Subject, Limits = value.Limits, IsDefault = value.IsDefault, Day = value.Day, Today = value.Today, Month = value.Month, ReservedRequests = value.ReservedRequests, ReservedRows = value.ReservedRows, Remaining = value.Remaining, };
+    public static implicit operator UsageAnswer?(UsageResponse? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Subject = value.Subject,
+                Limits = value.Limits,
+                IsDefault = value.IsDefault,
+                Day = value.Day,
+                Today = value.Today,
+                Month = value.Month,
+                ReservedRequests = value.ReservedRequests,
+                ReservedRows = value.ReservedRows,
+                Remaining = value.Remaining,
+            };
 }

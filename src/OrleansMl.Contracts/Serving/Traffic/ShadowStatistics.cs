@@ -46,9 +46,45 @@ public sealed record ShadowStatistics
 
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator ShadowStatistics?(ShadowTally? value) => value is null ? null : new() { Version = value.Version, Shadow = value.Shadow, Compared = value.Compared, Failed = value.Failed, Dropped = value.Dropped, Mismatched = value.Mismatched, Rows = value.Rows, AgreeingRows = value.AgreeingRows, Numbers = value.Numbers, Distance = value.Distance, LargestDistance = value.LargestDistance, Seconds = value.Seconds, ShadowSeconds = value.ShadowSeconds, };
+    public static implicit operator ShadowStatistics?(ShadowTally? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Version = value.Version,
+                Shadow = value.Shadow,
+                Compared = value.Compared,
+                Failed = value.Failed,
+                Dropped = value.Dropped,
+                Mismatched = value.Mismatched,
+                Rows = value.Rows,
+                AgreeingRows = value.AgreeingRows,
+                Numbers = value.Numbers,
+                Distance = value.Distance,
+                LargestDistance = value.LargestDistance,
+                Seconds = value.Seconds,
+                ShadowSeconds = value.ShadowSeconds,
+            };
 
     /// <summary>Converts to this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
-    public static implicit operator ShadowTally?(ShadowStatistics? value) => value is null ? null : new() { Version = value.Version, Shadow = value.Shadow, Compared = value.Compared, Failed = value.Failed, Dropped = value.Dropped, Mismatched = value.Mismatched, Rows = value.Rows, AgreeingRows = value.AgreeingRows, Numbers = value.Numbers, Distance = value.Distance, LargestDistance = value.LargestDistance, Seconds = value.Seconds, ShadowSeconds = value.ShadowSeconds, };
+    public static implicit operator ShadowTally?(ShadowStatistics? value) =>
+        value is null
+            ? null
+            : new()
+            {
+                Version = value.Version,
+                Shadow = value.Shadow,
+                Compared = value.Compared,
+                Failed = value.Failed,
+                Dropped = value.Dropped,
+                Mismatched = value.Mismatched,
+                Rows = value.Rows,
+                AgreeingRows = value.AgreeingRows,
+                Numbers = value.Numbers,
+                Distance = value.Distance,
+                LargestDistance = value.LargestDistance,
+                Seconds = value.Seconds,
+                ShadowSeconds = value.ShadowSeconds,
+            };
 }
