@@ -51,13 +51,13 @@ internal static class FlowText
     }
 
     public static string Step(FlowStep step) =>
-        $"{step.Name}: {step.Phase.ToString().ToLowerInvariant()}"
+        $"{step.Name}: {Phase(step.Phase)}"
         + (
             step is { StartedAt: { } from, EndedAt: { } to }
                 ? $" in {TextFormat.Seconds((to - from).TotalSeconds)}"
                 : ""
         )
-        + (step.WasThere ? " (cached result)" : "")
+        + (step.IsCached ? " (cached result)" : "")
         + (step.Reason is null ? "" : $": {step.Reason}");
 
     public static string Firing(ScheduleFiring firing) =>
@@ -97,7 +97,7 @@ internal static class FlowText
     }
 
     private static string Why(ScheduleFiring firing) =>
-        firing.Cause ?? (firing.ByHand ? "manual" : TextFormat.Time(firing.Due));
+        firing.Cause ?? (firing.IsManual ? "manual" : TextFormat.Time(firing.Due));
 
     private static string Word(ScheduleFiring firing) =>
         firing.Succeeded is { } succeeded
@@ -105,4 +105,7 @@ internal static class FlowText
                 ? "succeeded"
                 : "failed"
             : firing.Outcome.ToString().ToLowerInvariant();
+
+    private static string Phase(FlowStepPhase phase) =>
+        phase is FlowStepPhase.Refused ? "rejected" : phase.ToString().ToLowerInvariant();
 }
