@@ -120,6 +120,8 @@ public static class GrainsSiloBuilderExtensions
 
         services.AddCheckedOptions<KeyRingOptions>(KeyRingOptions.Section);
         services.TryAddSingleton<KeyRing>();
+        services.TryAddSingleton<IProjects, ReplicatedProjects>();
+        services.TryAddSingleton<AccessPolicy>();
         services.AddSingleton<KeyRingPush>();
         services.AddCheckedOptions<LimitOptions>(LimitOptions.Section);
         services.AddSingleton<RuleAudit>();

@@ -5,6 +5,7 @@ namespace OrleansMl.Contracts.Datasets;
 /// <summary>A dataset with its versions and holds, keyed by name.</summary>
 [Alias("oml.IDatasetGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Dataset)]
 public interface IDatasetGrain : IGrainWithStringKey
 {
     /// <summary>Creates the next version and returns its manifest once it is durable.</summary>

@@ -6,6 +6,7 @@ namespace OrleansMl.Contracts.Features;
 /// <summary>A feature view, keyed by name: values by entity key and time, computed once and shared by training and serving.</summary>
 [Alias("oml.IFeatureViewGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.FeatureView)]
 public interface IFeatureViewGrain : IGrainWithStringKey
 {
     /// <summary>Creates or updates the view; the change is durable when this returns. Its features are published shortly afterwards.</summary>

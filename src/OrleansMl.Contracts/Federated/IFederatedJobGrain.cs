@@ -6,6 +6,7 @@ namespace OrleansMl.Contracts.Federated;
 /// <summary>A federated job, keyed by name. In each round, devices train and the server aggregates their updates.</summary>
 [Alias("oml.IFederatedJobGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.FederatedJob)]
 public interface IFederatedJobGrain : IGrainWithStringKey
 {
     /// <summary>Submits the job; durable on return. Resubmitting the same spec yields the same job.</summary>

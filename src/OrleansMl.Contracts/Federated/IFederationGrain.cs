@@ -8,6 +8,7 @@ namespace OrleansMl.Contracts.Federated;
 /// </summary>
 [Alias("oml.IFederationGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.FederatedJob)]
 public interface IFederationGrain : IGrainWithStringKey
 {
     /// <summary>Submits a job; durable on return. Resubmitting the same definition yields the same job.</summary>

@@ -7,6 +7,7 @@ namespace OrleansMl.Contracts.Flows;
 /// <summary>A flow, keyed by name. It runs its steps once per trigger: a schedule time, new data, an alert or another flow's run.</summary>
 [Alias("oml.IFlowGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Flow)]
 public interface IFlowGrain : IGrainWithStringKey
 {
     /// <summary>Creates or replaces the flow; the change is durable when this returns. Setting the same document again has no effect.</summary>
@@ -26,7 +27,7 @@ public interface IFlowGrain : IGrainWithStringKey
     );
 
     /// <summary>Returns the flow, or null if it does not exist.</summary>
-    [ClientAccess(Permission.Read, ClientScope.None)]
+    [ClientAccess(Permission.Read)]
     [Alias("Get")]
     Task<FlowSnapshot?> GetAsync(CancellationToken cancellationToken);
 

@@ -5,6 +5,7 @@ namespace OrleansMl.Contracts.Models;
 /// <summary>A model with its version numbers and aliases, keyed by name.</summary>
 [Alias("oml.IModelGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Model)]
 public interface IModelGrain : IGrainWithStringKey
 {
     /// <summary>Registers the next version and applies its promotion rules; durable when this returns.</summary>

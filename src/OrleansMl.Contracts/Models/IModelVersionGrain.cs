@@ -5,6 +5,7 @@ namespace OrleansMl.Contracts.Models;
 /// <summary>A model version's record, by its id (<c>churn@7</c>). Written once by its model's grain.</summary>
 [Alias("oml.IModelVersionGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Model)]
 public interface IModelVersionGrain : IGrainWithStringKey
 {
     /// <summary>Writes the record; repeating the call has no effect.</summary>

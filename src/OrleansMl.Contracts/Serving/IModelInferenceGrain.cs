@@ -8,6 +8,7 @@ namespace OrleansMl.Contracts.Serving;
 /// </summary>
 [Alias("oml.IModelInferenceGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Model)]
 public interface IModelInferenceGrain : IGrainWithStringKey
 {
     /// <summary>Runs the model.</summary>

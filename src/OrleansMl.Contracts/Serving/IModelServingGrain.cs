@@ -5,6 +5,7 @@ namespace OrleansMl.Contracts.Serving;
 /// <summary>Manages the serving policy of a model, keyed by the model's name.</summary>
 [Alias("oml.IModelServingGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Model)]
 public interface IModelServingGrain : IGrainWithStringKey
 {
     /// <summary>Returns the policy, or the default policy if none was set.</summary>

@@ -5,6 +5,7 @@ namespace OrleansMl.Contracts.Serving;
 /// <summary>Serves one model version, keyed by its ID (<c>churn@7</c>), on the caller's silo if that silo has the <c>serve</c> role.</summary>
 [Alias("oml.IPredictorGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Model)]
 public interface IPredictorGrain : IGrainWithStringKey
 {
     /// <summary>Runs the model.</summary>

@@ -8,6 +8,7 @@ namespace OrleansMl.Contracts.Training;
 /// </summary>
 [Alias("oml.ITrainingGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Task)]
 public interface ITrainingGrain : IGrainWithStringKey
 {
     // A configuration with features is planned on the joined rows, so that the call lasts as long as the join.

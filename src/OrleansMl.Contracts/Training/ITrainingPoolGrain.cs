@@ -5,6 +5,7 @@ namespace OrleansMl.Contracts.Training;
 /// <summary>The cluster's single pool of compute slots and its queue. Its key is <see cref="Key"/>.</summary>
 [Alias("oml.ITrainingPoolGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(AccessTarget.Filtered)]
 public interface ITrainingPoolGrain : IGrainWithStringKey
 {
     /// <summary>The pool's key.</summary>

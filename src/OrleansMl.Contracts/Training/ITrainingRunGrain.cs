@@ -5,6 +5,7 @@ namespace OrleansMl.Contracts.Training;
 /// <summary>A training run, keyed by id. Clients call it to submit and read the run; slots call it with the attempt number on each report.</summary>
 [Alias("oml.ITrainingRunGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Task)]
 public interface ITrainingRunGrain : IGrainWithStringKey
 {
     /// <summary>Accepts the run, which is durable and queued when this returns. Repeating the spec returns the same run; a different spec is rejected.</summary>

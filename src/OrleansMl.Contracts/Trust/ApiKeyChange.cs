@@ -46,4 +46,8 @@ public sealed record ApiKeyChange
     /// <summary>For a new key or a change of limits: the usage limits; null uses the cluster's default.</summary>
     [Id(9)]
     public LimitPolicy? Limits { get; init; }
+
+    /// <summary>For a new key: its roles by project.</summary>
+    [Id(10)]
+    public IReadOnlyDictionary<string, IReadOnlyList<AccessRole>>? ProjectRoles { get; init; }
 }

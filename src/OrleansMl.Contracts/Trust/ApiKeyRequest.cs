@@ -8,7 +8,7 @@ public sealed record ApiKeyRequest
     /// <summary>The key's name: 1 to 100 lower-case letters, digits, <c>.</c>, <c>_</c>, <c>-</c>; unique among active keys.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Its roles, at least one.</summary>
+    /// <summary>Its roles in the default project, where <c>admin</c> makes it a cluster administrator. May be empty if <see cref="ProjectRoles"/> has a role.</summary>
     public required IReadOnlyList<AccessRole> Roles { get; init; }
 
     /// <summary>The models that the key may access; <c>*</c> matches any characters. Default: all.</summary>
@@ -22,4 +22,7 @@ public sealed record ApiKeyRequest
 
     /// <summary>An idempotency key chosen by the caller: a repeated request creates no second key, and its response has no secret.</summary>
     public string? CommandId { get; init; }
+
+    /// <summary>Its roles by project, where <c>*</c> stands for all projects. Default: none.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<AccessRole>>? ProjectRoles { get; init; }
 }

@@ -12,4 +12,8 @@ public sealed record ApiKeyRing
     /// <summary>The keys, revoked and expired ones as well, oldest first.</summary>
     [Id(1)]
     public required IReadOnlyList<ApiKeyCredential> Keys { get; init; }
+
+    /// <summary>The projects; null if none was ever created or changed.</summary>
+    [Id(2)]
+    public IReadOnlyList<ProjectSnapshot>? Projects { get; init; }
 }

@@ -15,7 +15,7 @@ public sealed record ApiKeySnapshot
     [Id(1)]
     public required string Name { get; init; }
 
-    /// <summary>Its roles.</summary>
+    /// <summary>Its roles in the default project. <see cref="AccessRole.Admin"/> makes it a cluster administrator.</summary>
     [Id(2)]
     public required IReadOnlyList<AccessRole> Roles { get; init; }
 
@@ -50,4 +50,8 @@ public sealed record ApiKeySnapshot
     /// <summary>The key's usage limits; null uses the cluster's default.</summary>
     [Id(10)]
     public LimitPolicy? Limits { get; init; }
+
+    /// <summary>Its roles by project, where <c>*</c> stands for all projects; null if it has none.</summary>
+    [Id(11)]
+    public IReadOnlyDictionary<string, IReadOnlyList<AccessRole>>? ProjectRoles { get; init; }
 }

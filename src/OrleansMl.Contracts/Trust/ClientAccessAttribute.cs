@@ -21,4 +21,7 @@ public sealed class ClientAccessAttribute(Permission any, ClientScope scope = Cl
 
     /// <summary>The resource type that the grain's key identifies in the audit log, for example <c>model</c>.</summary>
     public string Kind { get; init; } = "model";
+
+    /// <summary>Whether projects that the resource is shared with are denied, although the method needs only Read or Predict.</summary>
+    public bool OwnerOnly { get; init; }
 }

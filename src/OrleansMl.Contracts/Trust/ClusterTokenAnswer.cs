@@ -23,4 +23,7 @@ public sealed record ClusterTokenAnswer
 
     /// <summary>Seconds from now until it expires, for callers whose clock differs.</summary>
     public required double ExpiresInSeconds { get; init; }
+
+    /// <summary>The token's permissions by project, in addition to <see cref="Permissions"/> in the default project; null if it has none.</summary>
+    public IReadOnlyDictionary<string, string>? Projects { get; init; }
 }

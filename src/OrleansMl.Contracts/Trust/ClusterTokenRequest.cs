@@ -11,4 +11,7 @@ public sealed record ClusterTokenRequest
 
     /// <summary>The token's lifetime in seconds, from 30 to the cluster's <c>ClusterTokens:LifetimeSeconds</c>, which is the default. It is shortened if the caller's key or token expires earlier.</summary>
     public double? LifetimeSeconds { get; init; }
+
+    /// <summary>The only project in which the token has permissions. Default: all of the caller's projects.</summary>
+    public string? Project { get; init; }
 }

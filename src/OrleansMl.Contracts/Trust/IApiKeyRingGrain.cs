@@ -36,4 +36,14 @@ public interface IApiKeyRingGrain : IGrainWithStringKey
     /// <exception cref="ConflictException">The command id was used for a different command.</exception>
     [Alias("Limit")]
     Task<ApiKeyOutcome> LimitAsync(ApiKeyChange change, CancellationToken cancellationToken);
+
+    /// <summary>Changes a project; durable when this returns. Projects are stored with the keys, so that silos see both in one revision.</summary>
+    /// <exception cref="InvalidInputException">The name, quotas or share are invalid.</exception>
+    /// <exception cref="NotFoundException">No such project or share.</exception>
+    /// <exception cref="ConflictException">The project already exists, or the change would affect existing keys or shares.</exception>
+    [Alias("ChangeProject")]
+    Task<ProjectChangeResult> ChangeProjectAsync(
+        ProjectChange change,
+        CancellationToken cancellationToken
+    );
 }

@@ -6,6 +6,7 @@ namespace OrleansMl.Contracts.Work;
 /// <summary>A background task of any kind, keyed by id, which apps can submit, watch and cancel. Training runs and scoring have their own grains.</summary>
 [Alias("oml.IWorkGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Task)]
 public interface IWorkGrain : IGrainWithStringKey
 {
     /// <summary>Submits the task; it is durable when this returns. Repeating the request returns the same task.</summary>

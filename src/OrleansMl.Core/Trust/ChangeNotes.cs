@@ -10,29 +10,44 @@ public sealed class ChangeNotes
 {
     private static readonly AsyncLocal<ChangeNotes?> Current = new();
 
-    private readonly ModelPatterns _models;
+    private readonly AccessGrant _grant;
+    private readonly AccessRule _rule;
+    private readonly AccessPolicy _policy;
 
-    private ChangeNotes(string caller, ModelPatterns models) =>
-        (Caller, _models) = (caller, models);
+    private ChangeNotes(AccessGrant grant, AccessRule rule, AccessPolicy policy) =>
+        (_grant, _rule, _policy) = (grant, rule, policy);
 
-    /// <summary>Whom the client's token names.</summary>
-    public string Caller { get; }
+    /// <summary>The permissions of the calling client; null if the caller is a silo.</summary>
+    public static AccessGrant? Grant => Current.Value?._grant;
 
-    /// <summary>What was told.</summary>
+    /// <summary>The subject of the client's token.</summary>
+    public string Caller => _grant.Name;
+
+    /// <summary>The notes that the grain has added.</summary>
     public string Text { get; private set; } = "";
 
     /// <summary>Begins the notes of a call; they end with the flow of the method that began them.</summary>
-    public static ChangeNotes Begin(string caller, ModelPatterns models) =>
-        Current.Value = new ChangeNotes(caller, models);
+    public static ChangeNotes Begin(AccessGrant grant, AccessRule rule, AccessPolicy policy) =>
+        Current.Value = new ChangeNotes(grant, rule, policy);
 
-    /// <summary>For methods of the scope <see cref="ClientScope.Checked"/>: does nothing where no client asks.</summary>
+    /// <summary>Checks a limited token's patterns, for methods of the scope <see cref="ClientScope.Checked"/>. Does nothing if the caller is a silo.</summary>
     /// <exception cref="AccessRefusedException">The client's token does not permit the model.</exception>
     public static void RequireModel(string model)
     {
-        if (Current.Value is { } call && !call._models.Permit(model))
-            throw new AccessRefusedException(
-                $"'{call.Caller}' is not allowed to use model '{model}'; allowed models: {call._models}."
-            );
+        if (Grant is { } grant && AccessPolicy.ModelDenial(grant, model) is { } denial)
+            throw new AccessRefusedException(denial);
+    }
+
+    /// <summary>Requires the method's permission for a resource that its arguments name. Does nothing if the caller is a silo.</summary>
+    /// <exception cref="AccessRefusedException">The client's roles do not cover the resource.</exception>
+    public static void Require(ResourceKind kind, string name)
+    {
+        if (Current.Value is not { } call)
+            return;
+
+        var rule = call._rule;
+        if (call._policy.Denial(call._grant, rule.Any, kind, name, rule.OwnerOnly) is { } denial)
+            throw new AccessRefusedException(denial);
     }
 
     /// <summary>Whether a client's call is carried out.</summary>

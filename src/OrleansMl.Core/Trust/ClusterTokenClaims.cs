@@ -23,6 +23,9 @@ public sealed record ClusterTokenClaims
     /// <summary>What it permits.</summary>
     public required Permission Permissions { get; init; }
 
+    /// <summary>Its permissions by project; null if it has none.</summary>
+    public IReadOnlyDictionary<string, Permission>? Projects { get; init; }
+
     /// <summary>The models that it may touch.</summary>
     public required IReadOnlyList<string> Models { get; init; }
 

@@ -15,11 +15,15 @@ public sealed class KeyRing(TimeProvider time, IOptions<KeyRingOptions> options)
         -1,
         time.GetTimestamp(),
         FrozenDictionary<UInt128, KeyRingEntry>.Empty,
-        FrozenSet<string>.Empty
+        FrozenSet<string>.Empty,
+        ProjectTable.Empty
     );
 
     /// <summary>The revision of the copy; -1 before the first.</summary>
     public long Revision => Volatile.Read(ref _copy).Revision;
+
+    /// <summary>The projects of the same revision.</summary>
+    public ProjectTable Projects => Volatile.Read(ref _copy).Projects;
 
     /// <summary>Whether the copy is too old to be believed, or there is none.</summary>
     public bool IsStale => Revision < 0 || IsOutOfDate;
@@ -53,7 +57,8 @@ public sealed class KeyRing(TimeProvider time, IOptions<KeyRingOptions> options)
                     Index(ring),
                     ring.Keys.Where(key => key.Key.RevokedAt is not null)
                         .Select(key => key.Key.Id)
-                        .ToFrozenSet()
+                        .ToFrozenSet(),
+                    new ProjectTable(ring.Projects ?? [])
                 )
             );
         }
@@ -109,6 +114,7 @@ public sealed class KeyRing(TimeProvider time, IOptions<KeyRingOptions> options)
         long Revision,
         long ReadAt,
         FrozenDictionary<UInt128, KeyRingEntry> Keys,
-        FrozenSet<string> Revoked
+        FrozenSet<string> Revoked,
+        ProjectTable Projects
     );
 }

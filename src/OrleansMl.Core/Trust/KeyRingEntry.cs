@@ -12,8 +12,7 @@ public sealed class KeyRingEntry
         Key = key;
         Digest = digest;
         Until = until;
-        Permissions = RolePermissions.Of(key.Roles);
-        Models = new ModelPatterns(key.Models);
+        Grant = AccessGrant.FromRoles(key.Name, RoleText.Of(key), new ModelPatterns(key.Models));
     }
 
     /// <summary>The key.</summary>
@@ -25,11 +24,8 @@ public sealed class KeyRingEntry
     /// <summary>From when on the secret is refused; null: never.</summary>
     public DateTimeOffset? Until { get; }
 
-    /// <summary>What its roles permit.</summary>
-    public Permission Permissions { get; }
-
-    /// <summary>The models that it may touch.</summary>
-    public ModelPatterns Models { get; }
+    /// <summary>The key's permissions.</summary>
+    public AccessGrant Grant { get; }
 
     /// <summary>The revision of the keys that it is of.</summary>
     public long Revision { get; init; }

@@ -6,8 +6,9 @@ public sealed class VerifiedToken(ClusterTokenClaims claims, int generation)
     /// <summary>What it says.</summary>
     public ClusterTokenClaims Claims { get; } = claims;
 
-    /// <summary>The models that it may touch.</summary>
-    public ModelPatterns Models { get; } = new(claims.Models);
+    /// <summary>The token's permissions.</summary>
+    public AccessGrant Grant { get; } =
+        new(claims.Subject, claims.Permissions, new ModelPatterns(claims.Models), claims.Projects);
 
     /// <summary>SHA-256 of the API key that it was issued to; null: none of the ring, or an earlier release issued it.</summary>
     internal byte[]? ApiKeyDigest { get; } =

@@ -18,7 +18,9 @@ internal sealed class DeviceRecognition(DeviceTokens tokens) : IStartupFilter
     private const string Bearer = "Bearer ";
 
     // It may do nothing but what the devices' own routes allow.
-    private static readonly Caller Device = new("device", Permission.None, ModelPatterns.Any);
+    private static readonly Caller Device = new(
+        new AccessGrant("device", Permission.None, ModelPatterns.Any)
+    );
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>
         app =>

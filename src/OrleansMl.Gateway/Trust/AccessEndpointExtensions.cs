@@ -13,7 +13,34 @@ public static class AccessEndpointExtensions
         ModelScope scope = ModelScope.None
     )
         where TBuilder : IEndpointConventionBuilder =>
-        builder.WithMetadata(new AccessRequirement(any, scope));
+        scope == ModelScope.Route
+            ? builder.WithMetadata(new AccessRequirement(any, scope), RouteResource.Model)
+            : builder.WithMetadata(new AccessRequirement(any, scope));
+
+    /// <summary>Declares that a route value names the resource; callers need the permission in its project.</summary>
+    public static TBuilder On<TBuilder>(this TBuilder builder, ResourceKind kind, string value)
+        where TBuilder : IEndpointConventionBuilder =>
+        builder.WithMetadata(new RouteResource(AccessTarget.Resource, kind, value));
+
+    /// <summary>Declares that the handler finds the resources in the body or query and calls <c>Caller.Require</c> for each.</summary>
+    public static TBuilder ChecksProject<TBuilder>(this TBuilder builder)
+        where TBuilder : IEndpointConventionBuilder =>
+        builder.WithMetadata(new RouteResource(AccessTarget.Checked));
+
+    /// <summary>Declares that the response includes only what the caller's projects may see.</summary>
+    public static TBuilder FiltersByProject<TBuilder>(this TBuilder builder)
+        where TBuilder : IEndpointConventionBuilder =>
+        builder.WithMetadata(new RouteResource(AccessTarget.Filtered));
+
+    /// <summary>Declares that callers need the permission in all projects.</summary>
+    public static TBuilder ClusterWide<TBuilder>(this TBuilder builder)
+        where TBuilder : IEndpointConventionBuilder =>
+        builder.WithMetadata(new RouteResource(AccessTarget.Cluster));
+
+    /// <summary>Denies projects with which the resource is only shared, for an operation that needs only Read or Predict.</summary>
+    public static TBuilder OwnerOnly<TBuilder>(this TBuilder builder)
+        where TBuilder : IEndpointConventionBuilder =>
+        builder.WithMetadata(OwnerOnlyRoute.Metadata);
 
     /// <summary>Everybody may call it, without a key: probes, the description, or an endpoint with an authentication of its own.</summary>
     public static TBuilder IsOpen<TBuilder>(this TBuilder builder)

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
@@ -10,11 +11,10 @@ namespace OrleansMl.Gateway.Trust;
 internal sealed class AccessMiddleware(
     RequestDelegate next,
     Authenticator authenticator,
+    AccessPolicy policy,
     AuditRecorder recorder
 )
 {
-    private const string ModelValue = "model";
-
     public Task InvokeAsync(HttpContext context)
     {
         var endpoint = context.GetEndpoint();
@@ -22,39 +22,31 @@ internal sealed class AccessMiddleware(
         if (IsOpen(context, endpoint, need))
             return next(context);
         var caller = authenticator.Authenticate(context, out var token);
-        return caller is null
-            ? ValidateAsync(context, endpoint, need, token!)
-            : GoOnAsync(context, endpoint, need, caller);
+        return caller is null ? ValidateAsync(context, token!) : AuthorizeAsync(context, caller);
     }
 
-    private async Task ValidateAsync(
-        HttpContext context,
-        Endpoint? endpoint,
-        AccessRequirement? need,
-        string token
-    ) =>
-        await GoOnAsync(
+    private async Task ValidateAsync(HttpContext context, string token) =>
+        await AuthorizeAsync(
             context,
-            endpoint,
-            need,
             await authenticator.ValidateAsync(token, context.RequestAborted)
         );
 
-    private Task GoOnAsync(
-        HttpContext context,
-        Endpoint? endpoint,
-        AccessRequirement? need,
-        Caller caller
-    )
+    private Task AuthorizeAsync(HttpContext context, Caller caller)
     {
         context.Features.Set(caller);
-        if (endpoint is null)
+
+        // Routing's own endpoints, which return 405 and 415, have no route and no rule.
+        if (context.GetEndpoint() is not RouteEndpoint endpoint)
             return next(context);
+
+        var route = RouteRule.Of(endpoint);
+        var rejection = policy.Denial(caller.Grant, route.Rule, route.NameIn(context)) is { } denial
+            ? RequestException.InsufficientScope(denial)
+            : null;
         var audited = endpoint.Metadata.GetMetadata<AuditedAction>();
-        var refusal = Refusal(caller, need ?? AccessRequirement.Undeclared, context);
         if (audited?.Action is null)
-            return refusal is null ? next(context) : throw refusal;
-        return recorder.RunAsync(context, audited, caller, refusal, next);
+            return rejection is null ? next(context) : throw rejection;
+        return recorder.RunAsync(context, audited, caller, rejection, next);
     }
 
     // Health is asked by probes without credentials; endpoints with an authentication of their own say so by metadata.
@@ -63,31 +55,4 @@ internal sealed class AccessMiddleware(
             ? need.Any == Permission.None
             : context.Request.Path.StartsWithSegments("/health", StringComparison.OrdinalIgnoreCase)
                 || endpoint?.Metadata.GetMetadata<IAllowAnonymous>() is not null;
-
-    private static RequestException? Refusal(
-        Caller caller,
-        AccessRequirement need,
-        HttpContext context
-    )
-    {
-        if ((caller.Permissions & need.Any) == Permission.None)
-            return RequestException.InsufficientScope(
-                $"'{caller.Id}' is not allowed to perform this operation. It requires a key with one of the roles {RolePermissions.RolesWith(need.Any)}."
-            );
-        if (caller.Models.All)
-            return null;
-        return need.Scope switch
-        {
-            ModelScope.Route => context.Request.RouteValues[ModelValue] is string model
-            && caller.Models.Permit(model)
-                ? null
-                : caller.DenyModel(
-                    context.Request.RouteValues[ModelValue]?.ToString() ?? "of this route"
-                ),
-            ModelScope.All => RequestException.InsufficientScope(
-                $"'{caller.Id}' is limited to the models {caller.Models}, but this operation requires a key with access to all models."
-            ),
-            _ => null,
-        };
-    }
 }

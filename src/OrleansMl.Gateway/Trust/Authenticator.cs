@@ -107,7 +107,7 @@ internal sealed class Authenticator(
             );
         if (entry.Tag is Caller caller)
             return caller;
-        caller = new Caller(of.Name, entry.Permissions, entry.Models, of.Id)
+        caller = new Caller(entry.Grant, of.Id)
         {
             KeyDigest = Convert.ToHexStringLower(entry.Digest.Span),
             Until = entry.Until,

@@ -1,17 +1,18 @@
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Gateway.Trust;
 
-/// <summary>The keys of the configuration, as digests: administrators' keys that need no cluster state. Compares in constant time.</summary>
-internal sealed class ConfiguredKeys(IOptions<SecurityOptions> options)
+/// <summary>The keys of the configuration, as digests: keys that need no cluster state. Compares in constant time.</summary>
+internal sealed partial class ConfiguredKeys(IOptions<SecurityOptions> options)
 {
     private readonly (Caller Caller, byte[] Digest)[] _keys =
     [
         .. options.Value.ApiKeys.Select(entry =>
             TryParse(entry, out var key)
-                ? (new Caller(key.Name, RolePermissions.All, ModelPatterns.Any), key.Digest)
+                ? (new Caller(key.Grant), key.Digest)
                 : throw new OptionsValidationException(
                     SecurityOptions.Section,
                     typeof(SecurityOptions),
@@ -32,18 +33,25 @@ internal sealed class ConfiguredKeys(IOptions<SecurityOptions> options)
         return found;
     }
 
-    /// <summary>Reads <c>hex</c> or <c>name:hex</c>.</summary>
-    public static bool TryParse(string? entry, out (string Name, byte[] Digest) key)
+    /// <summary>Parses <c>[NAME:]DIGEST[+ROLE]…</c>. A key without roles is a cluster administrator's.</summary>
+    public static bool TryParse(string? entry, out (AccessGrant Grant, byte[] Digest) key)
     {
         key = default;
-        var colon = entry?.LastIndexOf(':') ?? -1;
-        var hex = entry?[(colon + 1)..];
-        if (hex?.Length != SHA256.HashSizeInBytes * 2 || !hex.All(char.IsAsciiHexDigit))
+        var match = Entry().Match(entry ?? "");
+        List<string> roles = [.. match.Groups["role"].Captures.Select(role => role.Value)];
+        if (!match.Success || !roles.TrueForAll(role => RoleText.TryParse(role, out _, out _)))
             return false;
-        key = (
-            colon > 0 ? entry![..colon] : $"key-{hex[..8].ToLowerInvariant()}",
-            Convert.FromHexString(hex)
+
+        var (name, hex) = (match.Groups["name"].Value, match.Groups["digest"].Value);
+        var grant = AccessGrant.FromRoles(
+            name.Length > 0 ? name : $"key-{hex[..8].ToLowerInvariant()}",
+            roles.DefaultIfEmpty("admin"),
+            ModelPatterns.Any
         );
+        key = (grant, Convert.FromHexString(hex));
         return true;
     }
+
+    [GeneratedRegex(@"^(?:(?<name>.*):)?(?<digest>[0-9a-fA-F]{64})(?:\+(?<role>[^+]+))*\z")]
+    private static partial Regex Entry();
 }

@@ -11,7 +11,8 @@ public sealed class SecurityOptions : ICheckedOptions
 
     /// <summary>
     /// SHA-256 digests of the accepted keys, 64 hexadecimal digits each, with an optional name prefix (<c>ci:9f86…</c>) that identifies
-    /// the caller in histories. The keys themselves are never stored in the configuration. None: only loopback calls are accepted, and a
+    /// the caller in histories, and optional roles (<c>ci:9f86…+shop:trainer</c>; default: cluster administrator).
+    /// The keys themselves are never stored in the configuration. None: only loopback calls are accepted, and a
     /// process configured to listen on another address does not start.
     /// </summary>
     /// <value>The default is none.</value>
@@ -35,7 +36,7 @@ public sealed class SecurityOptions : ICheckedOptions
         for (var i = 0; i < ApiKeys.Count; i++)
         {
             if (!ConfiguredKeys.TryParse(ApiKeys[i], out _))
-                yield return $"{nameof(ApiKeys)}:{i}: expected the SHA-256 digest of a key as 64 hexadecimal digits, optionally prefixed with 'name:'.";
+                yield return $"{nameof(ApiKeys)}:{i}: expected the SHA-256 digest of a key as 64 hexadecimal digits, optionally prefixed with 'name:' and followed by roles such as '+shop:trainer'.";
         }
         foreach (var problem in DeclaredRanges.Problems(Jwt, $"{nameof(Jwt)}:"))
             yield return problem;

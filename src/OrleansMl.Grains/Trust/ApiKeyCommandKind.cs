@@ -13,4 +13,7 @@ internal enum ApiKeyCommandKind
     Rotate = 2,
     Revoke = 3,
     Limit = 4,
+
+    /// <summary>The command changed a project, not a key.</summary>
+    Project = 5,
 }

@@ -10,7 +10,7 @@ using OrleansMl.Services.Trust;
 
 namespace OrleansMl.Grains.Trust;
 
-/// <summary>Stores the cluster's API keys. Each change is persisted and then pushed to every silo.</summary>
+/// <summary>Stores the cluster's API keys and projects. Each change is persisted and then pushed to every silo.</summary>
 [GrainType("api-key-ring")]
 internal sealed partial class ApiKeyRingGrain(
     [PersistentState("api-key-ring", GrainStorageNames.Default)]
@@ -68,25 +68,7 @@ internal sealed partial class ApiKeyRingGrain(
         }
         else
         {
-            var next = apply(current, change);
-            await _state.CommitAsync(
-                next with
-                {
-                    Revision = current.Revision + 1,
-                    Commands =
-                    [
-                        .. current.Commands.Skip(
-                            Math.Max(0, current.Commands.Count - RecentCommands + 1)
-                        ),
-                        new ApiKeyCommand
-                        {
-                            CommandId = change.CommandId,
-                            KeyId = id,
-                            Kind = kind,
-                        },
-                    ],
-                }
-            );
+            await CommitAsync(apply(current, change), change.CommandId, id, kind);
             LogChanged(id, _state.Current.Revision, change.By);
         }
 
@@ -101,18 +83,77 @@ internal sealed partial class ApiKeyRingGrain(
         };
     }
 
-    private static void RequireSame(
-        ApiKeyCommand previous,
-        ApiKeyCommandKind kind,
-        ApiKeyChange change
+    public async Task<ProjectChangeResult> ChangeProjectAsync(
+        ProjectChange change,
+        CancellationToken cancellationToken
     )
     {
-        // The gateway generates a new key ID for each attempt to create a key.
-        var isSameKey = kind == ApiKeyCommandKind.Create || previous.KeyId == change.Id;
-        if (!isSameKey || (previous.Kind != kind && previous.Kind != ApiKeyCommandKind.Unknown))
-            throw new ConflictException(
-                $"Command ID '{change.CommandId}' was already used for a different command on key '{previous.KeyId}'. Use a new ID for each command."
+        CommandIds.Check(change.CommandId);
+
+        var current = _state.Current;
+        var subject = $"{change.Kind} {change.Project} {change.Share}";
+        var previous = current.Commands.FirstOrDefault(c => c.CommandId == change.CommandId);
+        if (previous is null)
+        {
+            var projects = ProjectChanges.Apply(
+                current.Projects ?? [],
+                [.. current.Keys.Select(key => key.Key).Where(key => key.RevokedAt is null)],
+                change,
+                time.GetUtcNow()
             );
+            var next = current with { Projects = projects };
+            await CommitAsync(next, change.CommandId, subject, ApiKeyCommandKind.Project);
+        }
+        else if (previous.KeyId != subject)
+            throw ReusedCommand(change.CommandId);
+
+        var (_, unconfirmed) = await push.SendAsync(Ring(_state.Current));
+        return new ProjectChangeResult
+        {
+            Project = _state.Current.Projects?.FirstOrDefault(p => p.Name == change.Project),
+            Unconfirmed = unconfirmed,
+        };
+    }
+
+    private Task CommitAsync(
+        ApiKeyRingState next,
+        string commandId,
+        string subject,
+        ApiKeyCommandKind kind
+    ) =>
+        _state.CommitAsync(
+            next with
+            {
+                Revision = next.Revision + 1,
+                Commands =
+                [
+                    .. next.Commands.TakeLast(RecentCommands - 1),
+                    new ApiKeyCommand
+                    {
+                        CommandId = commandId,
+                        KeyId = subject,
+                        Kind = kind,
+                    },
+                ],
+            }
+        );
+
+    private static ConflictException ReusedCommand(string commandId) =>
+        new(
+            $"Command ID '{commandId}' was already used for a different command. Use a new ID for each command."
+        );
+
+    private void RequireSame(ApiKeyCommand previous, ApiKeyCommandKind kind, ApiKeyChange change)
+    {
+        // The gateway generates a new key ID for each attempt to create a key.
+        var isSameKey =
+            kind == ApiKeyCommandKind.Create
+                ? _state.Current.Keys.Any(key =>
+                    key.Key.Id == previous.KeyId && key.Key.Name == change.Name
+                )
+                : previous.KeyId == change.Id;
+        if (!isSameKey || (previous.Kind != kind && previous.Kind != ApiKeyCommandKind.Unknown))
+            throw ReusedCommand(change.CommandId);
     }
 
     private ApiKeyRingState Create(ApiKeyRingState current, ApiKeyChange change)
@@ -123,10 +164,7 @@ internal sealed partial class ApiKeyRingGrain(
             problems.Add(
                 $"name: expected 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-', got '{change.Name}'."
             );
-        if (change.Roles.Count == 0 || !change.Roles.All(Enum.IsDefined))
-            problems.Add(
-                $"roles: expected one or more of {string.Join(", ", Enum.GetNames<AccessRole>()).ToLowerInvariant()}, got '{string.Join(", ", change.Roles)}'."
-            );
+        problems.AddRange(RoleProblems(change, new ProjectTable(current.Projects ?? [])));
         if (change.ExpiresAt <= time.GetUtcNow())
             problems.Add($"expiresAt: expected a time in the future, got {change.ExpiresAt:O}.");
         if (problems.Count > 0)
@@ -149,6 +187,7 @@ internal sealed partial class ApiKeyRingGrain(
                 Id = change.Id,
                 Name = change.Name,
                 Roles = [.. change.Roles.Distinct()],
+                ProjectRoles = change.ProjectRoles is { Count: > 0 } ? change.ProjectRoles : null,
                 Models = change.Models,
                 CreatedAt = time.GetUtcNow(),
                 CreatedBy = change.By,
@@ -158,6 +197,23 @@ internal sealed partial class ApiKeyRingGrain(
             Digest = change.Digest,
         };
         return current with { Keys = [.. PruneRevoked(current.Keys), added] };
+    }
+
+    private static IEnumerable<string> RoleProblems(ApiKeyChange change, ProjectTable projects)
+    {
+        var expected =
+            $"one or more of {string.Join(", ", Enum.GetNames<AccessRole>()).ToLowerInvariant()}";
+        var byProject = change.ProjectRoles ?? new Dictionary<string, IReadOnlyList<AccessRole>>();
+        if (change.Roles.Count + byProject.Count == 0 || !change.Roles.All(Enum.IsDefined))
+            yield return $"roles: expected {expected}, got '{string.Join(", ", change.Roles)}'.";
+
+        foreach (var (project, roles) in byProject)
+        {
+            if (project != AccessGrant.AllProjects && !projects.Exists(project))
+                yield return $"projectRoles: project '{project}' does not exist. Create it with 'oml project create'.";
+            if (roles is not { Count: > 0 } || !roles.All(Enum.IsDefined))
+                yield return $"projectRoles.{project}: expected {expected}, got '{string.Join(", ", roles ?? [])}'.";
+        }
     }
 
     private ApiKeyRingState Rotate(ApiKeyRingState current, ApiKeyChange change)
@@ -228,7 +284,12 @@ internal sealed partial class ApiKeyRingGrain(
         ?? throw new NotFoundException($"API key '{id}' was not found.");
 
     private static ApiKeyRing Ring(ApiKeyRingState source) =>
-        new() { Revision = source.Revision, Keys = source.Keys };
+        new()
+        {
+            Revision = source.Revision,
+            Keys = source.Keys,
+            Projects = source.Projects,
+        };
 
     [LoggerMessage(LogLevel.Information, "API key {Id} was changed by {By}: revision {Revision}.")]
     private partial void LogChanged(string id, long revision, string by);

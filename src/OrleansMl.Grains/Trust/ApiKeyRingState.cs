@@ -16,4 +16,8 @@ internal sealed record ApiKeyRingState
     /// <summary>The last commands with the ids of their keys, oldest first.</summary>
     [Id(2)]
     public IReadOnlyList<ApiKeyCommand> Commands { get; init; } = [];
+
+    /// <summary>The projects; the default project is listed only once it has quotas or shares.</summary>
+    [Id(3)]
+    public IReadOnlyList<ProjectSnapshot>? Projects { get; init; }
 }

@@ -19,6 +19,7 @@ namespace OrleansMl.Services.Trust;
 internal sealed partial class GrainCallGuard(
     ClusterKeyRing keys,
     ClusterTokens tokens,
+    AccessPolicy policy,
     IAuditLog audit,
     IOptions<ClusterOptions> cluster,
     ILogger<GrainCallGuard> logger
@@ -29,8 +30,7 @@ internal sealed partial class GrainCallGuard(
     private const string Cancellation = "Orleans.Runtime.IGrainCallCancellationExtension";
     private const string CancellationSources = "Orleans.Runtime.ICancellationSourcesExtension";
 
-    private static readonly ClientAccessAttribute Closed = new(Permission.None);
-    private readonly ConcurrentDictionary<MethodInfo, ClientAccessAttribute> _access = new();
+    private readonly ConcurrentDictionary<MethodInfo, GrainMethodRule> _rules = new();
 
     public Task Invoke(IIncomingGrainCallContext context)
     {
@@ -61,12 +61,6 @@ internal sealed partial class GrainCallGuard(
         }
     }
 
-    /// <summary>What a method needs.</summary>
-    internal static ClientAccessAttribute AccessOf(MethodInfo method) =>
-        method.GetCustomAttribute<ClientAccessAttribute>()
-        ?? method.DeclaringType?.GetCustomAttribute<ClientAccessAttribute>()
-        ?? Closed;
-
     private async Task JudgeAsync(IIncomingGrainCallContext context)
     {
         var target = context.Request.GetInterfaceType();
@@ -85,9 +79,11 @@ internal sealed partial class GrainCallGuard(
             return;
         }
         var asked = Asked(target, context.Request);
-        var access = asked?.GetMethod() is { } method ? _access.GetOrAdd(method, AccessOf) : Closed;
-        var refusal = Refusal(token, access, asked, context.TargetId);
-        var notes = ChangeNotes.Begin(name, token.Models);
+        var (rule, access) = asked?.GetMethod() is { } method
+            ? _rules.GetOrAdd(method, GrainMethodRule.Of)
+            : GrainMethodRule.Closed;
+        var refusal = Denial(token.Grant, rule, asked, context.TargetId);
+        var notes = ChangeNotes.Begin(token.Grant, rule, policy);
         if (access.Action is not { } action)
         {
             if (refusal is not null)
@@ -102,7 +98,7 @@ internal sealed partial class GrainCallGuard(
                 action,
                 $"{access.Kind}/{context.TargetId.Key}",
                 AuditOutcome.Asked,
-                $"{asked!.GetInterfaceName()}.{asked.GetMethodName()}",
+                NameOf(asked),
                 context.SourceId?.ToString() ?? "",
                 Guid.NewGuid().ToString("N")
             ),
@@ -144,31 +140,18 @@ internal sealed partial class GrainCallGuard(
         return null;
     }
 
-    private static string? Refusal(
-        VerifiedToken token,
-        ClientAccessAttribute access,
-        IInvokable? asked,
-        GrainId target
-    )
+    private string? Denial(AccessGrant caller, AccessRule rule, IInvokable? request, GrainId target)
     {
-        var name = token.Claims.Subject;
-        var what = asked is null
-            ? "this call"
-            : $"{asked.GetInterfaceName()}.{asked.GetMethodName()}";
-        if (access.Any == Permission.None)
-            return $"{what} is not available to clients: use the gateway's HTTP or gRPC API.";
-        if ((token.Claims.Permissions & access.Any) == Permission.None)
-            return $"'{name}' may not call {what}: it requires one of the roles {RolePermissions.RolesWith(access.Any)}.";
-        if (token.Models.All || access.Scope is ClientScope.None or ClientScope.Checked)
-            return null;
-        if (access.Scope == ClientScope.All)
-            return $"'{name}' is limited to the models {token.Models}, but {what} can access any model and requires a token for all models.";
-        var key = target.Key.ToString().AsSpan();
-        var at = key.IndexOf('@');
-        return token.Models.Permit(at < 0 ? key : key[..at])
-            ? null
-            : $"'{name}' may not use model '{key}', only {token.Models}.";
+        if (rule.Any == Permission.None)
+            return $"{NameOf(request)} is not available to clients: use the gateway's HTTP or gRPC API.";
+
+        return policy.Denial(caller, rule, target.Key.ToString()) is { } denial
+            ? $"{NameOf(request)} was denied: {denial}"
+            : null;
     }
+
+    private static string NameOf(IInvokable? request) =>
+        request is null ? "This call" : $"{request.GetInterfaceName()}.{request.GetMethodName()}";
 
     private async Task RecordAsync(
         IIncomingGrainCallContext context,

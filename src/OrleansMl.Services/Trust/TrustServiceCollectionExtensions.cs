@@ -24,6 +24,8 @@ public static class TrustServiceCollectionExtensions
         );
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<KeyRing>();
+        services.TryAddSingleton<IProjects, ReplicatedProjects>();
+        services.TryAddSingleton<AccessPolicy>();
         services.TryAddSingleton<ClusterKeyRing>();
         services.TryAddSingleton<ClusterTokens>();
         services.TryAddSingleton<ClusterKeyRotation>();

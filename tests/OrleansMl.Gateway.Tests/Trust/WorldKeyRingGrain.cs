@@ -77,4 +77,9 @@ internal sealed class WorldKeyRingGrain(KeyRingWorld world) : Grain, IApiKeyRing
                 old => old! with { Key = old.Key with { Limits = change.Limits } }
             )
         );
+
+    public Task<ProjectChangeResult> ChangeProjectAsync(
+        ProjectChange change,
+        CancellationToken cancellationToken
+    ) => throw new NotSupportedException("Projects are tested against a real silo.");
 }

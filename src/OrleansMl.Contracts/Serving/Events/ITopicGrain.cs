@@ -5,6 +5,7 @@ namespace OrleansMl.Contracts.Serving.Events;
 /// <summary>Publishes events to a topic, keyed by the topic's name.</summary>
 [Alias("oml.ITopicGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Topic)]
 public interface ITopicGrain : IGrainWithStringKey
 {
     /// <summary>Appends events atomically; durable on return. An event whose ID is already in the topic is not appended again.</summary>
@@ -12,7 +13,7 @@ public interface ITopicGrain : IGrainWithStringKey
     /// <exception cref="InvalidInputException">An event exceeds a limit; the message gives its index.</exception>
     /// <exception cref="NotFoundException">No such topic.</exception>
     /// <exception cref="OverloadedException">Consumers are too far behind; publish the same events again later.</exception>
-    [ClientAccess(Permission.Predict)]
+    [ClientAccess(Permission.Predict, OwnerOnly = true)]
     [Alias("Publish")]
     Task<IReadOnlyList<EventReceipt>> PublishAsync(
         IReadOnlyList<EventMessage> events,

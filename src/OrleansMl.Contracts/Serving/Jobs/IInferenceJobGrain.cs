@@ -7,6 +7,7 @@ namespace OrleansMl.Contracts.Serving.Jobs;
 /// <summary>A scoring job, keyed by its ID.</summary>
 [Alias("oml.IInferenceJobGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Task)]
 public interface IInferenceJobGrain : IGrainWithStringKey
 {
     /// <summary>Submits the job; durable on return. Resubmitting the same spec yields the same job.</summary>

@@ -8,6 +8,7 @@ namespace OrleansMl.Contracts.Serving.Jobs;
 /// </summary>
 [Alias("oml.IScoringGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Task)]
 public interface IScoringGrain : IGrainWithStringKey
 {
     /// <summary>Submits a job that scores a dataset; durable on return. Resubmitting the same ID and definition yields the same job.</summary>

@@ -5,6 +5,7 @@ namespace OrleansMl.Contracts.Serving.Schedules;
 /// <summary>A schedule, keyed by name. Submits one scoring job for each time that matches its cron expression.</summary>
 [Alias("oml.IBatchScheduleGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Schedule)]
 public interface IBatchScheduleGrain : IGrainWithStringKey
 {
     /// <summary>Creates or replaces the schedule; durable on return. Setting the same spec again has no effect.</summary>

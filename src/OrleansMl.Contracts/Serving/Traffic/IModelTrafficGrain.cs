@@ -5,10 +5,11 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 /// <summary>The traffic state of a model, keyed by the model's name: request counters, outcomes and the canary.</summary>
 [Alias("oml.IModelTrafficGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Model)]
 public interface IModelTrafficGrain : IGrainWithStringKey
 {
     /// <summary>Returns the state of the current experiment and the decision history.</summary>
-    [ClientAccess(Permission.Read, ClientScope.Key)]
+    [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
     [Alias("Get")]
     Task<TrafficSnapshot> GetAsync(CancellationToken cancellationToken);
 
@@ -24,7 +25,7 @@ public interface IModelTrafficGrain : IGrainWithStringKey
     /// <exception cref="InvalidInputException">An outcome is invalid; none were counted.</exception>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="ConflictException">The model's policy has no traffic section.</exception>
-    [ClientAccess(Permission.Predict, ClientScope.Key)]
+    [ClientAccess(Permission.Predict, ClientScope.Key, OwnerOnly = true)]
     [Alias("Feedback")]
     Task<FeedbackResult> FeedbackAsync(
         IReadOnlyList<OutcomeReport> outcomes,
@@ -37,7 +38,7 @@ public interface IModelTrafficGrain : IGrainWithStringKey
     /// <param name="confidence">The confidence level, 0.5 to 0.9999.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="NotFoundException">One of the versions has no requests and no outcomes.</exception>
-    [ClientAccess(Permission.Read, ClientScope.Key)]
+    [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
     [Alias("Compare")]
     Task<VersionComparison> CompareAsync(
         int? baseline,

@@ -6,6 +6,7 @@ namespace OrleansMl.Contracts.Serving.Watching;
 /// <summary>Monitors a model's live requests across all silos, keyed by the model's name.</summary>
 [Alias("oml.IModelWatchGrain")]
 [ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Model)]
 public interface IModelWatchGrain : IGrainWithStringKey
 {
     /// <summary>Accepts a silo's counts. They stay in memory until their window closes and are then written with the alerts that they raise or clear.</summary>
@@ -19,12 +20,12 @@ public interface IModelWatchGrain : IGrainWithStringKey
 
     /// <summary>Returns the monitoring statistics.</summary>
     /// <exception cref="NotFoundException">The model is not monitored.</exception>
-    [ClientAccess(Permission.Read, ClientScope.Key)]
+    [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
     [Alias("Get")]
     Task<WatchSnapshot> GetAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns the active and recently cleared alerts, newest first.</summary>
-    [ClientAccess(Permission.Read, ClientScope.Key)]
+    [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
     [Alias("GetAlerts")]
     Task<IReadOnlyList<AlertSnapshot>> GetAlertsAsync(CancellationToken cancellationToken);
 }

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Services.Limits;
@@ -164,12 +163,15 @@ internal sealed partial class JwtIssuer(
         var roles = Texts(claims, options.RoleClaim)
             .SelectMany(text => text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .Select(value =>
-                options.Roles.Count == 0 ? JwtIssuerOptions.ReadRole(value)
-                : options.Roles.TryGetValue(value, out var role) ? JwtIssuerOptions.ReadRole(role)
-                : null
+                options.Roles.Count == 0
+                    ? value
+                    : options.Roles.AsReadOnly().GetValueOrDefault(value)
             )
-            .OfType<AccessRole>();
-        return new Caller($"{name}/{Printable(subject)}", RolePermissions.Of(roles), Models(claims))
+            .OfType<string>()
+            .SelectMany(text => text.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        return new Caller(
+            AccessGrant.FromRoles($"{name}/{Printable(subject)}", roles, Models(claims))
+        )
         {
             Until = until + TimeSpan.FromSeconds(all.ClockSkewSeconds),
             Limits = limits.OfToken(name, subject),

@@ -1,6 +1,5 @@
 using System.Net;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Gateway.Trust.Jwt;
@@ -53,7 +52,7 @@ public sealed class JwtIssuerOptions
     /// <value>The default is roles.</value>
     public string RoleClaim { get; set; } = "roles";
 
-    /// <summary>Maps claim values to roles (<c>ml-team: trainer</c>). Default: the values are role names.</summary>
+    /// <summary>Maps claim values to one or more space-separated roles, each with an optional project (<c>ml-team: reader shop:trainer</c>). Default: the values are role names.</summary>
     public IDictionary<string, string> Roles { get; set; } = new Dictionary<string, string>();
 
     /// <summary>
@@ -90,19 +89,15 @@ public sealed class JwtIssuerOptions
             yield return $"{nameof(NameClaim)}: expected a claim, got none.";
         if (string.IsNullOrEmpty(RoleClaim))
             yield return $"{nameof(RoleClaim)}: expected a claim, got none.";
-        foreach (var (value, role) in Roles.Where(role => ReadRole(role.Value) is null))
-            yield return $"{nameof(Roles)}:{value}: expected {string.Join(", ", Enum.GetNames<AccessRole>()).ToLowerInvariant()}, got '{role}'.";
+        foreach (var (value, role) in Roles.Where(role => !AreRoles(role.Value)))
+            yield return $"{nameof(Roles)}:{value}: expected {RoleText.Expected}, got '{role}'.";
         foreach (var problem in ModelPatterns.Problems([.. Models]))
             yield return $"{nameof(Models)}: {problem}";
     }
 
-    /// <summary>A role by its name.</summary>
-    internal static AccessRole? ReadRole(string text) =>
-        Enum.TryParse<AccessRole>(text, ignoreCase: true, out var role)
-        && Enum.IsDefined(role)
-        && !char.IsAsciiDigit(text[0])
-            ? role
-            : null;
+    private static bool AreRoles(string? text) =>
+        text?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } roles
+        && Array.TrueForAll(roles, role => RoleText.TryParse(role, out _, out _));
 
     /// <summary>Whether keys can be read from this address without the risk of tampering in transit.</summary>
     internal static bool IsTrusted(string address) =>

@@ -1,0 +1,15 @@
+namespace OrleansMl.Contracts.Trust;
+
+/// <summary>The result of a durable change to a project.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.ProjectChangeResult")]
+public sealed record ProjectChangeResult
+{
+    /// <summary>The project's current state; null if it was deleted.</summary>
+    [Id(0)]
+    public ProjectSnapshot? Project { get; init; }
+
+    /// <summary>The silos that did not confirm the change in time. They apply it when they next reload the keys.</summary>
+    [Id(1)]
+    public IReadOnlyList<string> Unconfirmed { get; init; } = [];
+}

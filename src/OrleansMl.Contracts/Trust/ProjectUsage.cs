@@ -1,0 +1,11 @@
+namespace OrleansMl.Contracts.Trust;
+
+/// <summary>What a project uses.</summary>
+public sealed record ProjectUsage
+{
+    /// <summary>Slots and queued tasks.</summary>
+    public required ComputeUsage Compute { get; init; }
+
+    /// <summary>The size of the project's stored artifacts, in bytes.</summary>
+    public required long StoredBytes { get; init; }
+}

@@ -1,0 +1,29 @@
+namespace OrleansMl.Contracts.Trust;
+
+/// <summary>The kinds of resource that a project owns. Datasets, feature views, models and topics can be shared.</summary>
+public enum ResourceKind
+{
+    /// <summary>A dataset with all its versions.</summary>
+    Dataset,
+
+    /// <summary>A feature view.</summary>
+    FeatureView,
+
+    /// <summary>A model or pipeline with all its versions and policies.</summary>
+    Model,
+
+    /// <summary>A topic with its events.</summary>
+    Topic,
+
+    /// <summary>A flow.</summary>
+    Flow,
+
+    /// <summary>A batch schedule.</summary>
+    Schedule,
+
+    /// <summary>A federated job.</summary>
+    FederatedJob,
+
+    /// <summary>A training run, scoring job, search or other background task.</summary>
+    Task,
+}
