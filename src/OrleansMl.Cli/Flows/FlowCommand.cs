@@ -194,11 +194,7 @@ internal static class FlowCommand
             "--parameter NAME=VALUE",
             "Override one of the flow's parameters; repeatable."
         );
-        var earlier = command.Option<string[]>(
-            "--value NAME=VALUE",
-            "Earlier name of --parameter."
-        );
-        earlier.Hidden = true;
+        values.Aliases.Add("--value");
         var from = command.Option<string?>(
             "--from STEP",
             "Start at this step, reusing an earlier run's results for the preceding steps."
@@ -219,12 +215,13 @@ internal static class FlowCommand
         );
         return command.Runs(async session =>
         {
-            string[] given = [.. session.Get(values) ?? [], .. session.Get(earlier) ?? []];
             var firing = await session.Client.Flows.RunAsync(
                 session.Get(name),
                 new FlowRunRequest
                 {
-                    Parameters = given.Length > 0 ? Values(given) : null,
+                    Parameters = session.Get(values) is { Length: > 0 } given
+                        ? Values(given)
+                        : null,
                     From = session.Get(from),
                     SourceRunId = session.Get(of),
                 },

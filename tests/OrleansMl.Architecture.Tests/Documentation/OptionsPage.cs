@@ -2,6 +2,7 @@ using System.Collections;
 using System.Globalization;
 using System.Reflection;
 using System.Text;
+using OrleansMl.Core.Operations;
 using OrleansMl.Silo.Operations;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
@@ -27,7 +28,7 @@ internal static class OptionsPage
     // Defaults that depend on the machine or that the silo derives from other keys.
     private static readonly Dictionary<string, string> Derived = new()
     {
-        ["OrleansMl:Predictor:Threads"] = "number of processors",
+        ["OrleansMl:Predictor:Threads"] = "number of cores",
         ["Storage:Database:ConnectionString"] = "`oml.db` in `Silo:DataDirectory`",
         ["Storage:Artifacts:Path"] = "`artifacts` in `Silo:DataDirectory`",
         ["Storage:Artifacts:CachePath"] = "`cache` in `Silo:DataDirectory`",
@@ -75,12 +76,20 @@ internal static class OptionsPage
                 continue;
             }
             var meaning = docs.Summary(property).Replace("|", "\\|", StringComparison.Ordinal);
-            yield return new OptionKey(
+            var option = new OptionKey(
                 path,
                 Kind(property.PropertyType),
                 Derived.GetValueOrDefault(path) ?? Text(value),
                 meaning
             );
+            yield return option;
+
+            if (property.GetCustomAttribute<EarlierNameAttribute>() is { } earlier)
+                yield return option with
+                {
+                    Path = $"{section}:{earlier.Name}",
+                    Meaning = $"Earlier name of `{path}`.",
+                };
         }
     }
 

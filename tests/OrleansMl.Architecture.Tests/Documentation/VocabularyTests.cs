@@ -107,7 +107,7 @@ public sealed partial class VocabularyTests
     )]
     private static partial Regex Term();
 
-    // Released identifiers keep their spelling: code spans, HTML tags, placeholders and JSON keys.
-    [GeneratedRegex(@"`[^`]*`|<[^<>]*>|\{\w+\}|""\w+""")]
+    // Released identifiers keep their spelling: code spans, HTML tags, placeholders, JSON keys, enumerated values and records' members.
+    [GeneratedRegex(@"`[^`]*`|<[^<>]*>|\{\w+\}|""\w+""|\| one of [\w, ]+|\w+ = $")]
     private static partial Regex Name();
 }

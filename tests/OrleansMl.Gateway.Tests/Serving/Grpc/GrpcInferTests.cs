@@ -79,7 +79,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
             await RefusedAsync(
                 () => world.Client.ModelInferAsync(ask, cancellationToken: Token).ResponseAsync,
                 StatusCode.InvalidArgument,
-                $"{datatype} cannot be sent as typed contents"
+                $"{datatype} cannot be returned as typed contents"
             );
             return;
         }
