@@ -56,6 +56,7 @@ using OrleansMl.Services.Trust;
 using OrleansMl.Services.Validation;
 using OrleansMl.Services.Watching;
 using OrleansMl.Services.Work;
+using OrleansMl.Services.Work.PreviousRelease;
 
 namespace OrleansMl.Grains;
 
@@ -104,6 +105,12 @@ public static class GrainsSiloBuilderExtensions
             provider.GetRequiredService<WorkRunner>()
         );
         services.AddSingleton<WorkItemServices>();
+        services.AddKeyedSingleton<IAttemptRunner, TrainingRunner>(WorkKey.RunType);
+        services.AddSingleton<IWorkCalls>(provider => new Release020Calls(
+            new WorkCalls(provider.GetRequiredService<IGrainFactory>()),
+            provider.GetRequiredService<IGrainFactory>(),
+            provider.GetRequiredService<IClusterUpgrade>()
+        ));
 
         services.AddCheckedOptions<PredictorOptions>(PredictorOptions.Section);
         services.AddCheckedOptions<WatchOptions>(WatchOptions.Section);

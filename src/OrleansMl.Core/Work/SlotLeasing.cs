@@ -271,8 +271,7 @@ public sealed class SlotLeasing
             {
                 Slot = slot.Slot,
                 Accelerator = slot.Accelerator,
-                Run = holder is { IsRun: true } run ? new TrainingRunId(run.Id) : null,
-                Work = holder is { IsRun: false } work ? work.Id : null,
+                Work = holder?.ToString(),
                 Attempt = lease?.Attempt ?? slot.Attempt,
                 Draining = silo.Report.Draining,
                 Problem = silo.Report.Problem,

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Core.Work;
 
-/// <summary>A piece of work as the pool and the slots know it: the type and the key of the grain that has it. As text a training run is its id alone, as release 0.1.0 stored it.</summary>
+/// <summary>Identifies a task to the pool and the slots by its grain's type and key. The text form is <c>type/id</c>.</summary>
 /// <param name="Type">The grain's type.</param>
 /// <param name="Id">Its key.</param>
 [GenerateSerializer, Immutable]
@@ -15,9 +15,6 @@ public readonly record struct WorkKey(string Type, string Id) : IParsable<WorkKe
 {
     /// <summary>The type of training runs' grains.</summary>
     public const string RunType = "training-run";
-
-    /// <summary>Whether it is a training run.</summary>
-    public bool IsRun => Type == RunType;
 
     /// <summary>A training run's.</summary>
     public static WorkKey Of(TrainingRunId run) => new(RunType, run.Value);
@@ -36,6 +33,7 @@ public readonly record struct WorkKey(string Type, string Id) : IParsable<WorkKe
     {
         ArgumentNullException.ThrowIfNull(s);
         var slash = s.IndexOf('/', StringComparison.Ordinal);
+        // Releases 0.1.0 and 0.2.0 stored a training run as its id alone.
         return slash < 0 ? new WorkKey(RunType, s) : new WorkKey(s[..slash], s[(slash + 1)..]);
     }
 
@@ -51,5 +49,5 @@ public readonly record struct WorkKey(string Type, string Id) : IParsable<WorkKe
     }
 
     /// <inheritdoc/>
-    public override string ToString() => IsRun ? Id : $"{Type}/{Id}";
+    public override string ToString() => $"{Type}/{Id}";
 }

@@ -23,14 +23,18 @@ internal sealed class InferenceJobGrain(
     IOptions<ScoringOptions> options,
     WorkItemServices services
 )
-    : WorkItemGrain<InferenceJobState, InferenceJobSnapshot>(state, services, "job"),
+    : WorkItemGrain<InferenceJobState, InferenceJobSnapshot>(
+        state,
+        services,
+        new("Job", "job", CatalogKinds.InferenceJob)
+    ),
         IInferenceJobGrain
 {
     protected override int QueueLimit => options.Value.QueueLimit;
 
     protected override WorkLimits Limits => new(options.Value.MaxAttempts);
 
-    protected override TimeSpan KeepFor(InferenceJobState state) =>
+    protected override TimeSpan? KeepFor(InferenceJobState state) =>
         state.Spec!.KeepFor ?? options.Value.KeepResults;
 
     protected override PooledWork Needs =>

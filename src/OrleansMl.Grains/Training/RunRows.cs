@@ -10,24 +10,13 @@ internal static class RunRows
 {
     private const int ErrorLength = 500;
 
-    /// <summary>Statuses of runs that have not ended.</summary>
-    public static IReadOnlyCollection<string> ActiveStatuses { get; } =
-    [
-        Status(TrainingRunPhase.Queued),
-        Status(TrainingRunPhase.Running),
-        Status(TrainingRunPhase.Registering),
-    ];
-
-    /// <summary>Returns the catalogue status for a phase.</summary>
-    public static string Status(TrainingRunPhase phase) => phase.ToString();
-
     public static CatalogEntry Of(TrainingRunSnapshot run)
     {
         var (split, metrics) = SummaryMetrics.Of(run.Evaluations);
         return CatalogPublisher.Row(
             CatalogKinds.TrainingRun,
             run.Id.Value,
-            Status(run.Phase),
+            run.Phase.ToString(),
             run.SubmittedAt,
             new TrainingRunSummary
             {

@@ -7,18 +7,9 @@ namespace OrleansMl.Grains.Training;
 /// <summary>Broadcasts a run's events to its watchers. A slow watcher may miss intermediate events, but never the latest.</summary>
 internal sealed class RunWatchers(int limit, int buffer)
 {
-    // Larger than the number of events between two state writes. A new activation skips ahead by this much, so that
-    // sequence numbers never decrease.
-    private const long ActivationStride = 1_000_000;
     private readonly List<Channel<TrainingEvent>> _channels = [];
 
-    /// <summary>The sequence number of the latest event.</summary>
-    public long Sequence { get; private set; }
-
     public bool Any => _channels.Count > 0;
-
-    public void ResumeFrom(long written) =>
-        Sequence = written == 0 ? 0 : written + ActivationStride;
 
     /// <exception cref="OverloadedException">The watcher limit is reached.</exception>
     public Channel<TrainingEvent> Add()
@@ -37,18 +28,8 @@ internal sealed class RunWatchers(int limit, int buffer)
 
     public void Remove(Channel<TrainingEvent> channel) => _channels.Remove(channel);
 
-    public void Publish(Func<TrainingRunSnapshot> run, IReadOnlyList<MetricPoint> points)
+    public void Publish(TrainingEvent next)
     {
-        Sequence++;
-        if (_channels.Count == 0)
-            return;
-
-        var next = new TrainingEvent
-        {
-            Sequence = Sequence,
-            Run = run(),
-            Points = points,
-        };
         // A full channel drops its oldest event, so TryWrite never fails for lack of space.
         foreach (var channel in _channels)
             channel.Writer.TryWrite(next);

@@ -1,31 +1,22 @@
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Training;
 
 internal sealed partial class TrainingRunGrain
 {
+    private IGrainTimer? _registerTimer;
+
     public async Task<AttemptDirective> CompleteAsync(
         AttemptResult result,
         CancellationToken cancellationToken
     )
     {
-        var state = State.Current;
-        if (
-            state.Attempt == result.Attempt
-            && state.Phase is TrainingRunPhase.Registering or TrainingRunPhase.Succeeded
-        )
-        {
-            await RegisterAsync(cancellationToken);
-            return AttemptDirective.Continue;
-        }
-
-        if (state.Course.RejectIfStale(result.Attempt) is { } directive)
-            return directive;
-        if (state.CancelRequested)
+        if (State.CancelRequested && State.Course.RejectIfStale(result.Attempt) is null)
         {
             await EndAttemptAsync(
                 new AttemptEnd
@@ -39,36 +30,11 @@ internal sealed partial class TrainingRunGrain
             return AttemptDirective.Cancel;
         }
 
-        await references.AddAsync(
-            Owner,
-            result.Golden is { } golden
-                ? [result.Onnx, result.Weights, golden]
-                : [result.Onnx, result.Weights],
-            cancellationToken
-        );
-
-        _progress = result.Progress;
-        _elapsedSeconds = result.TrainingSeconds;
-        await CommitAsync(
-            state with
-            {
-                Course = state.Course.Complete(WorkPhase.Registering, time.GetUtcNow()),
-                Result = result,
-                Weights = result.Weights,
-                Evaluations = result.Evaluations,
-                Notes = result.Notes,
-                Warnings = result.Warnings,
-            }
-        );
-        GrainTelemetry.AttemptsEnded.Add(
-            1,
-            GrainTelemetry.Tag("outcome", AttemptOutcome.Succeeded)
-        );
-
-        // The slot is no longer needed, whether or not registration succeeds.
-        await FreeSlotAsync(result.Attempt, requeue: false);
-        await RegisterAsync(cancellationToken);
-        return AttemptDirective.Continue;
+        var json = JsonSerializer.Serialize(result, ContractsJson.Options);
+        var directive = await CompleteAsync(result.Attempt, json, cancellationToken);
+        if (directive is AttemptDirective.Continue)
+            await RegisterAsync(cancellationToken);
+        return directive;
     }
 
     public async Task<AttemptDirective> PublishAsync(
@@ -76,14 +42,13 @@ internal sealed partial class TrainingRunGrain
         CancellationToken cancellationToken
     )
     {
-        if (State.Current.Course.RejectIfStale(result.Attempt) is { } directive)
+        if (State.Course.RejectIfStale(result.Attempt) is { } directive)
             return directive;
 
-        var spec = State.Current.Spec!;
         var version = await GrainFactory
-            .GetGrain<IModelGrain>(spec.Model)
+            .GetGrain<IModelGrain>(Spec.Model)
             .RegisterVersionAsync(
-                CreateRegistration(spec, result) with
+                CreateRegistration(Spec, result) with
                 {
                     CommandId = $"{Owner}/{result.Progress.Step}",
                 },
@@ -91,23 +56,45 @@ internal sealed partial class TrainingRunGrain
             );
 
         await CommitAsync(
-            State.Current with
+            State with
             {
                 Version = version.Id,
                 Promotion = version.Promotion,
                 Evaluations = result.Evaluations,
                 Warnings = result.Warnings,
-            }
+            },
+            State.Course
         );
-        return State.Current.Course.Directive;
+        return State.Course.Directive;
+    }
+
+    protected override async Task<TrainingRunState> ApplyResultAsync(string result)
+    {
+        var trained = JsonSerializer.Deserialize<AttemptResult>(result, ContractsJson.Options)!;
+        await References.AddAsync(
+            Owner,
+            trained.Golden is { } golden
+                ? [trained.Onnx, trained.Weights, golden]
+                : [trained.Onnx, trained.Weights],
+            CancellationToken.None
+        );
+
+        (_progress, _elapsedSeconds) = (trained.Progress, trained.TrainingSeconds);
+        return State with
+        {
+            Result = trained,
+            Weights = trained.Weights,
+            Evaluations = trained.Evaluations,
+            Notes = trained.Notes,
+            Warnings = trained.Warnings,
+        };
     }
 
     /// <summary>Registers the stored result as a model version. The command id makes retries idempotent.</summary>
     private async Task RegisterAsync(CancellationToken cancellationToken)
     {
-        var state = State.Current;
         if (
-            state is not { Phase: TrainingRunPhase.Registering, Result: { } result, Spec: { } spec }
+            State is not { Phase: TrainingRunPhase.Registering, Result: { } result, Spec: { } spec }
         )
             return;
 
@@ -120,8 +107,8 @@ internal sealed partial class TrainingRunGrain
         }
         catch (Exception error) when (error is InvalidInputException or ConflictException)
         {
-            await EndAsync(
-                state,
+            await EndRegistrationAsync(
+                State,
                 WorkPhase.Failed,
                 $"the trained model was rejected by the model registry: {error.Message}"
             );
@@ -134,19 +121,23 @@ internal sealed partial class TrainingRunGrain
             throw;
         }
 
-        _registerTimer?.Dispose();
-        _registerTimer = null;
-        await EndAsync(
-            state with
+        await EndRegistrationAsync(
+            State with
             {
                 Version = version.Id,
                 Promotion = version.Promotion,
                 Notes = version.Notes,
-                TrainingSeconds = result.TrainingSeconds,
             },
             WorkPhase.Succeeded,
             null
         );
+    }
+
+    private Task EndRegistrationAsync(TrainingRunState next, WorkPhase phase, string? error)
+    {
+        _registerTimer?.Dispose();
+        _registerTimer = null;
+        return CommitAsync(next with { Result = null }, next.Course.End(phase, error, Now));
     }
 
     private ModelRegistration CreateRegistration(TrainingRunSpec spec, AttemptResult result) =>
@@ -161,7 +152,7 @@ internal sealed partial class TrainingRunGrain
             {
                 Dataset = spec.Dataset,
                 Data = spec.Data,
-                Run = Id,
+                Run = RunId,
                 Attempt = result.Attempt,
                 Config = spec.Config,
                 DataDecides = spec.DataDecides,
@@ -180,4 +171,10 @@ internal sealed partial class TrainingRunGrain
             RegisterAsync,
             new GrainTimerCreationOptions(delay, _options.RegisterRetryDelay) { KeepAlive = true }
         );
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The model of run {Run} could not be registered; trying again in {Delay}."
+    )]
+    private partial void LogRegisterFailed(Exception error, string run, TimeSpan delay);
 }

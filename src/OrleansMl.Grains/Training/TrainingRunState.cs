@@ -4,13 +4,14 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Work;
+using OrleansMl.Grains.Work;
 
 namespace OrleansMl.Grains.Training;
 
 /// <summary>Persistent state of a training run. Collections are replaced, never mutated.</summary>
 [GenerateSerializer]
 [Alias("oml.TrainingRunState")]
-internal sealed record TrainingRunState
+internal sealed record TrainingRunState : IWorkState<TrainingRunState>
 {
     /// <summary>Null if the run does not exist.</summary>
     [Id(0)]
@@ -93,38 +94,47 @@ internal sealed record TrainingRunState
     [Id(23)]
     public IReadOnlyList<TrainingWarning>? Warnings { get; init; }
 
-    /// <summary>Maps the lifecycle fields to and from the state machine shared by all tasks.</summary>
+    long IWorkState<TrainingRunState>.Revision => Sequence;
+
+    DateTimeOffset? IWorkState<TrainingRunState>.ExpiresAt => null;
+
+    /// <summary>The lifecycle fields, which are stored individually, in the format of all releases.</summary>
     [JsonIgnore]
-    public WorkStateMachine Course
-    {
-        get =>
-            new()
-            {
-                Phase = (WorkPhase)Phase,
-                Attempt = Attempt,
-                LeaseId = LeaseId,
-                Attempts = Attempts,
-                FailedAttempts = FailedAttempts,
-                LostAttempts = LostAttempts,
-                CancelRequested = CancelRequested,
-                Error = Error,
-                SubmittedAt = SubmittedAt,
-                StartedAt = StartedAt,
-                EndedAt = EndedAt,
-            };
-        init
+    public WorkStateMachine Course =>
+        new()
         {
-            Phase = (TrainingRunPhase)value.Phase;
-            Attempt = value.Attempt;
-            LeaseId = value.LeaseId;
-            Attempts = value.Attempts;
-            FailedAttempts = value.FailedAttempts;
-            LostAttempts = value.LostAttempts;
-            CancelRequested = value.CancelRequested;
-            Error = value.Error;
-            SubmittedAt = value.SubmittedAt;
-            StartedAt = value.StartedAt;
-            EndedAt = value.EndedAt;
-        }
-    }
+            Phase = (WorkPhase)Phase,
+            Attempt = Attempt,
+            LeaseId = LeaseId,
+            Attempts = Attempts,
+            FailedAttempts = FailedAttempts,
+            LostAttempts = LostAttempts,
+            CancelRequested = CancelRequested,
+            Error = Error,
+            SubmittedAt = SubmittedAt,
+            StartedAt = StartedAt,
+            EndedAt = EndedAt,
+        };
+
+    public TrainingRunState With(
+        WorkStateMachine course,
+        long revision,
+        WorkProgress? progress,
+        DateTimeOffset? expiresAt
+    ) =>
+        this with
+        {
+            Phase = (TrainingRunPhase)course.Phase,
+            Attempt = course.Attempt,
+            LeaseId = course.LeaseId,
+            Attempts = course.Attempts,
+            FailedAttempts = course.FailedAttempts,
+            LostAttempts = course.LostAttempts,
+            CancelRequested = course.CancelRequested,
+            Error = course.Error,
+            SubmittedAt = course.SubmittedAt,
+            StartedAt = course.StartedAt,
+            EndedAt = course.EndedAt,
+            Sequence = revision,
+        };
 }

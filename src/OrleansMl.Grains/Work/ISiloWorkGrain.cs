@@ -2,7 +2,7 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>Runs tasks inside one silo's process. Keyed by the silo's name and always placed on that silo.</summary>
+/// <summary>Runs attempts on one silo's slots. Keyed by the silo's name and always placed on that silo.</summary>
 [Alias("oml.ISiloWorkGrain")]
 internal interface ISiloWorkGrain : IGrainWithStringKey
 {

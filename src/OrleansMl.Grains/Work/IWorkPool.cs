@@ -2,13 +2,13 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>The pool operations used by tasks. Implemented by the pool grain; silos of release 0.1.0 do not support it.</summary>
+/// <summary>The pool operations used by tasks. Implemented by the pool grain.</summary>
 [Alias("oml.IWorkPool")]
 internal interface IWorkPool : IGrainWithStringKey
 {
     /// <summary>Enqueues a task durably. Has no effect if the task is already queued or leased.</summary>
     /// <param name="work">The task and its resource requirements.</param>
-    /// <param name="limit">Maximum queued tasks of this type; null for a previously accepted task, which is never rejected.</param>
+    /// <param name="limit">Maximum queued tasks of this type. Only silos of release 0.2.0 pass null.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="Contracts.OverloadedException">The queue is full.</exception>
     [Alias("Enqueue")]

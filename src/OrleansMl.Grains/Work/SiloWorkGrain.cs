@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
 using Orleans.Placement;
 using OrleansMl.Core.Work;
@@ -6,7 +7,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>Forwards calls to the <see cref="WorkRunner"/> of the silo named by its key.</summary>
+/// <summary>Forwards calls to the task's <see cref="IAttemptRunner"/> on the silo named by its key.</summary>
 [GrainType("silo-work")]
 [Immovable]
 [Reentrant]
@@ -18,8 +19,11 @@ internal sealed class SiloWorkGrain(WorkRunner runner) : Grain, ISiloWorkGrain
         IReadOnlyList<string> slots,
         string leaseId,
         CancellationToken cancellationToken
-    ) => runner.StartAsync(work, slots, leaseId, cancellationToken);
+    ) => GetRunner(work).StartAsync(work, slots, leaseId, cancellationToken);
 
     public Task StopAsync(WorkKey work, CancellationToken cancellationToken) =>
-        runner.StopAsync(work);
+        GetRunner(work).StopAsync(work);
+
+    private IAttemptRunner GetRunner(WorkKey work) =>
+        ServiceProvider.GetKeyedService<IAttemptRunner>(work.Type) ?? runner;
 }

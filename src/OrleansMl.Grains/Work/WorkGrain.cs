@@ -23,7 +23,13 @@ internal sealed class WorkGrain(
     WorkResultCache earlier,
     IServiceProvider provider,
     WorkItemServices services
-) : WorkItemGrain<WorkState, WorkSnapshot>(state, services, "work"), IWorkGrain
+)
+    : WorkItemGrain<WorkState, WorkSnapshot>(
+        state,
+        services,
+        new("Task", "work", CatalogKinds.Work)
+    ),
+        IWorkGrain
 {
     private const int MaxSlots = 256;
     private const int MaxSubmitterLength = 200;
@@ -35,7 +41,7 @@ internal sealed class WorkGrain(
 
     protected override WorkLimits Limits => new(Kind(State.Spec!).MaxAttempts);
 
-    protected override TimeSpan KeepFor(WorkState state) =>
+    protected override TimeSpan? KeepFor(WorkState state) =>
         state.Spec!.KeepFor ?? Kind(state.Spec).KeepFor;
 
     protected override PooledWork Needs

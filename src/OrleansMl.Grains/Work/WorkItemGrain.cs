@@ -22,32 +22,27 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 {
     private const string ExpiryReminder = "expiry";
     private static readonly TimeSpan ExpiryPeriod = TimeSpan.FromHours(1);
-
-    // How often routine progress is persisted. Watchers see it immediately; unwritten progress is lost if the silo fails.
-    private static readonly TimeSpan ProgressWritePeriod = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan StartRetryDelay = TimeSpan.FromSeconds(1);
     private readonly DurableState<TState> _state;
     private readonly CatalogPublisher _catalog;
     private readonly WorkItemServices _services;
-    private readonly string _ownerPrefix;
+    private readonly WorkItemNames _names;
     private TaskCompletionSource _changed = new();
-    private bool _isStarting;
-    private bool _isDeactivating;
     private DateTimeOffset _writtenAt;
 
-    /// <param name="state">The persistent state.</param>
-    /// <param name="services">Services shared by all task grains on this silo.</param>
-    /// <param name="owner">The prefix of the owner name under which the task references artifacts and datasets.</param>
-    protected WorkItemGrain(IPersistentState<TState> state, WorkItemServices services, string owner)
+    protected WorkItemGrain(
+        IPersistentState<TState> state,
+        WorkItemServices services,
+        WorkItemNames names
+    )
     {
-        _state = new DurableState<TState>(state, GrainContext, services.Logger, NotifyWaiters);
+        _state = new DurableState<TState>(state, GrainContext, services.Logger, DisconnectWaiters);
         _catalog = new CatalogPublisher(this, services.Catalog, services.Logger);
-        (_services, _ownerPrefix) = (services, owner);
+        (_services, _names) = (services, names);
     }
 
     protected string Id => this.GetPrimaryKeyString();
 
-    protected string Owner => $"{_ownerPrefix}/{Id}";
+    protected string Owner => $"{_names.OwnerPrefix}/{Id}";
 
     protected WorkKey Key => new(this.GetGrainId().Type.ToString()!, Id);
 
@@ -61,13 +56,25 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
     protected IWorkPool Pool => GrainFactory.GetGrain<IWorkPool>(ITrainingPoolGrain.Key);
 
+    /// <summary>The latest reported progress, which may not be persisted yet.</summary>
+    protected WorkProgress? Progress { get; private set; }
+
+    /// <summary>Incremented on every change, including unpersisted progress.</summary>
+    protected long Revision { get; set; }
+
+    /// <summary>How often routine progress is persisted. Watchers see it immediately; unwritten progress is lost if the silo fails.</summary>
+    protected virtual TimeSpan ProgressWritePeriod => TimeSpan.FromSeconds(5);
+
+    /// <summary>The phase after a successful attempt: Registering if the subclass still has to publish the result.</summary>
+    protected virtual WorkPhase PhaseAfterSuccess => WorkPhase.Succeeded;
+
     /// <summary>Maximum queued tasks of this type.</summary>
     protected abstract int QueueLimit { get; }
 
     protected abstract WorkLimits Limits { get; }
 
-    /// <summary>Returns how long the task is retained after it ends.</summary>
-    protected abstract TimeSpan KeepFor(TState state);
+    /// <summary>Returns how long the task is retained after it ends, or null to retain it permanently.</summary>
+    protected abstract TimeSpan? KeepFor(TState state);
 
     protected abstract PooledWork Needs { get; }
 
@@ -78,6 +85,12 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         Task.FromResult(Snapshot());
 
     protected abstract CatalogEntry Row();
+
+    /// <summary>Runs before an attempt is persisted, and returns the step from which it resumes. Must be idempotent.</summary>
+    protected virtual Task<long> PrepareAttemptAsync(
+        int attempt,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(0L);
 
     protected abstract WorkStart Start(IReadOnlyList<string> slots);
 
@@ -101,16 +114,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        if (!Exists)
-            return;
-
-        await _catalog.PublishAsync(BuildCatalogChange);
-        // Without the pool, nothing else restarts a task whose silo failed.
-        if (
-            State.Course.Phase is WorkPhase.Queued or WorkPhase.Running
-            && !await _services.HasPoolAsync(cancellationToken)
-        )
-            _ = StartWithoutPoolAsync();
+        Revision = State.Revision;
+        if (Exists)
+            await _catalog.PublishAsync(BuildCatalogChange);
     }
 
     public override Task OnDeactivateAsync(
@@ -118,8 +124,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         CancellationToken cancellationToken
     )
     {
-        _isDeactivating = true;
-        NotifyWaiters();
+        DisconnectWaiters();
         return Task.CompletedTask;
     }
 
@@ -156,13 +161,23 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         RequireExisting();
         if (State.Course.Phase is not (WorkPhase.Failed or WorkPhase.Cancelled))
             throw new ConflictException(
-                $"{Owner} is {State.Course.Phase}; only a failed or cancelled task can be resumed."
+                $"{_names.Noun} '{Id}' is {State.Course.Phase}; only a failed or cancelled task can be resumed."
             );
 
+        // Enqueue first, so that a full queue leaves the task unchanged. If the write then fails, the pool drops the task at its first lease.
         await HoldAsync(cancellationToken);
+        try
+        {
+            await Pool.EnqueueAsync(Needs, QueueLimit, cancellationToken);
+        }
+        catch (OverloadedException)
+        {
+            await ReleaseInputsAsync();
+            throw;
+        }
+
         await CommitAsync(State, State.Course.Resume());
-        await EnqueueAsync(null, cancellationToken);
-        return Snapshot();
+        return await DescribeAsync(cancellationToken);
     }
 
     public async Task<WorkStart?> BeginAsync(
@@ -171,28 +186,28 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         CancellationToken cancellationToken
     )
     {
-        var course = State.Course;
-        if (!Exists || course.Phase is not (WorkPhase.Queued or WorkPhase.Running))
+        if (!Exists)
             return null;
 
-        if (course.Phase is WorkPhase.Running)
+        // The same lease means that the pool is retrying this call; a different one supersedes the running attempt.
+        if (State.Course is { Phase: WorkPhase.Running } running && running.LeaseId != leaseId)
         {
-            if (course.LeaseId == leaseId)
-                return Start(slots);
-            course = course.Close(
-                LeaseLostEnd(course.Attempt, "superseded by a newer lease"),
-                Limits,
-                Now
-            );
-            if (course.IsEnded)
+            var end = new AttemptEnd
             {
-                await CommitAsync(State, course);
-                return null;
-            }
+                Attempt = running.Attempt,
+                Outcome = AttemptOutcome.LeaseLost,
+                Error = "superseded by a newer lease",
+            };
+            await CommitAsync(State, running.Close(end, Limits, Now));
         }
 
-        await CommitAsync(State, course.Begin(slots[0], leaseId, 0, Limits, Now));
-        return Start(slots);
+        if (State.Course is { Phase: WorkPhase.Queued } queued)
+        {
+            var fromStep = await PrepareAttemptAsync(queued.Attempt + 1, cancellationToken);
+            await CommitAsync(State, queued.Begin(slots[0], leaseId, fromStep, Limits, Now));
+        }
+
+        return State.Course.Phase is WorkPhase.Running ? Start(slots) : null;
     }
 
     public async Task<AttemptDirective> ReportAsync(
@@ -213,10 +228,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         if (next != State || Now - _writtenAt >= ProgressWritePeriod)
             await CommitAsync(next, next.Course);
         else
-        {
-            UnwrittenChanges++;
-            NotifyWaiters();
-        }
+            NotifyChanged();
         return State.Course.Directive;
     }
 
@@ -226,20 +238,28 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         CancellationToken cancellationToken
     )
     {
-        if (State.Course is { Phase: WorkPhase.Succeeded } done && done.Attempt == attempt)
+        if (
+            State.Course is { Phase: WorkPhase.Registering or WorkPhase.Succeeded } done
+            && done.Attempt == attempt
+        )
             return AttemptDirective.Continue;
         if (State.Course.RejectIfStale(attempt) is { } directive)
             return directive;
 
         var lease = State.Course.LeaseId;
         var next = await ApplyResultAsync(result);
-        await CommitAsync(next, next.Course.Complete(WorkPhase.Succeeded, Now));
+        await CommitAsync(next, next.Course.Complete(PhaseAfterSuccess, Now));
         await EndLeaseAsync(attempt, lease);
         return AttemptDirective.Continue;
     }
 
     public async Task EndAttemptAsync(AttemptEnd end, CancellationToken cancellationToken)
     {
+        if (end.Outcome is AttemptOutcome.Running or AttemptOutcome.Succeeded)
+            throw new InvalidInputException(
+                $"{_names.Noun} '{Id}': an attempt that ended without a result cannot have the outcome {end.Outcome}."
+            );
+
         var course = State.Course;
         if (course.Phase is not WorkPhase.Running || course.Attempt != end.Attempt)
             return;
@@ -248,20 +268,11 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         await EndLeaseAsync(end.Attempt, course.LeaseId);
     }
 
-    public async Task<WorkStanding?> RepairAsync(CancellationToken cancellationToken)
+    public virtual async Task<WorkStanding?> RepairAsync(CancellationToken cancellationToken)
     {
-        if (!Exists)
-        {
-            // An orphaned catalogue row: the submission was rejected and the silo failed during cleanup.
-            var row = Row();
-            await _services.Catalog.RemoveAsync(row.Kind, row.Key, cancellationToken);
-            return null;
-        }
-
+        // Also removes an orphaned row, left if a submission was rejected and the silo failed during cleanup.
         await _catalog.PublishAsync(BuildCatalogChange);
-        return await _services.HasPoolAsync(cancellationToken)
-            ? new WorkStanding(State.Course.Phase, State.Course.Attempt, Needs)
-            : null;
+        return Exists ? new WorkStanding(State.Course.Phase, State.Course.Attempt, Needs) : null;
     }
 
     public async Task ReceiveReminder(string reminderName, TickStatus status)
@@ -282,14 +293,6 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
             await this.UnregisterReminder(reminder);
     }
 
-    /// <summary>The latest reported progress, which may not be persisted yet.</summary>
-    protected WorkProgress? Progress { get; private set; }
-
-    /// <summary>Incremented on every change, including unpersisted progress.</summary>
-    protected long Revision => State.Revision + UnwrittenChanges;
-
-    private long UnwrittenChanges { get; set; }
-
     /// <summary>
     /// Publishes and enqueues a submitted task. Idempotent. The catalogue row is written first, so that the pool's reconciliation finds
     /// the task even if this silo fails.
@@ -303,9 +306,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         await _services.Catalog.UpsertAsync(Row(), cancellationToken);
         try
         {
-            await EnqueueAsync(QueueLimit, cancellationToken);
+            await Pool.EnqueueAsync(Needs, QueueLimit, cancellationToken);
         }
-        catch (OverloadedException)
+        catch (OverloadedException) when (State.Course.Attempt == 0)
         {
             await References.ReleaseAsync(Owner, cancellationToken);
             await ReleaseInputsAsync();
@@ -314,132 +317,73 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         }
     }
 
-    /// <summary>Persists the state, notifies long polls and updates the catalogue. Schedules expiry if the task has just ended.</summary>
-    protected async Task CommitAsync(TState next, WorkStateMachine course)
+    /// <summary>Persists the state, updates the catalogue and notifies waiters. Schedules expiry if the task has just ended.</summary>
+    protected virtual async Task CommitAsync(TState next, WorkStateMachine course)
     {
         var isEnding = course.IsEnded && !State.Course.IsEnded;
-        if (isEnding)
+        if (isEnding && KeepFor(next) is { } retention)
             // Register the reminder before persisting the end, so that no ended task is left without one.
-            await this.RegisterOrUpdateReminder(ExpiryReminder, KeepFor(next), ExpiryPeriod);
+            await this.RegisterOrUpdateReminder(ExpiryReminder, retention, ExpiryPeriod);
 
-        await _state.CommitAsync(
-            next.With(
-                course,
-                Revision + 1,
-                Progress,
-                course.IsEnded ? State.ExpiresAt ?? Now + KeepFor(next) : null
-            )
-        );
+        var expiresAt = course.IsEnded ? State.ExpiresAt ?? Now + KeepFor(next) : null;
+        await _state.CommitAsync(next.With(course, Revision + 1, Progress, expiresAt));
+        _writtenAt = Now;
 
-        (UnwrittenChanges, _writtenAt) = (0, Now);
-        NotifyWaiters();
         await _catalog.PublishAsync(BuildCatalogChange);
+        NotifyChanged();
 
         if (!isEnding)
             return;
         LogEnded(_services.Logger, Key, course.Phase, course.Error ?? "");
-        await _services.TryAsync(ReleaseInputsAsync(), Key);
+        await TryReleaseInputsAsync();
     }
+
+    /// <summary>Releases the task's inputs, and only logs a failure.</summary>
+    protected Task TryReleaseInputsAsync() => _services.TryAsync(ReleaseInputsAsync(), Key);
+
+    /// <summary>Publishes a change to waiting callers.</summary>
+    protected virtual void NotifyChanged()
+    {
+        Revision++;
+        WakeWaiters();
+    }
+
+    /// <summary>Ends waiting calls, because an activation cannot end while calls are in progress.</summary>
+    protected virtual void DisconnectWaiters() => WakeWaiters();
 
     protected virtual async Task ForgetAsync()
     {
-        var row = Row();
-        await _services.Catalog.RemoveAsync(row.Kind, row.Key, CancellationToken.None);
+        await _services.Catalog.RemoveAsync(_names.CatalogKind, Id, CancellationToken.None);
         await _state.ClearAsync();
     }
 
-    private async Task EnqueueAsync(int? limit, CancellationToken cancellationToken)
-    {
-        if (await _services.HasPoolAsync(cancellationToken))
-            await Pool.EnqueueAsync(Needs, limit, cancellationToken);
-        else
-            _ = StartWithoutPoolAsync();
-    }
-
-    private async Task EndLeaseAsync(int attempt, string leaseId)
-    {
-        var requeue = State.Course.Phase is WorkPhase.Queued;
-        if (await _services.HasPoolAsync(CancellationToken.None))
-            await _services.TryAsync(
-                Pool.EndLeaseAsync(Needs, attempt, leaseId, requeue, CancellationToken.None),
-                Key
-            );
-        else if (requeue)
-            _ = StartWithoutPoolAsync();
-    }
-
-    /// <summary>
-    /// Starts the next attempt without the pool, on the required silo or else on this one. Retries until no other task of the same
-    /// kind is running there.
-    /// </summary>
-    private async Task StartWithoutPoolAsync()
-    {
-        if (_isStarting)
-            return;
-
-        _isStarting = true;
-        var silo = Needs.OnSilo ?? _services.Silo;
-        var previousLeaseId = State.Course.LeaseId;
-
-        while (
-            !_isDeactivating
-            && !State.Course.IsEnded
-            && (State.Course.LeaseId is "" || State.Course.LeaseId == previousLeaseId)
-        )
-        {
-            try
-            {
-                await GrainFactory
-                    .GetGrain<ISiloWorkGrain>(silo)
-                    .StartAsync(
-                        Key,
-                        [$"{silo}/{Needs.Accelerator}:0"],
-                        $"attempt-{State.Course.Attempt + 1}",
-                        CancellationToken.None
-                    );
-            }
-            catch (Exception error)
-            {
-                LogStartDeferred(_services.Logger, error, Key, silo);
-                await Task.Delay(StartRetryDelay, _services.Time, CancellationToken.None);
-            }
-        }
-        _isStarting = false;
-    }
-
-    private void RequireExisting()
+    /// <summary>Throws unless the task exists and the caller may access it.</summary>
+    protected void RequireExisting()
     {
         if (!Exists)
-            throw new NotFoundException(
-                $"{(_ownerPrefix == "work" ? "Task" : "Job")} '{Id}' was not found."
-            );
+            throw new NotFoundException($"{_names.Noun} '{Id}' was not found.");
         RequireCaller();
     }
 
-    private CatalogChange BuildCatalogChange() => CatalogChange.Upsert(Row());
+    /// <summary>Frees the attempt's slots. If this fails, the pool catches up from the slot's next report or by reconciliation.</summary>
+    private Task EndLeaseAsync(int attempt, string leaseId)
+    {
+        var requeue = State.Course.Phase is WorkPhase.Queued;
+        return _services.TryAsync(
+            Pool.EndLeaseAsync(Needs, attempt, leaseId, requeue, CancellationToken.None),
+            Key
+        );
+    }
 
-    private void NotifyWaiters()
+    private CatalogChange BuildCatalogChange() =>
+        new(_names.CatalogKind, Id, Exists ? Row() : null);
+
+    private void WakeWaiters()
     {
         var changed = _changed;
         _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         changed.TrySetResult();
     }
-
-    private static AttemptEnd LeaseLostEnd(int attempt, string reason) =>
-        new()
-        {
-            Attempt = attempt,
-            Outcome = AttemptOutcome.LeaseLost,
-            Error = reason,
-        };
-
-    [LoggerMessage(LogLevel.Debug, "{Work} can't start on {Silo} yet")]
-    private static partial void LogStartDeferred(
-        ILogger logger,
-        Exception error,
-        WorkKey work,
-        string silo
-    );
 
     [LoggerMessage(LogLevel.Information, "{Work} is {Phase}. {Error}")]
     private static partial void LogEnded(

@@ -6,30 +6,30 @@ namespace OrleansMl.Grains.Work;
 
 internal sealed partial class WorkPoolGrain
 {
-    [LoggerMessage(LogLevel.Information, "Leased {Slot} to run {Work} ({Lease}).")]
+    [LoggerMessage(LogLevel.Information, "Leased {Slot} to task {Work} ({Lease}).")]
     private partial void LogGranted(WorkKey work, string slot, string lease);
 
-    [LoggerMessage(LogLevel.Information, "Started attempt {Attempt} of run {Work} on {Slot}.")]
+    [LoggerMessage(LogLevel.Information, "Started attempt {Attempt} of task {Work} on {Slot}.")]
     private partial void LogStarted(WorkKey work, int attempt, string slot);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The lease of {Slot} by run {Work}, attempt {Attempt}, is lost: {Reason}."
+        "The lease of {Slot} by task {Work}, attempt {Attempt}, is lost: {Reason}."
     )]
     private partial void LogLeaseLost(WorkKey work, int attempt, string slot, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "Run {Work} could not be started on {Slot}.")]
+    [LoggerMessage(LogLevel.Warning, "Task {Work} could not be started on {Slot}.")]
     private partial void LogStartFailed(Exception error, WorkKey work, string slot);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Run {Work} could not be notified that attempt {Attempt} is lost; will retry."
+        "Task {Work} could not be notified that attempt {Attempt} is lost; will retry."
     )]
     private partial void LogNotifyFailed(Exception error, WorkKey work, int attempt);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Run {Work} could not be stopped on {Slot}; it will be stopped at its next report."
+        "Task {Work} could not be stopped on {Slot}; it will be stopped at its next report."
     )]
     private partial void LogStopFailed(Exception error, WorkKey work, string slot);
 
@@ -38,16 +38,16 @@ internal sealed partial class WorkPoolGrain
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The catalogue could not be scanned for queued runs; trying again."
+        "The catalogue could not be scanned for queued tasks; trying again."
     )]
     private partial void LogReconcileFailed(Exception error);
 
     [LoggerMessage(
         LogLevel.Information,
-        "Run {Work} was {Phase} but unknown to the pool; resuming it."
+        "Task {Work} was {Phase} but unknown to the pool; resuming it."
     )]
     private partial void LogRepaired(WorkKey work, WorkPhase phase);
 
-    [LoggerMessage(LogLevel.Warning, "Run {Work} could not be checked; trying again.")]
+    [LoggerMessage(LogLevel.Warning, "Task {Work} could not be checked; trying again.")]
     private partial void LogRepairFailed(Exception error, WorkKey work);
 }

@@ -1,7 +1,6 @@
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
-using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;
 
@@ -72,9 +71,7 @@ internal sealed partial class WorkPoolGrain
 
         try
         {
-            var current = work.IsRun
-                ? (await Repair(work).RepairAsync(_stopped))?.For(work)
-                : await Item(work).RepairAsync(_stopped);
+            var current = await calls.RepairAsync(work, _stopped);
             if (current is null || _leasing.FindLease(work) is not null)
                 return;
 

@@ -6,9 +6,9 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
-using OrleansMl.Grains.Training;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
+using OrleansMl.Services.Work.PreviousRelease;
 
 namespace OrleansMl.Grains.Work;
 
@@ -24,6 +24,7 @@ internal sealed partial class WorkPoolGrain(
     [PersistentState("training-pool", GrainStorageNames.Default)]
         IPersistentState<WorkPoolState> storage,
     ICatalog catalog,
+    IWorkCalls calls,
     IOptions<TrainingPoolOptions> options,
     TimeProvider time,
     IGrainContext context,
@@ -82,16 +83,9 @@ internal sealed partial class WorkPoolGrain(
 
     public void Dispose() => _stopping.Dispose();
 
-    public Task EnqueueAsync(
-        TrainingRunId run,
-        string accelerator,
-        IReadOnlyDictionary<string, string> requiredLabels,
-        CancellationToken cancellationToken
-    ) => EnqueueAsync(ToPooledWork(run, accelerator, requiredLabels), null, cancellationToken);
-
     public async Task EnqueueAsync(PooledWork work, int? limit, CancellationToken cancellationToken)
     {
-        limit = work.Work.IsRun ? _options.QueueLimit : limit;
+        limit ??= Release020.GetImpliedQueueLimit(work.Work, _options.QueueLimit);
         if (!_leasing.Enqueue(work, limit ?? int.MaxValue))
             throw new OverloadedException(
                 $"The queue is full: '{work.Work.Id}' was rejected because {_leasing.CountWaiting(work.Work.Type)} tasks of the same type are waiting (limit: {limit}); submit it again later."
@@ -101,33 +95,14 @@ internal sealed partial class WorkPoolGrain(
         RequestDispatch();
     }
 
-    public Task RemoveAsync(TrainingRunId run, CancellationToken cancellationToken) =>
-        RemoveAsync(WorkKey.Of(run), cancellationToken);
-
     public async Task RemoveAsync(WorkKey work, CancellationToken cancellationToken)
     {
         var lease = _leasing.Remove(work);
         await SaveAsync();
-        if (lease is not null && (lease.Attempt > 0 || !work.IsRun))
+        if (lease is not null)
             _ = StopAsync(lease);
         RequestDispatch();
     }
-
-    public Task EndLeaseAsync(
-        TrainingRunId run,
-        int attempt,
-        bool requeue,
-        string accelerator,
-        IReadOnlyDictionary<string, string> requiredLabels,
-        CancellationToken cancellationToken
-    ) =>
-        EndLeaseAsync(
-            ToPooledWork(run, accelerator, requiredLabels),
-            attempt,
-            "",
-            requeue,
-            cancellationToken
-        );
 
     public async Task EndLeaseAsync(
         PooledWork work,
@@ -145,9 +120,6 @@ internal sealed partial class WorkPoolGrain(
         RequestDispatch();
     }
 
-    public Task<int?> GetPositionAsync(TrainingRunId run, CancellationToken cancellationToken) =>
-        GetPositionAsync(WorkKey.Of(run), cancellationToken);
-
     public Task<int?> GetPositionAsync(WorkKey work, CancellationToken cancellationToken) =>
         Task.FromResult(_leasing.Position(work));
 
@@ -158,22 +130,6 @@ internal sealed partial class WorkPoolGrain(
         await SaveAsync();
         RequestDispatch();
     }
-
-    public Task<TrainingPoolSnapshot> GetAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(
-            new TrainingPoolSnapshot
-            {
-                Slots = _leasing.Slots(time.GetUtcNow()),
-                Queue =
-                [
-                    .. _leasing
-                        .Queue.Where(waiting => waiting.Work.IsRun)
-                        .Select(waiting => new TrainingRunId(waiting.Work.Id)),
-                ],
-                QueueLimit = _options.QueueLimit,
-                WorkSlots = _leasing.WorkSlots(time.GetUtcNow()),
-            }
-        );
 
     private Task OnTickAsync(CancellationToken cancellationToken)
     {
@@ -252,17 +208,9 @@ internal sealed partial class WorkPoolGrain(
     {
         var work = lease.Work;
         int attempt;
-        AttemptAssignment? assignment = null;
         try
         {
-            if (work.IsRun)
-            {
-                assignment = await Run(work).BeginAttemptAsync(lease.Slot, lease.LeaseId, _stopped);
-                attempt = assignment?.Attempt ?? 0;
-            }
-            else
-                attempt = await Silo(lease)
-                    .StartAsync(work, [lease.Slot, .. lease.MoreSlots], lease.LeaseId, _stopped);
+            attempt = await calls.StartAsync(lease, _stopped);
         }
         catch (Exception error)
         {
@@ -288,20 +236,9 @@ internal sealed partial class WorkPoolGrain(
             );
             return;
         }
-        await SaveAsync();
 
-        // Other tasks are already running at this point; a training run still has to be sent to its slot.
-        if (assignment is null)
-            return;
-        try
-        {
-            await Slot(lease).StartAsync(assignment, _stopped);
-            LogStarted(work, attempt, lease.Slot);
-        }
-        catch (Exception error)
-        {
-            await RevokeLeaseAsync(lease, error);
-        }
+        await SaveAsync();
+        LogStarted(work, attempt, lease.Slot);
     }
 
     private async Task RevokeLeaseAsync(SlotLease lease, Exception error)
@@ -338,11 +275,7 @@ internal sealed partial class WorkPoolGrain(
     {
         try
         {
-            if (lease.Work.IsRun)
-                await Slot(lease)
-                    .StopAsync(new TrainingRunId(lease.Work.Id), lease.Attempt, _stopped);
-            else
-                await Silo(lease).StopAsync(lease.Work, _stopped);
+            await calls.StopAsync(lease, _stopped);
         }
         catch (Exception error)
         {
@@ -371,10 +304,8 @@ internal sealed partial class WorkPoolGrain(
             {
                 LastTicket = _leasing.LastTicket,
                 LastLease = _leasing.LastLease,
-                Queue = [.. _leasing.Queue.Where(waiting => waiting.Work.IsRun)],
-                Leases = [.. _leasing.Leases.Where(lease => lease.Work.IsRun)],
-                WorkQueue = [.. _leasing.Queue.Where(waiting => !waiting.Work.IsRun)],
-                WorkLeases = [.. _leasing.Leases.Where(lease => !lease.Work.IsRun)],
+                Queue = [.. _leasing.Queue],
+                Leases = [.. _leasing.Leases],
             }
         );
         _savedRevision = revision;
@@ -404,35 +335,6 @@ internal sealed partial class WorkPoolGrain(
             Outcome = AttemptOutcome.LeaseLost,
             Error = reason,
         };
-        return work.IsRun
-            ? Run(work).EndAttemptAsync(end, _stopped)
-            : Item(work).EndAttemptAsync(end, _stopped);
+        return calls.EndAttemptAsync(work, end, _stopped);
     }
-
-    private ITrainingRunGrain Run(WorkKey work) =>
-        GrainFactory.GetGrain<ITrainingRunGrain>(work.Id);
-
-    private ITrainingRunRepair Repair(WorkKey work) =>
-        GrainFactory.GetGrain<ITrainingRunRepair>(work.Id);
-
-    private IWorkItem Item(WorkKey work) =>
-        GrainFactory.GetGrain<IWorkItem>(GrainId.Create(work.Type, work.Id));
-
-    private IComputeSlotGrain Slot(SlotLease lease) =>
-        GrainFactory.GetGrain<IComputeSlotGrain>(lease.Slot);
-
-    private ISiloWorkGrain Silo(SlotLease lease) =>
-        GrainFactory.GetGrain<ISiloWorkGrain>(lease.Silo);
-
-    private static PooledWork ToPooledWork(
-        TrainingRunId run,
-        string accelerator,
-        IReadOnlyDictionary<string, string> requiredLabels
-    ) =>
-        new()
-        {
-            Work = WorkKey.Of(run),
-            Accelerator = accelerator,
-            RequiredLabels = requiredLabels,
-        };
 }

@@ -9,15 +9,13 @@ internal sealed record WorkPoolState
 
     public long LastLease { get; init; }
 
-    /// <summary>Queued training runs. Stored separately because release 0.1.0 knows no other tasks and may host the pool again.</summary>
     public IReadOnlyList<QueuedWork> Queue { get; init; } = [];
 
-    /// <summary>Leases held by training runs.</summary>
     public IReadOnlyList<SlotLease> Leases { get; init; } = [];
 
-    /// <summary>Queued tasks other than training runs.</summary>
+    /// <summary>The part of the queue that release 0.2.0 stored separately. Merged on read and written empty, which 0.2.0 can also read.</summary>
     public IReadOnlyList<QueuedWork> WorkQueue { get; init; } = [];
 
-    /// <summary>Leases held by tasks other than training runs.</summary>
+    /// <summary>The leases that release 0.2.0 stored separately; see <see cref="WorkQueue"/>.</summary>
     public IReadOnlyList<SlotLease> WorkLeases { get; init; } = [];
 }

@@ -44,11 +44,9 @@ public sealed class ScoreStep(IGrainFactory grains, ScoringSubmission submission
         var job = await CallAsync(() =>
             submission.SubmitAsync(call.Document, call.Id, _ => { }, call.By, stop)
         );
-        var grain = grains.GetGrain<IInferenceJobGrain>(job.Id);
-        while (job.Phase < InferenceJobPhase.Succeeded)
-            job =
-                await CallAsync(() => grain.WaitAsync(job.Revision, stop))
-                ?? throw new InvalidInputException($"job {call.Id} no longer exists");
+        job =
+            await AwaitedWork.WaitForEndAsync(grains, job, time, stop)
+            ?? throw new InvalidInputException($"job {call.Id} no longer exists");
         return job.Phase is InferenceJobPhase.Succeeded
             ? Describe(job.Id, job.Spec.Model, job.ResultDataset, job.RowsDone)
             : throw new InvalidInputException(job.Error ?? "the job was cancelled");

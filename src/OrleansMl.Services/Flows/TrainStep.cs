@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
@@ -9,8 +10,12 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Flows;
 
 /// <summary>Trains by a training configuration. The same on the same data is not trained again.</summary>
-public sealed class TrainStep(IGrainFactory grains, RunSubmission submission, TimeProvider time)
-    : StepKind
+public sealed class TrainStep(
+    IGrainFactory grains,
+    RunSubmission submission,
+    IClusterUpgrade upgrade,
+    TimeProvider time
+) : StepKind
 {
     /// <summary>Its kind.</summary>
     public const string Kind = "train";
@@ -45,8 +50,10 @@ public sealed class TrainStep(IGrainFactory grains, RunSubmission submission, Ti
         );
         // It was cancelled with the flow's run, which goes on now.
         if (submitted.Phase is TrainingRunPhase.Cancelled)
-            await grains.GetGrain<ITrainingRunGrain>($"{submitted.Id}").ResumeAsync(stop);
-        var run = await AwaitedRuns.EndAsync(grains, submitted.Id.ToString(), time, stop);
+            submitted = await grains
+                .GetGrain<ITrainingRunGrain>($"{submitted.Id}")
+                .ResumeAsync(stop);
+        var run = await AwaitedWork.WaitForEndAsync(grains, submitted, upgrade, time, stop);
         if (run is not { Phase: TrainingRunPhase.Succeeded })
             throw new InvalidInputException(run?.Error ?? "the training run was cancelled");
         var judged = run.Evaluations.FirstOrDefault(e => e.Split == "test") ?? run.Evaluations[^1];

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
@@ -14,6 +15,7 @@ public sealed class SearchFinalizer(
     IGrainFactory grains,
     RunSubmission submission,
     ILocalArtifacts artifacts,
+    IClusterUpgrade upgrade,
     TimeProvider time
 )
 {
@@ -82,7 +84,7 @@ public sealed class SearchFinalizer(
     )
     {
         var id = $"{search}-best";
-        await GrainRetry.CallAsync(
+        var submitted = await GrainRetry.CallAsync(
             () =>
                 submission.SubmitAsync(
                     state.Configuration,
@@ -96,7 +98,13 @@ public sealed class SearchFinalizer(
             time,
             cancellationToken
         );
-        var run = await AwaitedRuns.EndAsync(grains, id, time, cancellationToken);
+        var run = await AwaitedWork.WaitForEndAsync(
+            grains,
+            submitted,
+            upgrade,
+            time,
+            cancellationToken
+        );
         if (run is not { Phase: TrainingRunPhase.Succeeded })
             throw new InvalidInputException(
                 $"The model that the search found could not be trained: {run?.Error ?? "its run was cancelled"}"

@@ -1,11 +1,15 @@
+using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Operations;
+using OrleansMl.Services.Work.PreviousRelease;
 
 namespace OrleansMl.Services.Work;
 
-/// <summary>Has work done by other work, whatever silos die meanwhile.</summary>
+/// <summary>Lets one task submit, await and cancel others. Waits are long polls on the task's grain, and survive its move to another silo.</summary>
 public static class AwaitedWork
 {
-    /// <summary>Submits work, and gives it as it ended. The same again finds it where it is, and goes on with what was cancelled.</summary>
+    /// <summary>Submits a task and returns it once it has ended. A repeated call finds the same task, and resumes it if it was cancelled.</summary>
     public static async Task<WorkSnapshot> DoAsync(
         IWorkGrain work,
         WorkSpec spec,
@@ -15,7 +19,7 @@ public static class AwaitedWork
     {
         ArgumentNullException.ThrowIfNull(work);
         var snapshot = await AskAsync(() => work.SubmitAsync(spec, cancellationToken));
-        // Whoever was stopped and goes on finds its work cancelled, or about to be.
+        // A resumed parent finds its child cancelled, or about to be.
         if (
             (snapshot.CancelRequested || snapshot.Phase is WorkPhase.Cancelled)
             && await EndAsync() is { Phase: WorkPhase.Cancelled }
@@ -28,18 +32,73 @@ public static class AwaitedWork
             );
         return await EndAsync();
 
-        async Task<WorkSnapshot> EndAsync()
-        {
-            while (snapshot.Phase < WorkPhase.Succeeded)
-                snapshot = await AskAsync(async () =>
-                    await work.WaitAsync(snapshot.Revision, cancellationToken)
-                    ?? await work.SubmitAsync(spec, cancellationToken)
-                );
-            return snapshot;
-        }
+        // A task that expired in the meantime is submitted again.
+        async Task<WorkSnapshot> EndAsync() =>
+            (
+                await WaitForEndAsync(
+                    snapshot,
+                    seen => seen.Phase >= WorkPhase.Succeeded,
+                    async seen =>
+                        await work.WaitAsync(seen.Revision, cancellationToken)
+                        ?? await work.SubmitAsync(spec, cancellationToken),
+                    time,
+                    cancellationToken
+                )
+            )!;
 
         Task<WorkSnapshot> AskAsync(Func<Task<WorkSnapshot>> call) =>
             GrainRetry.CallAsync(call, time, cancellationToken);
+    }
+
+    /// <summary>Returns a scoring job once it has ended, or null if it no longer exists.</summary>
+    public static Task<InferenceJobSnapshot?> WaitForEndAsync(
+        IGrainFactory grains,
+        InferenceJobSnapshot job,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    ) =>
+        WaitForEndAsync(
+            job,
+            seen => seen.Phase >= InferenceJobPhase.Succeeded,
+            seen =>
+                grains
+                    .GetGrain<IInferenceJobGrain>(seen.Id)
+                    .WaitAsync(seen.Revision, cancellationToken),
+            time,
+            cancellationToken
+        );
+
+    /// <summary>Returns a training run once it has ended, or null if it no longer exists.</summary>
+    public static async Task<TrainingRunSnapshot?> WaitForEndAsync(
+        IGrainFactory grains,
+        TrainingRunSnapshot run,
+        IClusterUpgrade upgrade,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        var last = await WaitForEndAsync(
+            new TrainingEvent { Sequence = 0, Run = run },
+            seen => seen.Run.Phase >= TrainingRunPhase.Succeeded,
+            WaitForChangeAsync,
+            time,
+            cancellationToken
+        );
+        return last?.Run;
+
+        async Task<TrainingEvent?> WaitForChangeAsync(TrainingEvent seen)
+        {
+            var id = seen.Run.Id.Value;
+            return await Release020.MayRunAsync(upgrade, cancellationToken)
+                ? await Release020.WatchAsync(
+                    grains.GetGrain<ITrainingRunGrain>(id),
+                    time,
+                    cancellationToken
+                )
+                : await grains
+                    .GetGrain<IWaitableRun>(id)
+                    .WaitForChangeAsync(seen.Sequence, cancellationToken);
+        }
     }
 
     /// <summary>Whether an attempt was stopped because somebody cancelled its work. Else its silo leaves, and what it has begun is to go on.</summary>
@@ -63,5 +122,19 @@ public static class AwaitedWork
             time,
             CancellationToken.None
         );
+    }
+
+    private static async Task<T?> WaitForEndAsync<T>(
+        T? task,
+        Func<T, bool> hasEnded,
+        Func<T, Task<T?>> waitForChange,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+        where T : class
+    {
+        while (task is { } seen && !hasEnded(seen))
+            task = await GrainRetry.CallAsync(() => waitForChange(seen), time, cancellationToken);
+        return task;
     }
 }

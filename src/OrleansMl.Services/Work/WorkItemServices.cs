@@ -1,6 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
-using Orleans.Runtime.MembershipService.SiloMetadata;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
@@ -12,8 +10,6 @@ namespace OrleansMl.Services.Work;
 internal sealed partial class WorkItemServices(
     ICatalog catalog,
     IArtifactReferences references,
-    IClusterUpgrade upgrade,
-    IOptions<SiloMetadata> metadata,
     LongPoll polls,
     TimeProvider time,
     ILogger<WorkItemServices> logger
@@ -28,13 +24,6 @@ internal sealed partial class WorkItemServices(
     public TimeProvider Time => time;
 
     public ILogger Logger => logger;
-
-    /// <summary>This silo's name.</summary>
-    public string Silo => metadata.Value.Metadata.GetValueOrDefault(SiloMetadataKeys.Name) ?? "";
-
-    /// <summary>Whether the pool is this release's: till an upgrade is finished, a silo of the last release may have it, which knows training runs alone.</summary>
-    public Task<bool> HasPoolAsync(CancellationToken cancellationToken) =>
-        upgrade.KnowsAsync(IClusterUpgrade.Since010, cancellationToken);
 
     /// <summary>Does what another look makes good should it fail: the pool's reconciliation, or the end of what is kept.</summary>
     public async Task TryAsync(Task doing, WorkKey work)

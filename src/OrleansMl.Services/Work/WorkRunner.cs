@@ -20,7 +20,7 @@ internal sealed partial class WorkRunner(
     IOptions<SiloMetadata> metadata,
     TimeProvider time,
     ILogger<WorkRunner> logger
-) : IWorkSlots, ILifecycleParticipant<ISiloLifecycle>, IDisposable
+) : IAttemptRunner, IWorkSlots, ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private static readonly TimeSpan PauseForAbsent = TimeSpan.FromSeconds(2);
     private readonly Lock _lock = new();

@@ -68,18 +68,21 @@ public sealed class SlotLeasingTests
 
         Assert.Equal(("wide", "s1/cpu:0"), (wide.Work.Id, wide.Slot));
         Assert.Equal(["s1/cpu:1"], wide.MoreSlots);
-        Assert.All(leasing.Slots(Start).Take(2), slot => Assert.Equal("wide", $"{slot.Run}"));
+        Assert.All(
+            leasing.Slots(Start).Take(2),
+            slot => Assert.Equal("training-run/wide", slot.Work)
+        );
     }
 
     [Fact]
-    public void What_release_0_1_0_kept_is_read_and_training_runs_are_kept_as_it_reads_them()
+    public void A_run_that_a_release_stored_by_its_id_alone_is_read_and_then_stored_with_its_type()
     {
         const string Queued =
             """{"ticket":7,"run":"r1","accelerator":"cpu","requiredLabels":{},"lostAttempt":0,"lostReason":""}""";
         var read = JsonSerializer.Deserialize<QueuedWork>(Queued, ContractsJson.Options)!;
         Assert.Equal((7, Work("r1")), (read.Ticket, read.Work));
         var written = JsonSerializer.SerializeToElement(read, ContractsJson.Options);
-        Assert.Equal("r1", written.GetProperty("run").GetString());
+        Assert.Equal("training-run/r1", written.GetProperty("run").GetString());
         Assert.Equal(new WorkKey("work", "x"), WorkKey.Parse("work/x", null));
     }
 
@@ -172,7 +175,7 @@ public sealed class SlotLeasingTests
             StringComparison.Ordinal
         );
         Assert.Empty(leasing.Observe(Report("s1", 1, ("cpu:0", "a", 1)), Start));
-        Assert.Null(leasing.Slots(Start)[0].Run);
+        Assert.Null(leasing.Slots(Start)[0].Work);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Work;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Tests.Operations;
 
@@ -13,8 +14,11 @@ internal sealed class CallsInFlight : IOutgoingGrainCallFilter
     {
         // Work that waits for other work waits for the clock, which must not wait for it in turn.
         if (
-            context.InterfaceMethod.DeclaringType == typeof(IWorkGrain)
-            && context.MethodName == nameof(IWorkGrain.WaitAsync)
+            context.InterfaceMethod.DeclaringType == typeof(IWaitableRun)
+            || (
+                context.InterfaceMethod.DeclaringType == typeof(IWorkGrain)
+                && context.MethodName == nameof(IWorkGrain.WaitAsync)
+            )
         )
         {
             await context.Invoke();

@@ -13,6 +13,13 @@ internal sealed class FakeSupervisor(string silo, IReadOnlyList<string> devices)
     private readonly Channel<(string Slot, AttemptAssignment Assignment)> _started =
         Channel.CreateUnbounded<(string, AttemptAssignment)>();
 
+    private readonly TaskCompletionSource _firstStop = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
+
+    /// <summary>Completes when a slot is first asked to stop.</summary>
+    public Task FirstStop => _firstStop.Task;
+
     /// <summary>Grows with each start of the silo.</summary>
     public long Incarnation { get; set; } = 1;
 
@@ -93,6 +100,7 @@ internal sealed class FakeSupervisor(string silo, IReadOnlyList<string> devices)
             )
                 _working.Remove(slot);
         }
+        _firstStop.TrySetResult();
         return Task.CompletedTask;
     }
 

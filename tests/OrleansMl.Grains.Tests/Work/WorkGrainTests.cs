@@ -8,7 +8,6 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Work;
-using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Grains.Tests.Work;
 
@@ -326,26 +325,6 @@ public sealed class WorkGrainTests
                 Assert.Equal(3, WorkWorld.Counted(done).Count);
                 Assert.Single(done.Files);
             }
-        }
-    }
-
-    [Fact]
-    public async Task While_an_upgrade_is_open_work_is_done_one_by_one_without_the_pool()
-    {
-        await using var world = await WorkWorld.StartAsync(services =>
-            services.AddSingleton<IClusterUpgrade>(new MemoryUpgrade(isOpen: true))
-        );
-        string[] all = ["a", "b", "c"];
-        foreach (var id in all)
-            await world.SubmitAsync(id, to: 60);
-        await world.DriveAsync("a", seen => seen.Progress?.Done >= 3, silent: 0);
-        // Its silo may have died with the attempt, which nobody else would notice.
-        await world.Cluster.DeactivateAsync(world.Work("a"));
-
-        foreach (var id in all)
-        {
-            var done = await world.DriveAsync(id, WorkPhase.Succeeded, silent: 0);
-            Assert.Equal((60, id == "a" ? 2 : 1), (WorkWorld.Counted(done).Count, done.Attempt));
         }
     }
 

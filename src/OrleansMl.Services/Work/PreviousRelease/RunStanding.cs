@@ -1,9 +1,8 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Work;
-using OrleansMl.Services.Work;
 
-namespace OrleansMl.Grains.Work;
+namespace OrleansMl.Services.Work.PreviousRelease;
 
 /// <summary>The status of a training run, as reported to the pool.</summary>
 [GenerateSerializer, Immutable]
@@ -27,6 +26,18 @@ internal sealed record RunStanding
 
     [Id(5)]
     public int Priority { get; init; }
+
+    /// <summary>Converts from the status type shared by all tasks.</summary>
+    public static RunStanding From(WorkStanding status) =>
+        new()
+        {
+            Phase = (TrainingRunPhase)status.Phase,
+            Attempt = status.Attempt,
+            Accelerator = status.Work.Accelerator,
+            RequiredLabels = status.Work.RequiredLabels,
+            Owner = status.Work.Owner,
+            Priority = status.Work.Priority,
+        };
 
     /// <summary>Converts to the status type shared by all tasks.</summary>
     public WorkStanding For(WorkKey work) =>

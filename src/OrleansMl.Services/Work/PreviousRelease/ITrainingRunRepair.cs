@@ -1,8 +1,7 @@
-using OrleansMl.Grains.Training;
+namespace OrleansMl.Services.Work.PreviousRelease;
 
-namespace OrleansMl.Grains.Work;
-
-/// <summary>Lets the pool reconcile a training run that it has lost track of. Implemented by the run grain.</summary>
+/// <summary>Lets the pool reconcile a training run while either may be on a silo of release 0.2.0. Implemented by the run grain.</summary>
+[GrainInterfaceType("OrleansMl.Grains.Work.ITrainingRunRepair")]
 [Alias("oml.ITrainingRunRepair")]
 internal interface ITrainingRunRepair : IGrainWithStringKey
 {

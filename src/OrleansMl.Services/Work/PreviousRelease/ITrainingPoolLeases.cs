@@ -1,9 +1,9 @@
 using OrleansMl.Contracts.Training;
-using OrleansMl.Grains.Training;
 
-namespace OrleansMl.Grains.Work;
+namespace OrleansMl.Services.Work.PreviousRelease;
 
-/// <summary>Lets training runs release their leases. Implemented by the pool grain.</summary>
+/// <summary>Lets a training run on a silo of release 0.2.0 release its lease. Implemented by the pool grain.</summary>
+[GrainInterfaceType("OrleansMl.Grains.Work.ITrainingPoolLeases")]
 [Alias("oml.ITrainingPoolLeases")]
 internal interface ITrainingPoolLeases : IGrainWithStringKey
 {
