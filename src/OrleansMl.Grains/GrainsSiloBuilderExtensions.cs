@@ -40,7 +40,6 @@ using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Scoring;
-using OrleansMl.Services.Scoring.Schedules;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Batching;
 using OrleansMl.Services.Serving.Caching;
@@ -171,7 +170,6 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<FlowTriggerSources>();
         services.AddCheckedOptions<FlowOptions>(FlowOptions.Section);
         services.AddFlowSteps();
-        services.AddSingleton<ScheduledBatches>();
 
         builder.AddFederatedJobs();
         builder.AddOutgoingGrainCallFilter<MessageSizeFilter>();

@@ -7,7 +7,6 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
-using OrleansMl.Grains.Operations;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
@@ -27,26 +26,19 @@ internal sealed class FlowGrain(
     IFlowNotifier notices,
     IClusterUpgrade upgrade,
     FiringServices services
-) : FiringGrain<FlowState>(storage, services), IFlowGrain
+) : FlowGrainBase(storage, services, "flow", CatalogKinds.Flow), IFlowGrain
 {
     // Leaves room for the suffixes of run and step ids.
     private const int MaxNameLength = 40;
-    private const int MaxAuthorLength = 200;
     private const int MaxParallel = 100;
     private const int PreviewCount = 10;
     private (string Document, FlowPlan Plan)? _plan;
 
-    protected override string What => "flow";
-
-    protected override bool IsThere => State.Document is not null;
-
-    protected override bool IsPaused => State.IsPaused;
-
-    protected override TimeSpan? Haste { get; } = TimeSpan.FromSeconds(1);
+    protected override TimeSpan? PendingCheckPeriod { get; } = TimeSpan.FromSeconds(1);
 
     protected override OverlapPolicy Overlap => Plan.Document.Overlap;
 
-    protected override Timetable? Timetable => IsThere ? Plan.Document.Schedule : null;
+    protected override Timetable? Timetable => Exists ? Plan.Document.Schedule : null;
 
     private FlowPlan Plan
     {
@@ -65,28 +57,17 @@ internal sealed class FlowGrain(
         CancellationToken cancellationToken
     )
     {
-        var state = State;
-        if (!ResourceName.IsValid(Name) || Name.Length > MaxNameLength)
-            throw new InvalidInputException(
-                $"'{Name}' is not a valid flow name: expected at most {MaxNameLength} lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
-            );
-        if (state.Document == document)
+        if (Exists && State.Document == document)
             return Snapshot();
-        if (expected is { } revision && revision != state.Revision)
-            throw new ConflictException(
-                $"Flow '{Name}' has revision {state.Revision}, not {revision}: reload it and try again."
-            );
 
         var plan = ParsePlan(document);
+        await RequireSettableAsync(
+            MaxNameLength,
+            expected,
+            plan.Document.Schedule,
+            cancellationToken
+        );
         steps.Require(plan);
-        if (plan.Document.Schedule is { } timetable)
-        {
-            var problems = ScheduleChecks.Problems(Name, timetable, Options.MinInterval, Now);
-            if (problems.Count > 0)
-                throw new InvalidInputException(
-                    $"Flow '{Name}', schedule: {string.Join(' ', problems)}"
-                );
-        }
         await causes.RequireNoCycleAsync(Name, plan, cancellationToken);
         await upgrade.RequireAsync(IClusterUpgrade.Since010, "Flows", cancellationToken);
         if (plan.HasNewSpellings)
@@ -95,25 +76,19 @@ internal sealed class FlowGrain(
                 "The flow keys 'parameters', 'timeout', 'body' and 'warm_start'",
                 cancellationToken
             );
-        if (state.Document is null)
-            await RequireCapacityAsync(CatalogKinds.Flow, cancellationToken);
 
         // Subscribe before recording the triggers' current values, so that only later changes start a run.
         await causes.WatchAsync(Name, plan.Document.Triggers, cancellationToken);
-        var previousPlan = state.Document is null ? null : Plan;
-        var previousSchedule = previousPlan?.Document.Schedule;
-        var keepsSchedule =
-            previousSchedule is not null && previousSchedule == plan.Document.Schedule;
+        var previousPlan = Exists ? Plan : null;
         await CommitDefinitionAsync(
-            state with
+            State with
             {
                 Document = document,
-                Revision = state.Revision + 1,
+                Revision = State.Revision + 1,
                 SetBy = by.Length > MaxAuthorLength ? by[..MaxAuthorLength] : by,
-                CreatedAt = state.Document is null ? Now : state.CreatedAt,
-                Cursor = keepsSchedule ? state.Cursor : Now,
-                Seen = await causes.SeeAsync(plan, state.Seen, cancellationToken),
-            }
+                Seen = await causes.SeeAsync(plan, State.Seen, cancellationToken),
+            },
+            plan.Document.Schedule
         );
 
         if (previousPlan is not null)
@@ -126,7 +101,7 @@ internal sealed class FlowGrain(
     }
 
     public Task<FlowSnapshot?> GetAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(IsThere ? Snapshot() : null);
+        Task.FromResult(Exists ? Snapshot() : null);
 
     public async Task<FlowSnapshot> PauseAsync(bool paused, CancellationToken cancellationToken)
     {
@@ -134,13 +109,7 @@ internal sealed class FlowGrain(
         if (State.IsPaused == paused)
             return Snapshot();
 
-        await CommitDefinitionAsync(
-            State with
-            {
-                IsPaused = paused,
-                Cursor = paused ? State.Cursor : Now,
-            }
-        );
+        await CommitDefinitionAsync(State with { IsPaused = paused }, Timetable);
         if (!paused)
             await AdvanceSoonAsync();
         return Snapshot();
@@ -238,20 +207,16 @@ internal sealed class FlowGrain(
         return id;
     }
 
-    public async Task DeleteAsync(CancellationToken cancellationToken)
+    public override async Task DeleteAsync(CancellationToken cancellationToken)
     {
-        if (!IsThere)
-            return;
-
-        await causes.ForgetAsync(Name, Plan.Document.Triggers, cancellationToken);
-        await RemoveAsync(CatalogKinds.Flow, cancellationToken);
+        if (Exists)
+            await causes.ForgetAsync(Name, Plan.Document.Triggers, cancellationToken);
+        await base.DeleteAsync(cancellationToken);
     }
 
     public Task NoticeAsync(CancellationToken cancellationToken) =>
         // This call can interleave with the first SetAsync, so a flow that does not exist yet also schedules a check.
-        IsThere && IsPaused
-            ? Task.CompletedTask
-            : AdvanceSoonAsync();
+        IsPaused ? Task.CompletedTask : AdvanceSoonAsync();
 
     public async Task TakeAsync(
         string topic,
@@ -260,7 +225,7 @@ internal sealed class FlowGrain(
         CancellationToken cancellationToken
     )
     {
-        if (IsThere && Plan.Document.Triggers.Any(trigger => trigger.Topic == topic))
+        if (Exists && Plan.Document.Triggers.Any(trigger => trigger.Topic == topic))
             await FireForAsync(
                 new ScheduleFiring
                 {
@@ -276,7 +241,7 @@ internal sealed class FlowGrain(
 
     public async Task EndAsync(string run, string? error, CancellationToken cancellationToken)
     {
-        if (!IsThere)
+        if (!Exists)
             return;
 
         ScheduleFiring WithResult(ScheduleFiring firing) =>
@@ -350,40 +315,25 @@ internal sealed class FlowGrain(
     }
 
     protected override async Task<bool> IsJobActiveAsync(
-        string? job,
+        string job,
         CancellationToken cancellationToken
     ) =>
-        job is not null
-        && await GrainFactory.GetGrain<IWorkGrain>(job).GetAsync(cancellationToken)
+        await GrainFactory.GetGrain<IWorkGrain>(job).GetAsync(cancellationToken)
             is { Phase: < WorkPhase.Succeeded };
 
     protected override async Task CancelAsync(string job, CancellationToken cancellationToken) =>
         await GrainFactory.GetGrain<IWorkGrain>(job).CancelAsync(cancellationToken);
 
-    protected override CatalogChange Row()
-    {
-        if (!IsThere)
-            return new CatalogChange(CatalogKinds.Flow, Name, null);
-
-        var flow = Snapshot();
-        return CatalogChange.Upsert(
-            CatalogPublisher.Row(
-                CatalogKinds.Flow,
-                Name,
-                flow.IsPaused ? "Paused" : "Active",
-                flow.CreatedAt,
-                new FlowSummary
-                {
-                    Name = Name,
-                    IsPaused = flow.IsPaused,
-                    Next = flow.Next.Count > 0 ? flow.Next[0] : null,
-                    Awaited = flow.Awaited,
-                    LastFiring = flow.Firings.Count > 0 ? flow.Firings[0] : null,
-                    CreatedAt = flow.CreatedAt,
-                }
-            )
-        );
-    }
+    protected override object Summarize(ScheduleFiring? lastFiring, DateTimeOffset? next) =>
+        new FlowSummary
+        {
+            Name = Name,
+            IsPaused = IsPaused,
+            Next = next,
+            Awaited = FlowTriggerSources.Describe(Plan, State.Seen),
+            LastFiring = lastFiring,
+            CreatedAt = State.CreatedAt,
+        };
 
     // The hash includes the document: a deleted and recreated flow restarts at revision 1 while its old runs still exist.
     private string GetRunId(string cause) =>
@@ -405,12 +355,6 @@ internal sealed class FlowGrain(
             Firings = State.Firings,
             Succeeded = State.Succeeded,
         };
-
-    private void RequireExisting()
-    {
-        if (!IsThere)
-            throw new NotFoundException($"Flow '{Name}' was not found.");
-    }
 
     private static FlowPlan ParsePlan(string document) =>
         FlowDocument.TryParse(document, out var plan, out var errors)

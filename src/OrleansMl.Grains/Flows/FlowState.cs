@@ -1,15 +1,14 @@
-using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Serving.Schedules;
-using OrleansMl.Grains.Schedules;
 
 namespace OrleansMl.Grains.Flows;
 
-/// <summary>Persistent state of a flow. Collections are replaced, never mutated.</summary>
+/// <summary>Persistent state of a flow or a batch schedule. Collections are replaced, never mutated.</summary>
+/// <remarks>Releases up to 0.2.0 read and write a schedule's state with the same JSON names, so it needs no conversion.</remarks>
 [GenerateSerializer]
 [Alias("oml.FlowState")]
-internal sealed record FlowState : IFiringState<FlowState>
+internal sealed record FlowState
 {
-    /// <summary>The YAML definition; null if the flow does not exist.</summary>
+    /// <summary>The YAML definition; null for a batch schedule, or if the flow does not exist.</summary>
     [Id(0)]
     public string? Document { get; init; }
 
@@ -29,15 +28,19 @@ internal sealed record FlowState : IFiringState<FlowState>
     [Id(5)]
     public DateTimeOffset Cursor { get; init; }
 
+    /// <summary>The firing whose job is being submitted. Persisted first, so that the submission survives a silo failure.</summary>
     [Id(6)]
     public ScheduleFiring? Starting { get; init; }
 
+    /// <summary>The firing that is waiting for <see cref="Job"/> to end.</summary>
     [Id(7)]
     public ScheduleFiring? Waiting { get; init; }
 
+    /// <summary>The newest job.</summary>
     [Id(8)]
     public string? Job { get; init; }
 
+    /// <summary>Newest first.</summary>
     [Id(9)]
     public IReadOnlyList<ScheduleFiring> Firings { get; init; } = [];
 
@@ -50,16 +53,7 @@ internal sealed record FlowState : IFiringState<FlowState>
     [Id(11)]
     public string? Succeeded { get; init; }
 
-    [JsonIgnore]
-    public FiringState Firing => new(Cursor, Starting, Waiting, Job, Firings);
-
-    public FlowState With(FiringState firing) =>
-        this with
-        {
-            Cursor = firing.Cursor,
-            Starting = firing.Starting,
-            Waiting = firing.Waiting,
-            Job = firing.Job,
-            Firings = firing.Firings,
-        };
+    /// <summary>The definition of a batch schedule, which replaces <see cref="Document"/>, <see cref="IsPaused"/> and <see cref="SetBy"/>.</summary>
+    [Id(12)]
+    public BatchScheduleSpec? Spec { get; init; }
 }

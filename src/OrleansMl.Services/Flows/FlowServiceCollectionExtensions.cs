@@ -14,6 +14,7 @@ public static class FlowServiceCollectionExtensions
             .AddSingleton<FlowSteps>()
             .AddSingleton<PromotionGatedModels>()
             .AddFlowStep<TrainStep>()
+            .AddSingleton<ScoreStep>()
             .AddFlowStep<ScoreStep>()
             .AddFlowStep<NotifyStep>();
 

@@ -11,17 +11,36 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Flows;
 
 /// <summary>Scores a data set as a batch job's document says.</summary>
-public sealed class ScoreStep(IGrainFactory grains, ScoringSubmission submission, TimeProvider time)
-    : StepKind
+public sealed class ScoreStep(
+    IGrainFactory grains,
+    ScoringSubmission submission,
+    ScoringPlanner planner,
+    TimeProvider time
+) : StepKind
 {
     /// <inheritdoc/>
     public override string Name => "score";
 
     /// <inheritdoc/>
-    public override void Check(string document)
+    public override void Check(string document) => Parse(document);
+
+    /// <summary>Submits the step's job without waiting for it. Repeating an id returns the first job, with the versions that it resolved.</summary>
+    /// <exception cref="ConflictException">Someone else submitted a job with this id.</exception>
+    internal async Task<InferenceJobSnapshot> StartAsync(
+        string id,
+        BatchAsk request,
+        string by,
+        CancellationToken cancellationToken
+    )
     {
-        if (!ScoringDocument.TryParse(document, out _, out var errors))
-            throw DocumentError.ToException("job", errors);
+        var job = grains.GetGrain<IInferenceJobGrain>(id);
+        var known = await job.GetAsync(cancellationToken);
+        if (known is not null && known.Spec.SubmittedBy != by)
+            throw new ConflictException($"The id '{id}' is already used by another job.");
+
+        var spec =
+            known?.Spec ?? await planner.PlanAsync(grains, request, known, by, cancellationToken);
+        return await job.SubmitAsync(spec, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -41,9 +60,7 @@ public sealed class ScoreStep(IGrainFactory grains, ScoringSubmission submission
             {
                 IsCached = true,
             };
-        var job = await CallAsync(() =>
-            submission.SubmitAsync(call.Document, call.Id, _ => { }, call.By, stop)
-        );
+        var job = await CallAsync(() => StartAsync(call.Id, Parse(call.Document), call.By, stop));
         job =
             await AwaitedWork.WaitForEndAsync(grains, job, time, stop)
             ?? throw new InvalidInputException($"job {call.Id} no longer exists");
@@ -60,10 +77,19 @@ public sealed class ScoreStep(IGrainFactory grains, ScoringSubmission submission
     /// <inheritdoc/>
     public override async Task CancelAsync(string id)
     {
-        var job = grains.GetGrain<IInferenceJobGrain>(id);
-        if (await job.GetAsync(CancellationToken.None) is { Phase: < InferenceJobPhase.Succeeded })
-            await job.CancelAsync(CancellationToken.None);
+        if (await IsActiveAsync(id, CancellationToken.None))
+            await grains.GetGrain<IInferenceJobGrain>(id).CancelAsync(CancellationToken.None);
     }
+
+    /// <summary>Returns whether the step's job is queued or running.</summary>
+    internal async Task<bool> IsActiveAsync(string id, CancellationToken cancellationToken) =>
+        await grains.GetGrain<IInferenceJobGrain>(id).GetAsync(cancellationToken)
+            is { Phase: < InferenceJobPhase.Succeeded };
+
+    private static BatchAsk Parse(string document) =>
+        ScoringDocument.TryParse(document, out var parsed, out var errors)
+            ? parsed.ToAsk()
+            : throw DocumentError.ToException("job", errors);
 
     private StepResult Describe(
         string job,

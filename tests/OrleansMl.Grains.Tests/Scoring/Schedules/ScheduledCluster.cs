@@ -3,11 +3,13 @@ using Orleans.Runtime;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Grains.Tests.Datasets;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
+using OrleansMl.Testing.Artifacts;
 
 namespace OrleansMl.Grains.Tests.Scoring.Schedules;
 
@@ -39,6 +41,7 @@ internal sealed class ScheduledCluster : IAsyncDisposable
         var cluster = new ScheduledCluster(
             await GrainCluster.StartAsync(services =>
             {
+                services.AddSingleton<IArtifactStore>(_ => new FolderArtifacts());
                 if (configure is not null)
                     services.Configure(configure);
             })

@@ -3,61 +3,18 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Schedules;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Grains.Schedules;
 using OrleansMl.Services.Operations;
 
-namespace OrleansMl.Grains.Schedules;
+namespace OrleansMl.Grains.Flows;
 
-/// <summary>Base class of schedules and flows: starts a job whenever a schedule time is due or a trigger fires.</summary>
-/// <remarks>
-/// A reminder fires at the next due time, then every minute until everything due is handled. Each firing is persisted, its job is
-/// submitted under an id derived from the trigger, and the outcome is persisted. If a silo fails in between, the next reminder
-/// resubmits the same id, which creates no duplicate.
-/// </remarks>
-internal abstract partial class FiringGrain<TState> : Grain, IRemindable
-    where TState : class, IFiringState<TState>, new()
+// Firing: turns due times and triggers into jobs, according to the misfire and overlap policies.
+internal abstract partial class FlowGrainBase
 {
-    private const string ReminderName = "fire";
     private const int MaxErrorLength = 2_000;
-    private static readonly TimeSpan MaxReminderDelay = TimeSpan.FromDays(1);
-    private readonly DurableState<TState> _state;
-    private readonly CatalogPublisher _publisher;
-    private readonly FiringServices _services;
-    private (Timetable Timetable, ScheduleTimes Times)? _times;
-    private IGrainTimer? _timer;
-    private bool _checkRequested;
-    private Task _reminderUpdate = Task.CompletedTask;
-
-    protected FiringGrain(IPersistentState<TState> storage, FiringServices services)
-    {
-        _services = services;
-        _state = new DurableState<TState>(storage, GrainContext, services.Logger);
-        _publisher = new CatalogPublisher(this, services.Catalog, services.Logger);
-    }
-
-    /// <summary>The delay before unfinished work is retried.</summary>
-    protected static TimeSpan RetryPeriod { get; } = TimeSpan.FromMinutes(1);
-
-    protected string Name => this.GetPrimaryKeyString();
-
-    protected TState State => _state.Current;
-
-    protected DateTimeOffset Now => _services.Time.GetUtcNow();
-
-    protected ScheduleOptions Options => _services.Options;
-
-    /// <summary>The resource type for messages, such as <c>schedule</c>.</summary>
-    protected abstract string What { get; }
-
-    protected abstract bool IsThere { get; }
-
-    protected abstract bool IsPaused { get; }
-
-    protected abstract OverlapPolicy Overlap { get; }
-
-    /// <summary>The schedule; null if there is none.</summary>
-    protected abstract Timetable? Timetable { get; }
 
     /// <summary>Returns the id of the job for a schedule time.</summary>
     protected abstract string JobOf(DateTimeOffset due);
@@ -66,34 +23,20 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     protected abstract Task SubmitAsync(ScheduleFiring firing, CancellationToken cancellationToken);
 
     /// <summary>Returns whether a job is queued or running.</summary>
-    protected abstract Task<bool> IsJobActiveAsync(
-        string? job,
-        CancellationToken cancellationToken
-    );
+    protected abstract Task<bool> IsJobActiveAsync(string job, CancellationToken cancellationToken);
 
     protected abstract Task CancelAsync(string job, CancellationToken cancellationToken);
 
-    protected abstract CatalogChange Row();
-
-    public override async Task OnActivateAsync(CancellationToken cancellationToken)
-    {
-        if (IsThere)
-            await _publisher.PublishAsync(Row);
-    }
-
-    public Task ReceiveReminder(string reminderName, TickStatus status) =>
-        AdvanceAsync(CancellationToken.None);
-
     /// <summary>Returns a firing for a trigger other than the schedule, with the state to persist for it; null if none has fired.</summary>
-    protected virtual Task<(ScheduleFiring Firing, TState State)?> FindTriggerAsync(
+    protected virtual Task<(ScheduleFiring Firing, FlowState State)?> FindTriggerAsync(
         CancellationToken cancellationToken
-    ) => Task.FromResult<(ScheduleFiring, TState)?>(null);
+    ) => Task.FromResult<(ScheduleFiring, FlowState)?>(null);
 
     /// <summary>Starts everything that is due and schedules the next wake-up.</summary>
-    protected async Task AdvanceAsync(CancellationToken cancellationToken)
+    private async Task AdvanceAsync(CancellationToken cancellationToken)
     {
         _checkRequested = false;
-        if (State.Firing.Starting is not null)
+        if (State.Starting is not null)
             await SubmitStartingAsync(cancellationToken);
         await StartWaitingAsync(cancellationToken);
         await FireDueTimesAsync(cancellationToken);
@@ -109,6 +52,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         string? ask = null
     )
     {
+        RequireExisting();
         CommandIds.Check(commandId);
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(commandId));
         var job = $"{Name}-run-{Convert.ToHexStringLower(hash.AsSpan(0, 8))}";
@@ -118,11 +62,11 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
             return FindFiring(job) ?? known;
         }
 
-        if (State.Firing.Starting is not null)
+        if (State.Starting is not null)
             await SubmitStartingAsync(cancellationToken);
-        if (State.Firing.Starting is { } other)
+        if (State.Starting is { } other)
             throw new UnavailableException(
-                $"{Capitalize(What)} '{Name}': the job due at {other.Due:O} has not been submitted yet ({other.Error}); try again in a minute."
+                $"{Title}: the job due at {other.Due:O} has not been submitted yet ({other.Error}); try again in a minute."
             );
 
         await ProcessFiringAsync(
@@ -147,86 +91,21 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     {
         if (FindFiring(firing.Job!) is not null)
             return;
-        if (IsPaused || State.Firing is not { Starting: null, Waiting: null })
+        if (IsPaused || State is not { Starting: null, Waiting: null })
             throw new UnavailableException(
-                $"{Capitalize(What)} '{Name}' {(IsPaused ? "is paused" : "already has a run waiting to start")}."
+                $"{Title} {(IsPaused ? "is paused" : "already has a run waiting to start")}."
             );
 
         await ProcessFiringAsync(firing, State, cancellationToken);
         await ScheduleWakeUpAsync();
     }
 
-    protected async Task CommitAsync(TState next)
-    {
-        await _state.CommitAsync(next);
-        await _publisher.PublishAsync(Row);
-    }
-
-    /// <summary>Persists a changed definition. Sets a retry reminder first, so that a silo failure cannot leave the grain without one.</summary>
-    protected async Task CommitDefinitionAsync(TState next)
-    {
-        await SetReminderAsync(Now + RetryPeriod);
-        await CommitAsync(next);
-        await ScheduleWakeUpAsync();
-    }
-
-    protected async Task RemoveAsync(string catalogKind, CancellationToken cancellationToken)
-    {
-        await _services.Catalog.RemoveAsync(catalogKind, Name, cancellationToken);
-        await _state.ClearAsync();
-        // Harmless if this fails: a reminder that finds no state unregisters itself.
-        await SetReminderAsync(null);
-    }
-
-    /// <exception cref="OverloadedException">The cluster's limit is reached.</exception>
-    protected async Task RequireCapacityAsync(
-        string catalogKind,
-        CancellationToken cancellationToken
-    )
-    {
-        var counts = await _services.Catalog.CountAsync(catalogKind, cancellationToken);
-        if (counts.Values.Sum() >= Options.Limit)
-            throw new OverloadedException(
-                $"The cluster has {counts.Values.Sum()} {What}s, the maximum allowed ({ScheduleOptions.Section}:{nameof(ScheduleOptions.Limit)}): delete one first."
-            );
-    }
-
-    protected ScheduleTimes Times(Timetable timetable)
-    {
-        if (_times is { } known && known.Timetable == timetable)
-            return known.Times;
-        if (!ScheduleTimes.TryCreate(Name, timetable, out var times, out var problem))
-            // The timetable was valid when it was set, so this silo must lack the time zone.
-            throw new UnavailableException(
-                $"{Capitalize(What)} '{Name}' can't be evaluated on this silo: {problem}"
-            );
-
-        _times = (timetable, times);
-        return times;
-    }
-
-    /// <summary>Returns the upcoming schedule times, including jitter.</summary>
-    protected IReadOnlyList<DateTimeOffset> NextTimes(int count)
-    {
-        if (IsPaused || Timetable is not { } timetable)
-            return [];
-
-        var times = Times(timetable);
-        return
-        [
-            .. DueFiring
-                .Coming(times, timetable, State.Firing.Cursor, Now)
-                .Take(count)
-                .Select(times.Jittered),
-        ];
-    }
-
     /// <summary>Starts the queued firing once the previous job has ended.</summary>
     private async Task StartWaitingAsync(CancellationToken cancellationToken)
     {
-        if (State.Firing is not { Starting: null, Waiting: { } waiting } current)
+        if (State is not { Starting: null, Waiting: { } waiting })
             return;
-        if (!MayStart(waiting) || await IsJobActiveAsync(current.Job, cancellationToken))
+        if (!MayStart(waiting) || await IsBusyAsync(cancellationToken))
             return;
 
         await ProcessFiringAsync(
@@ -234,7 +113,10 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
             {
                 Outcome = FiringOutcome.Starting,
             },
-            State.With(current with { Waiting = null }),
+            State with
+            {
+                Waiting = null,
+            },
             cancellationToken
         );
     }
@@ -243,19 +125,18 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     private async Task FireDueTimesAsync(CancellationToken cancellationToken)
     {
         while (
-            IsThere
-            && !IsPaused
+            !IsPaused
             && Timetable is { } timetable
-            && State.Firing is { Starting: null } firing
+            && State.Starting is null
             // With FireAll, every time gets its own job, so the next one is processed only when none is waiting.
-            && (firing.Waiting is null || timetable.Misfire is not MisfirePolicy.FireAll)
-            && DueFiring.At(Times(timetable), timetable, firing.Cursor, Now) is { } due
+            && (State.Waiting is null || timetable.Misfire is not MisfirePolicy.FireAll)
+            && DueFiring.At(Times(timetable), timetable, State.Cursor, Now) is { } due
         )
         {
             var history = due.Missed is { } missed
-                ? AddToHistory(firing.Firings, missed)
-                : firing.Firings;
-            var next = State.With(firing with { Cursor = due.Cursor, Firings = history });
+                ? AddToHistory(State.Firings, missed)
+                : State.Firings;
+            var next = State with { Cursor = due.Cursor, Firings = history };
 
             if (due.Fire is { } time)
                 await ProcessFiringAsync(
@@ -277,10 +158,10 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     private async Task FireTriggersAsync(CancellationToken cancellationToken)
     {
         while (
-            IsThere
+            Exists
             && !IsPaused
             // Pending firings go first. Triggers are checked afterwards, so that the next run uses their latest values.
-            && State.Firing is { Starting: null, Waiting: null }
+            && State is { Starting: null, Waiting: null }
             && await FindTriggerAsync(cancellationToken) is var (cause, state)
         )
             await ProcessFiringAsync(cause, state, cancellationToken);
@@ -289,24 +170,21 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     /// <summary>Applies the overlap policy, persists the decision together with the given state, and starts the job if allowed.</summary>
     private async Task ProcessFiringAsync(
         ScheduleFiring firing,
-        TState state,
+        FlowState state,
         CancellationToken cancellationToken
     )
     {
         var decided = firing with { At = Now };
-        var current = state.Firing;
-        if (await IsJobActiveAsync(current.Job, cancellationToken))
-            decided = ApplyOverlapPolicy(decided, current);
+        if (await IsBusyAsync(cancellationToken))
+            decided = ApplyOverlapPolicy(decided, state);
 
         await CommitAsync(
-            state.With(
-                decided.Outcome switch
-                {
-                    FiringOutcome.Starting => current with { Starting = decided },
-                    FiringOutcome.Waiting => current with { Waiting = decided },
-                    _ => current with { Firings = AddToHistory(current.Firings, decided) },
-                }
-            )
+            decided.Outcome switch
+            {
+                FiringOutcome.Starting => state with { Starting = decided },
+                FiringOutcome.Waiting => state with { Waiting = decided },
+                _ => state with { Firings = AddToHistory(state.Firings, decided) },
+            }
         );
 
         if (decided.Outcome is FiringOutcome.Starting)
@@ -315,7 +193,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
             RecordOutcome(decided);
     }
 
-    private ScheduleFiring ApplyOverlapPolicy(ScheduleFiring firing, FiringState current) =>
+    private ScheduleFiring ApplyOverlapPolicy(ScheduleFiring firing, FlowState current) =>
         Overlap switch
         {
             OverlapPolicy.Cancel => firing with { Cancels = current.Job },
@@ -336,8 +214,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
     /// <summary>Submits the job of the persisted firing and records the outcome.</summary>
     private async Task SubmitStartingAsync(CancellationToken cancellationToken)
     {
-        var current = State.Firing;
-        var firing = current.Starting!;
+        var firing = State.Starting!;
         var result = firing;
         try
         {
@@ -348,7 +225,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         }
         catch (Exception error)
         {
-            LogSubmitFailed(_services.Logger, error, What, Name, firing.Due);
+            LogSubmitFailed(_services.Logger, error, _noun, Name, firing.Due);
             result = firing with
             {
                 At = Now,
@@ -359,7 +236,11 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
                         : error.Message,
             };
             var isPermanent =
-                error is InvalidInputException or NotFoundException or ConflictException
+                error
+                    is InvalidInputException
+                        or NotFoundException
+                        or ConflictException
+                        or AccessRefusedException
                 || result.Tries >= Options.MaxSubmitAttempts;
             if (isPermanent)
                 result = result with { Outcome = FiringOutcome.Failed };
@@ -367,19 +248,17 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
 
         if (result.Outcome is FiringOutcome.Starting)
         {
-            await CommitAsync(State.With(current with { Starting = result }));
+            await CommitAsync(State with { Starting = result });
             return;
         }
 
         await CommitAsync(
-            State.With(
-                current with
-                {
-                    Starting = null,
-                    Job = result.Outcome is FiringOutcome.Started ? result.Job : current.Job,
-                    Firings = AddToHistory(current.Firings, result),
-                }
-            )
+            State with
+            {
+                Starting = null,
+                Job = result.Outcome is FiringOutcome.Started ? result.Job : State.Job,
+                Firings = AddToHistory(State.Firings, result),
+            }
         );
 
         if (
@@ -392,7 +271,10 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         RecordOutcome(result);
     }
 
-    private bool MayStart(ScheduleFiring waiting) => waiting.IsManual || (IsThere && !IsPaused);
+    private async Task<bool> IsBusyAsync(CancellationToken cancellationToken) =>
+        State.Job is { } job && await IsJobActiveAsync(job, cancellationToken);
+
+    private bool MayStart(ScheduleFiring waiting) => waiting.IsManual || (Exists && !IsPaused);
 
     private IReadOnlyList<ScheduleFiring> AddToHistory(
         IReadOnlyList<ScheduleFiring> firings,
@@ -401,15 +283,10 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         // The request is dropped from the history: it can be large, and the job already stores it.
         [firing with { Ask = null }, .. firings.Take(Options.History - 1)];
 
-    private ScheduleFiring? FindFiring(string job)
-    {
-        var current = State.Firing;
-        if (current.Starting?.Job == job)
-            return current.Starting;
-        if (current.Waiting?.Job == job)
-            return current.Waiting;
-        return current.Firings.FirstOrDefault(firing => firing.Job == job);
-    }
+    private ScheduleFiring? FindFiring(string job) =>
+        new[] { State.Starting, State.Waiting }
+            .Concat(State.Firings)
+            .FirstOrDefault(firing => firing?.Job == job);
 
     private void RecordOutcome(ScheduleFiring? firing)
     {
@@ -422,7 +299,7 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
         );
         LogFiring(
             _services.Logger,
-            What,
+            _noun,
             Name,
             firing.Due,
             firing.Outcome,
@@ -430,8 +307,6 @@ internal abstract partial class FiringGrain<TState> : Grain, IRemindable
             firing.Error ?? ""
         );
     }
-
-    private static string Capitalize(string word) => $"{char.ToUpperInvariant(word[0])}{word[1..]}";
 
     [LoggerMessage(
         LogLevel.Information,

@@ -1,12 +1,22 @@
-namespace OrleansMl.Grains.Schedules;
+namespace OrleansMl.Grains.Flows;
 
 // Wake-ups: the reminder and timers that trigger the next check.
-internal abstract partial class FiringGrain<TState>
+internal abstract partial class FlowGrainBase
 {
-    protected Task ScheduleWakeUpAsync()
+    private const string ReminderName = "fire";
+    private static readonly TimeSpan MaxReminderDelay = TimeSpan.FromDays(1);
+    private static readonly TimeSpan RetryPeriod = TimeSpan.FromMinutes(1);
+    private IGrainTimer? _timer;
+    private bool _checkRequested;
+    private Task _reminderUpdate = Task.CompletedTask;
+
+    public Task ReceiveReminder(string reminderName, TickStatus status) =>
+        AdvanceAsync(CancellationToken.None);
+
+    private Task ScheduleWakeUpAsync()
     {
         // Reminders fire at most once a minute, so a timer checks pending firings sooner while this activation lives.
-        if (Haste is not { } interval || State.Firing is { Starting: null, Waiting: null })
+        if (PendingCheckPeriod is not { } interval || State is { Starting: null, Waiting: null })
         {
             _timer?.Dispose();
             _timer = null;
@@ -21,7 +31,7 @@ internal abstract partial class FiringGrain<TState>
     }
 
     /// <summary>The timer interval for checking pending firings; null to rely on the reminder, which fires once a minute.</summary>
-    protected virtual TimeSpan? Haste => null;
+    protected virtual TimeSpan? PendingCheckPeriod => null;
 
     /// <summary>Schedules a check for right after this call, or within a minute if the silo fails. Safe to interleave with other calls.</summary>
     protected async Task AdvanceSoonAsync()
@@ -40,19 +50,13 @@ internal abstract partial class FiringGrain<TState>
     /// <summary>Returns the time of the next wake-up, or null if none is needed.</summary>
     private DateTimeOffset? GetNextWakeUp()
     {
-        if (!IsThere)
+        if (!Exists)
             return null;
-        if (
-            State.Firing.Starting is not null
-            || (State.Firing.Waiting is { } waiting && MayStart(waiting))
-        )
+        if (State.Starting is not null || (State.Waiting is { } waiting && MayStart(waiting)))
             return Now + RetryPeriod;
         if (IsPaused)
             return null;
-        if (
-            Timetable is not { } timetable
-            || Times(timetable).After(State.Firing.Cursor) is not { } due
-        )
+        if (Timetable is not { } timetable || Times(timetable).After(State.Cursor) is not { } due)
             return null;
         return Times(timetable).Jittered(due);
     }
