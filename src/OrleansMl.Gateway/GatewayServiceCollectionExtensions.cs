@@ -26,6 +26,7 @@ using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Limits;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Trust;
@@ -37,7 +38,7 @@ public static class GatewayServiceCollectionExtensions
 {
     /// <summary>
     /// Adds what <see cref="GatewayEndpoints.MapOrleansMlGateway"/> needs beside the silo's own services: an Orleans silo with
-    /// silo metadata, and Core's ports <c>ICatalog</c>, <c>IArtifactStore</c>, <c>ILocalArtifacts</c>, <c>ITrainingMetricsStore</c>,
+    /// silo metadata, and Core's ports <c>ICatalog</c>, <c>IArtifactStore</c>, <c>IArtifactReferences</c>, <c>ILocalArtifacts</c>, <c>ITrainingMetricsStore</c>,
     /// <c>IDatasetImporter</c>, <c>IDatasetPreview</c>, <c>IInferenceEngine</c>, <c>ILocalPredictor</c>, <c>IAuditLog</c>, <c>IClusterKeys</c>, <c>IModelResidency</c>, <c>IServingStatistics</c>, <c>IEventLog</c> and <c>IConsumerGroups</c> with their <c>EventSignals</c>, and Core's <c>AddOrleansMlServing</c>. Options are
     /// validated at start; bind <see cref="SecurityOptions"/> to its section as well.
     /// </summary>
@@ -82,6 +83,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<ModelImports>();
         services.AddSingleton<ModelReviews>();
         services.TryAddSingleton<Derivations>();
+        services.AddProjectIsolation();
         services.TryAddSingleton<TrainingStarts>();
         services.TryAddSingleton<DataResolver>();
         services.TryAddSingleton<RunSubmission>();

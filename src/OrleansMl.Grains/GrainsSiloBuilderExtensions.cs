@@ -39,6 +39,7 @@ using OrleansMl.Services.Federated.Starting;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Batching;
@@ -89,6 +90,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<FederatedSubmission>();
         services.TryAddSingleton<Derivations>();
         services.TryAddSingleton<WorkResultCache>();
+        services.AddProjectIsolation();
         services.TryAddSingleton<DataValidation>();
         services.TryAddSingleton<DatasetRevisions>();
         services.TryAddSingleton<VersionBlocking>();
@@ -139,7 +141,8 @@ public static class GrainsSiloBuilderExtensions
             provider.GetRequiredService<ILocalPredictor>(),
             provider.GetRequiredService<PipelinePlans>(),
             new Lazy<ModelPredictor>(provider.GetRequiredService<ModelPredictor>),
-            provider.GetRequiredService<TimeProvider>()
+            provider.GetRequiredService<TimeProvider>(),
+            provider.GetRequiredService<IProjects>()
         ));
         services.AddSingleton<IVersionPredictor>(provider =>
             provider.GetRequiredService<PipelinePredictor>()

@@ -27,4 +27,13 @@ public interface IArtifactReferences
         IReadOnlyCollection<ArtifactId> artifacts,
         CancellationToken cancellationToken
     );
+
+    /// <summary>
+    /// Lists the references of owners that start with a prefix. Owners are returned without their trailing digits, so an artifact
+    /// that many versions of a dataset contain is listed once.
+    /// </summary>
+    Task<IReadOnlyList<(string Owner, ArtifactId Artifact)>> ListAsync(
+        string ownerPrefix,
+        CancellationToken cancellationToken
+    );
 }

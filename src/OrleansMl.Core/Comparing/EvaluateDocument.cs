@@ -1,10 +1,12 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Comparing;
 
 /// <summary>The ask to score a model, beside another one on the same rows.</summary>
-public record EvaluateDocument
+public record EvaluateDocument : IUsesResources
 {
     /// <summary>The model.</summary>
     [Key("The model: a version, an alias or latest.")]
@@ -35,4 +37,21 @@ public record EvaluateDocument
     [Count(1, 50, Keys = "names")]
     public IReadOnlyDictionary<string, string> Slices { get; init; } =
         new Dictionary<string, string>();
+
+    /// <inheritdoc/>
+    public virtual IEnumerable<ResourceUse> GetUses()
+    {
+        if (Dataset is { } dataset)
+            yield return ResourceUse.Read(ResourceKind.Dataset, dataset);
+        yield return ResourceUse.Read(ResourceKind.Model, Model);
+        if (Against is { } against)
+            yield return ResourceUse.Read(ResourceKind.Model, against);
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>The last input is the evaluated dataset, by default the one that the model was trained on.</remarks>
+    public virtual IEnumerable<ResourceUse> GetImplicitUses(IReadOnlyList<string> inputs) =>
+        inputs is [.., var rows]
+            ? [ResourceUse.Read(ResourceKind.Dataset, rows["data/".Length..])]
+            : [];
 }

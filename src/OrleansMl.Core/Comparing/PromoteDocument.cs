@@ -1,5 +1,7 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Comparing;
 
@@ -40,4 +42,12 @@ public sealed record PromoteDocument : EvaluateDocument
         Unset = "the alias moves at once"
     )]
     public CanaryKeys? Canary { get; init; }
+
+    /// <inheritdoc/>
+    public override IEnumerable<ResourceUse> GetUses() =>
+        base.GetUses().Prepend(ResourceUse.Change(ResourceKind.Model, Model));
+
+    /// <inheritdoc/>
+    public override IEnumerable<ResourceUse> GetImplicitUses(IReadOnlyList<string> inputs) =>
+        If is PromotionRequirement.Any ? [] : base.GetImplicitUses(inputs);
 }

@@ -3,13 +3,15 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Features;
 
 /// <summary>A feature view as people write it: whose values, where they come from, and from when on they were known.</summary>
-public sealed record FeatureViewDocument
+public sealed record FeatureViewDocument : IUsesResources
 {
     private static readonly DocumentLimits Limits = new() { MaxDocumentBytes = 256 << 10 };
 
@@ -284,4 +286,22 @@ public sealed record FeatureViewDocument
                 (feature, i) => ($"features[{i}].gap", feature.Gap is not null)
             ),
         ];
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses()
+    {
+        if (Topic is { } topic)
+        {
+            yield return ResourceUse.Read(ResourceKind.Topic, topic);
+            // The topic's events are appended to this dataset.
+            yield return ResourceUse.Store(ResourceKind.Dataset, Dataset?.Name ?? topic);
+        }
+        else if (Dataset is { } dataset)
+            yield return ResourceUse.Read(ResourceKind.Dataset, dataset.Name);
+
+        if (View is { } view)
+            yield return ResourceUse.Read(ResourceKind.FeatureView, view);
+        if (Model is { } model)
+            yield return ResourceUse.Read(ResourceKind.Model, model);
+    }
 }

@@ -1,11 +1,13 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Features;
 
 /// <summary>The ask for rows to learn from, with what was known at each row's moment beside them.</summary>
-public sealed record TrainingSetDocument
+public sealed record TrainingSetDocument : IUsesResources
 {
     /// <summary>The most views.</summary>
     public const int MaxViews = 100;
@@ -32,4 +34,14 @@ public sealed record TrainingSetDocument
     [Key("The dataset that receives the joined rows as its next version.")]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public required string Output { get; init; }
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses() =>
+        [
+            ResourceUse.Store(ResourceKind.Dataset, Output),
+            ResourceUse.Read(ResourceKind.Dataset, Dataset.Name),
+            .. Features.Select(selection =>
+                ResourceUse.Read(ResourceKind.FeatureView, selection.View)
+            ),
+        ];
 }

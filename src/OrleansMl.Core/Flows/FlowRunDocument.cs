@@ -1,9 +1,11 @@
 using OrleansMl.Contracts.Flows;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Flows;
 
 /// <summary>The ask to run a flow. It declares no keys: the flow's grain alone makes one.</summary>
-public sealed record FlowRunDocument
+public sealed record FlowRunDocument : IUsesResources
 {
     /// <summary>The kind of such work.</summary>
     public const string Kind = "flow";
@@ -28,4 +30,12 @@ public sealed record FlowRunDocument
 
     /// <summary>How somebody asked for it; null: it runs by itself.</summary>
     public FlowRunRequest? Ask { get; init; }
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses() =>
+        // Steps are checked as they start, once the values in their documents are known.
+        Ask?.Of
+            is { } earlierRun
+            ? [ResourceUse.Read(ResourceKind.Task, earlierRun)]
+            : [];
 }

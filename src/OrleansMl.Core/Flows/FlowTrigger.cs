@@ -1,11 +1,13 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Flows;
 
 /// <summary>Something beside the clock that a flow runs for; one of its keys.</summary>
-public sealed record FlowTrigger
+public sealed record FlowTrigger : IUsesResources
 {
     /// <summary>A new version of a dataset.</summary>
     [Key(
@@ -41,4 +43,17 @@ public sealed record FlowTrigger
         : Notices.Alert(Alert!);
 
     internal int Count => new[] { Dataset, Flow, Alert, Topic }.Count(key => key is not null);
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses()
+    {
+        if (Dataset is { } dataset)
+            yield return ResourceUse.Read(ResourceKind.Dataset, dataset);
+        if (Flow is { } flow)
+            yield return ResourceUse.Read(ResourceKind.Flow, flow);
+        if (Alert is { } model)
+            yield return ResourceUse.Read(ResourceKind.Model, model);
+        if (Topic is { } topic)
+            yield return ResourceUse.Read(ResourceKind.Topic, topic);
+    }
 }

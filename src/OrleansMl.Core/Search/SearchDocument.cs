@@ -1,12 +1,16 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Search;
 
 /// <summary>What a search looks for, and how long.</summary>
-public sealed record SearchDocument
+public sealed record SearchDocument : IUsesResources
 {
     private const int MostTrials = 1_000;
 
@@ -157,4 +161,27 @@ public sealed record SearchDocument
     [Key("The same seed samples the same trials.")]
     [Range(0, int.MaxValue)]
     public long Seed { get; init; } = 42;
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses()
+    {
+        var dataset = DatasetReference.Parse(SearchSubject.DatasetOf(this)).Name;
+        if (Training is { } space)
+        {
+            var config = SearchSubject.ConfigOf(space);
+            return (config with { Model = Model ?? config.Model }).GetUses();
+        }
+
+        return
+        [
+            ResourceUse.Store(
+                ResourceKind.Model,
+                Model ?? TrainingTemplate.ModelName(dataset, Targets[0])
+            ),
+            ResourceUse.Read(ResourceKind.Dataset, dataset),
+            .. Features.Select(selection =>
+                ResourceUse.Read(ResourceKind.FeatureView, selection.View)
+            ),
+        ];
+    }
 }

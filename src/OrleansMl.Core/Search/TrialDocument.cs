@@ -1,5 +1,7 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Search;
 
@@ -8,6 +10,7 @@ namespace OrleansMl.Core.Search;
 /// <param name="Dataset">What it learns from.</param>
 /// <param name="Until">Parts of the rows that are to be answered then.</param>
 public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int Until)
+    : IUsesResources
 {
     /// <summary>The kind of such work.</summary>
     public const string Kind = "trial";
@@ -20,4 +23,8 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
 
     /// <summary>Whether a model is made, too, and measured in the engine that serves.</summary>
     public bool Measures { get; init; }
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses() =>
+        [ResourceUse.Read(ResourceKind.Dataset, Dataset.Name)];
 }

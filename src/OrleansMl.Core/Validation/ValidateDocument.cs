@@ -1,10 +1,12 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Validation;
 
 /// <summary>The ask to check a data set version's new rows.</summary>
-public sealed record ValidateDocument
+public sealed record ValidateDocument : IUsesResources
 {
     /// <summary>The version.</summary>
     [Key("The dataset whose new rows are validated; without a version, the latest.")]
@@ -26,4 +28,14 @@ public sealed record ValidateDocument
     /// <summary>Whether the version is marked by what is found.</summary>
     [Key("Block the version on a blocking anomaly, so that it is no longer used as the latest.")]
     public bool Mark { get; init; }
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses()
+    {
+        yield return Mark
+            ? ResourceUse.Change(ResourceKind.Dataset, Dataset)
+            : ResourceUse.Read(ResourceKind.Dataset, Dataset);
+        if (Against is { } against)
+            yield return ResourceUse.Read(ResourceKind.Dataset, against);
+    }
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
@@ -11,6 +12,7 @@ public static class WorkError
     private const string InvalidInput = "invalid_input";
     private const string NotFound = "not_found";
     private const string Conflict = "conflict";
+    private const string Forbidden = "forbidden";
     private const string Unavailable = "unavailable";
     private const string StorageFull = "storage_full";
 
@@ -21,13 +23,14 @@ public static class WorkError
             InvalidInputException => InvalidInput,
             NotFoundException or ArtifactNotFoundException => NotFound,
             ConflictException => Conflict,
+            AccessRefusedException => Forbidden,
             UnavailableException or TimeoutException => Unavailable,
             _ => DiskSpace.IsFull(error) ? StorageFull : "internal",
         };
 
     /// <summary>Whether another attempt would end alike.</summary>
     public static bool IsFinal(Exception error) =>
-        CodeOf(error) is InvalidInput or NotFound or Conflict;
+        CodeOf(error) is InvalidInput or NotFound or Conflict or Forbidden;
 
     /// <summary>What to throw for work that failed or was cancelled.</summary>
     public static Exception Of(WorkSnapshot work)
@@ -41,6 +44,7 @@ public static class WorkError
             InvalidInput => new InvalidInputException(text),
             NotFound => new NotFoundException(text),
             Conflict => new ConflictException(text),
+            Forbidden => new AccessRefusedException(text),
             Unavailable => new UnavailableException(text),
             StorageFull => DiskSpace.Full(new IOException(text)),
             _ => new IOException(text),

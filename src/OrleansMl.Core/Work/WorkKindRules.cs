@@ -1,3 +1,5 @@
+using OrleansMl.Contracts;
+
 namespace OrleansMl.Core.Work;
 
 /// <summary>How work of a kind is run.</summary>
@@ -17,4 +19,7 @@ public sealed class WorkKindRules
 
     /// <summary>How long it is kept after its end, with its files, where the ask doesn't say.</summary>
     public TimeSpan KeepFor { get; set; } = TimeSpan.FromDays(7);
+
+    /// <summary>The maximum length of a task's ID. A kind whose child tasks extend the ID leaves room for their suffixes.</summary>
+    public int MaxIdLength { get; set; } = ResourceName.MaxLength;
 }

@@ -10,8 +10,10 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Gateway.Datasets;
 
@@ -98,10 +100,14 @@ internal static class DatasetEndpoints
         IArtifactStore store,
         Spool spool,
         ImportSlots slots,
+        ProjectStorage storage,
         ImportResponder answer
     )
     {
         QueryReading.Name(name, "dataset");
+        // Checked before the upload, which may be large. The commit checks the exact size.
+        await storage.RequireFreeSpaceAsync(name, context.RequestAborted);
+
         using var slot = await slots.TakeAsync(context.RequestAborted);
         await answer.WriteAsync(
             context,
@@ -113,12 +119,13 @@ internal static class DatasetEndpoints
         string name,
         HttpContext context,
         ImportSlots slots,
+        IProjects projects,
         ImportResponder answer
     )
     {
         QueryReading.Name(name, "dataset");
         var request = await RequestBodies.ReadJsonAsync<ImportPathRequest>(context);
-        var files = ImportRoots.Resolve(request.Paths, context.Options);
+        var files = ImportRoots.Resolve(request.Paths, context.Options, projects, name);
         using var slot = await slots.TakeAsync(context.RequestAborted);
         await answer.WriteAsync(
             context,

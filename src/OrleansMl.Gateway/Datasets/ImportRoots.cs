@@ -1,15 +1,20 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Datasets;
 
 /// <summary>Which files of this machine a caller may name: those under the configured roots, after every link is followed.</summary>
+/// <remarks>A project has the folder with its name below each root, and the default project has everything else.</remarks>
 internal static class ImportRoots
 {
     public static IReadOnlyList<ImportFile> Resolve(
         IReadOnlyList<string> paths,
-        GatewayOptions options
+        GatewayOptions options,
+        IProjects projects,
+        string dataset
     )
     {
         if (options.ImportRoots.Count == 0)
@@ -21,20 +26,27 @@ internal static class ImportRoots
                 $"paths: expected 1 to {options.MaxUploadFiles} files, got {paths.Count}."
             );
         var roots = options.ImportRoots.Select(Follow).OfType<string>().ToList();
-        return [.. paths.Select(path => Resolve(path, roots))];
+        return [.. paths.Select(path => Resolve(path, roots, projects, projects.OwnerOf(dataset)))];
     }
 
     /// <summary>The files that a pattern names, whose last part may have <c>*</c>: an absolute path, or one below any root.</summary>
-    public static IReadOnlyList<string> List(string pattern, GatewayOptions options)
+    public static IReadOnlyList<string> List(
+        string pattern,
+        GatewayOptions options,
+        IProjects projects,
+        string dataset
+    )
     {
         if (options.ImportRoots.Count == 0)
             throw new NotFoundException(
                 $"Importing from server paths is disabled. Set {GatewayOptions.Section}:{nameof(options.ImportRoots)} to enable it."
             );
         var roots = options.ImportRoots.Select(Follow).OfType<string>().ToList();
+        var project = projects.OwnerOf(dataset);
+        var home = project is ProjectSnapshot.DefaultName ? "" : project;
         var places = Path.IsPathFullyQualified(pattern)
             ? [pattern]
-            : roots.Select(root => Path.Combine(root, pattern));
+            : roots.Select(root => Path.Combine(root, home, pattern));
         List<string> files = [];
         foreach (var place in places)
         {
@@ -48,26 +60,49 @@ internal static class ImportRoots
                 Directory
                     .EnumerateFiles(folder, Path.GetFileName(place))
                     .Where(file =>
-                        Follow(file) is { } real && roots.Exists(root => IsUnder(real, root))
+                        Follow(file) is { } real && OwnerOf(real, roots, projects) == project
                     )
             );
         }
         return [.. files.Order(StringComparer.Ordinal)];
     }
 
-    private static ImportFile Resolve(string path, List<string> roots)
+    private static ImportFile Resolve(
+        string path,
+        List<string> roots,
+        IProjects projects,
+        string project
+    )
     {
         // One answer for what is outside and for what is not there: the route tells nothing about the rest of the disk.
         if (
             !Path.IsPathFullyQualified(path)
             || Follow(path) is not { } real
-            || !roots.Any(root => IsUnder(real, root))
+            || OwnerOf(real, roots, projects) != project
             || !File.Exists(real)
         )
             throw new NotFoundException(
-                $"File '{path}' was not found in the directories listed in {GatewayOptions.Section}:{nameof(GatewayOptions.ImportRoots)}."
+                $"File '{path}' was not found in the directories listed in {GatewayOptions.Section}:{nameof(GatewayOptions.ImportRoots)}.{(project is ProjectSnapshot.DefaultName ? "" : $" Project '{project}' can import only from their subdirectory '{project}'.")}"
             );
         return new ImportFile(Path.GetFileName(path), null, real);
+    }
+
+    /// <summary>Returns the project that may import a file; null if the file is outside the roots.</summary>
+    private static string? OwnerOf(string file, List<string> roots, IProjects projects)
+    {
+        string? owner = null;
+        foreach (var root in roots.Where(root => IsUnder(file, root)))
+        {
+            var parts = Path.GetRelativePath(root, file).Split(Path.DirectorySeparatorChar);
+            // Roots may be nested, and a project's folder under any of them is the project's.
+            if (
+                parts is [var folder and not ProjectSnapshot.DefaultName, _, ..]
+                && projects.Exists(folder)
+            )
+                return folder;
+            owner = ProjectSnapshot.DefaultName;
+        }
+        return owner;
     }
 
     private static bool IsUnder(string path, string root) =>

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Datasets.Inbox;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Flows;
@@ -22,6 +23,7 @@ internal sealed class ImportStep(
     Derivations derivations,
     IClusterUpgrade upgrade,
     DatasetRevisions revisions,
+    IProjects projects,
     IOptions<GatewayOptions> options,
     TimeProvider time
 ) : DocumentStep<ImportStepDocument>
@@ -102,7 +104,9 @@ internal sealed class ImportStep(
             time,
             stop
         );
-        var paths = ask.Files.SelectMany(pattern => ImportRoots.List(pattern, options.Value));
+        var paths = ask.Files.SelectMany(pattern =>
+            ImportRoots.List(pattern, options.Value, projects, ask.Dataset)
+        );
         var (found, skipped) = await _new.FindAsync(paths, dataset, ask.Append, stop);
         notes.AddRange(skipped);
         if (found.Count == 0)

@@ -1,10 +1,12 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Gateway.Datasets;
 
 /// <summary>What a flow's import takes.</summary>
-internal sealed record ImportStepDocument
+internal sealed record ImportStepDocument : IUsesResources
 {
     [Key("The dataset, which the first import creates.")]
     [Text(
@@ -54,4 +56,7 @@ internal sealed record ImportStepDocument
             ? current
             : new SplitPolicy { Time = time, Group = group };
     }
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses() => [ResourceUse.Store(ResourceKind.Dataset, Dataset)];
 }

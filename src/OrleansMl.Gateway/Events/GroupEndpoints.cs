@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving;
 using OrleansMl.Gateway.Trust;
@@ -132,13 +133,19 @@ internal static class GroupEndpoints
         string topic,
         string group,
         IConsumerGroups groups,
+        IProjects projects,
         HttpContext context
     )
     {
         var spec = await EventDocuments.ReadAsync<SubscriptionSpec>(context);
+        var consumption = EventChecks.GroupOf(spec);
+        // A null name is reported as invalid input by the store.
+        if (spec is { Model: not null, Output: not null })
+            projects.Require(topic, ResourceUses.Of(spec));
+
         return await groups.PutAsync(
             new(topic, group),
-            new GroupDocument(GroupKind.Subscription, EventChecks.GroupOf(spec), spec),
+            new GroupDocument(GroupKind.Subscription, consumption, spec),
             context.RequestAborted
         );
     }

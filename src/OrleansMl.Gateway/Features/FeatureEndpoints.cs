@@ -8,6 +8,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving;
@@ -86,13 +87,16 @@ internal static class FeatureEndpoints
         );
     }
 
-    private static async Task<FeatureViewSnapshot> SaveAsync(string view, HttpContext context) =>
-        await Grain(view, context)
-            .SaveAsync(
-                await DocumentText.ReadAsync(context, "feature view"),
-                Caller.Name(context),
-                context.RequestAborted
-            );
+    private static async Task<FeatureViewSnapshot> SaveAsync(string view, HttpContext context)
+    {
+        var grain = Grain(view, context);
+        var text = await DocumentText.ReadAsync(context, "feature view");
+        // The grain reports the errors of a document that cannot be parsed.
+        if (FeatureViewDocument.TryParse(text, out var document, out _))
+            await Submissions.RequireScopeAsync(context, document.GetUses());
+
+        return await grain.SaveAsync(text, Caller.Name(context), context.RequestAborted);
+    }
 
     private static async Task<FeatureViewSnapshot> GetAsync(string view, HttpContext context)
     {

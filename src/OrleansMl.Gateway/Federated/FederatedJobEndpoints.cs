@@ -131,7 +131,7 @@ internal static class FederatedJobEndpoints
     )
     {
         var job = await submission.SubmitAsync(
-            await ReadAsync(context),
+            await ReadAuthorizedAsync(context),
             model => Caller.RequireModel(context, model),
             Caller.Name(context),
             context.RequestAborted
@@ -150,7 +150,7 @@ internal static class FederatedJobEndpoints
         var known = await FindAsync(job, context);
         var revision = SeenRevision(context.Request) ?? known.Revision;
         var spec = await submission.PlanAsync(
-            await ReadAsync(context),
+            await ReadAuthorizedAsync(context),
             known.Spec,
             model => Caller.RequireModel(context, model),
             Caller.Name(context),
@@ -170,7 +170,7 @@ internal static class FederatedJobEndpoints
         HttpContext context
     ) =>
         await submission.PlanAsync(
-            await ReadAsync(context),
+            await ReadAuthorizedAsync(context),
             known: null,
             model => Caller.RequireModel(context, model),
             Caller.Name(context),
@@ -245,4 +245,14 @@ internal static class FederatedJobEndpoints
         FederatedEvents events,
         HttpContext context
     ) => await events.WriteAsync(context, await FindAsync(job, context));
+
+    /// <summary>Reads a definition, and checks that the caller may submit it in the project of its name.</summary>
+    private static async Task<string> ReadAuthorizedAsync(HttpContext context)
+    {
+        var text = await ReadAsync(context);
+        var document = FederatedSubmission.Read(text);
+        Caller.Require(context, ResourceKind.FederatedJob, document.Name);
+        await Submissions.RequireScopeAsync(context, document.GetUses());
+        return text;
+    }
 }

@@ -41,6 +41,9 @@ internal static class LineageEndpoints
         HttpContext context
     )
     {
+        if (LineageNodeIds.ResourceOf($"{kind}/{name}") is var (resourceKind, resource))
+            Caller.Require(context, resourceKind, resource);
+
         var thing = kind switch
         {
             "data" => LineageNodeIds.Of(await FindDatasetAsync(name, context)),
@@ -54,6 +57,7 @@ internal static class LineageEndpoints
         return await derivations.FollowAsync(
             thing,
             QueryReading.Flag(context.Request, "from"),
+            (madeKind, made) => Caller.May(context, Permission.Read, madeKind, made),
             context.RequestAborted
         );
     }

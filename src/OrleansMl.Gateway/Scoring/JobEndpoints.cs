@@ -10,6 +10,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving;
@@ -98,7 +99,11 @@ internal static class JobEndpoints
             context,
             await submission.SubmitAsync(
                 text,
-                JobId(context),
+                await Submissions.AuthorizeAsync(
+                    context,
+                    JobId(context) ?? submission.NewId(),
+                    ScoringSubmission.GetUses(text)
+                ),
                 model => Caller.RequireModel(context, model),
                 Caller.Name(context),
                 context.RequestAborted
@@ -130,7 +135,11 @@ internal static class JobEndpoints
                 model,
                 QueryReading.Text(context.Request, "reference") ?? "",
                 parsed.Request,
-                JobId(context),
+                await Submissions.AuthorizeAsync(
+                    context,
+                    JobId(context) ?? submission.NewId(),
+                    [ResourceUse.Read(ResourceKind.Model, model)]
+                ),
                 QueryReading.KeepFor(context.Request),
                 Caller.Name(context),
                 context.RequestAborted

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Serving.Rollout;
@@ -50,6 +51,13 @@ internal static class ServingPolicyEndpoints
             await WarmAsync(model, traffic, warmUp, context.RequestAborted);
         var grain = context.Grain<IModelServingGrain>(model);
         var before = await grain.GetAsync(context.RequestAborted);
+        await Submissions.RequireScopeAsync(
+            context,
+            ResourceUses
+                .Of(model, request.Policy?.Watch)
+                .Except(ResourceUses.Of(model, before.Policy.Watch))
+        );
+
         var set = await grain.SetAsync(
             new ServingPolicyChange
             {

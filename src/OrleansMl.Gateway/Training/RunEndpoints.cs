@@ -104,9 +104,15 @@ internal static class RunEndpoints
         var (yaml, runId) = await ReadAsync(context);
         if (runId is not null)
             QueryReading.Name(runId, "training run");
+        // Without an ID, the submission generates one in the same project.
+        var qualified = await Submissions.AuthorizeAsync(
+            context,
+            runId ?? "run",
+            RunSubmission.GetUses(yaml)
+        );
         var run = await submission.SubmitAsync(
             yaml,
-            runId,
+            runId is null ? null : qualified,
             Caller.Name(context),
             QueryReading.Priority(context.Request),
             QueryReading.Flag(context.Request, "reuse"),
@@ -125,6 +131,7 @@ internal static class RunEndpoints
     private static async Task<RunCheck> CheckAsync(RunSubmission submission, HttpContext context)
     {
         var (yaml, _) = await ReadAsync(context);
+        await Submissions.AuthorizeAsync(context, "check", RunSubmission.GetUses(yaml));
         return await submission.CheckAsync(
             yaml,
             model => Caller.RequireModel(context, model),

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Gateway.Trust;
 
@@ -12,6 +13,7 @@ internal sealed class AccessMiddleware(
     RequestDelegate next,
     Authenticator authenticator,
     AccessPolicy policy,
+    ModelScopeGuard scope,
     AuditRecorder recorder
 )
 {
@@ -40,9 +42,33 @@ internal sealed class AccessMiddleware(
             return next(context);
 
         var route = RouteRule.Of(endpoint);
-        var rejection = policy.Denial(caller.Grant, route.Rule, route.NameIn(context)) is { } denial
-            ? RequestException.InsufficientScope(denial)
-            : null;
+        var denial = policy.Denial(caller.Grant, route.Rule, route.NameIn(context));
+        return denial is null && !caller.Models.All && route.Rule.Kind is not ResourceKind.Model
+            ? AuthorizeLimitedAsync(context, endpoint, caller, route)
+            : RunAsync(context, endpoint, caller, denial);
+    }
+
+    private async Task AuthorizeLimitedAsync(
+        HttpContext context,
+        Endpoint endpoint,
+        Caller caller,
+        RouteRule route
+    ) =>
+        await RunAsync(
+            context,
+            endpoint,
+            caller,
+            await scope.DenialAsync(
+                caller.Grant,
+                route.Rule,
+                route.NameIn(context),
+                context.RequestAborted
+            )
+        );
+
+    private Task RunAsync(HttpContext context, Endpoint endpoint, Caller caller, string? denial)
+    {
+        var rejection = denial is null ? null : RequestException.InsufficientScope(denial);
         var audited = endpoint.Metadata.GetMetadata<AuditedAction>();
         if (audited?.Action is null)
             return rejection is null ? next(context) : throw rejection;

@@ -109,7 +109,7 @@ internal static class WorkEndpoints
     )
     {
         // To the grain this silo asks, which may have work of any kind done.
-        WorkKind.Find(kinds, name, fromOutside: true);
+        var kind = WorkKind.Find(kinds, name, fromOutside: true);
         var request = context.Request;
         var id =
             QueryReading.Text(request, "workId")
@@ -128,6 +128,11 @@ internal static class WorkEndpoints
             SubmittedBy = Caller.Name(context),
             Again = QueryReading.Flag(request, "again"),
         };
+        id = await Submissions.AuthorizeAsync(
+            context,
+            QueryReading.Name(id, "work"),
+            kind.GetUses(spec.Document, [])
+        );
         var work = await Grain(id, context).SubmitAsync(spec, context.RequestAborted);
         AuditTrail.Note(context, $"kind {name}", $"work/{id}");
         context.Response.Headers.Location = $"/api/v1/work/{id}";

@@ -6,6 +6,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Grains.Datasets;
 
@@ -19,6 +20,7 @@ internal sealed partial class DatasetGrain(
     [PersistentState("dataset", GrainStorageNames.Default)] IPersistentState<DatasetState> storage,
     ICatalog catalog,
     IArtifactReferences references,
+    ProjectStorage quota,
     IOptions<DatasetOptions> options,
     IClusterUpgrade upgrade,
     IFlowNotifier notices,
@@ -70,6 +72,13 @@ internal sealed partial class DatasetGrain(
         var manifest = await BuildManifestAsync(commit, cancellationToken);
         DatasetChecks.CheckRows(manifest);
         DatasetChecks.CheckSize(manifest, _options.MaxManifestBytes);
+        // Blocking and unblocking rows must work even if the quota is used up.
+        if (commit.Revision is null)
+            await quota.RequireSpaceForAsync(
+                Name,
+                manifest.Shards.Select(shard => shard.Artifact),
+                cancellationToken
+            );
 
         await references.AddAsync(
             $"dataset/{manifest.Id}",

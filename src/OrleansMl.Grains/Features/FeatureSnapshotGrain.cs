@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Features;
@@ -23,6 +24,7 @@ internal sealed partial class FeatureSnapshotGrain(
     IArtifactReferences references,
     IEventLog events,
     FeatureNotices notices,
+    IProjects projects,
     LongPoll polls,
     TimeProvider time,
     IGrainContext context,
@@ -154,8 +156,15 @@ internal sealed partial class FeatureSnapshotGrain(
         await this.RegisterOrUpdateReminder(Reminder, Period, Period);
         await NotifyStaleViewsAsync();
 
+        // Each project gets its own task, because the task's result describes the views' data.
+        foreach (var views in Snapshot.Views.ToLookup(view => projects.OwnerOf(view.Name)))
+            await PublishDueViewsAsync(views.Key, views);
+    }
+
+    private async Task PublishDueViewsAsync(string project, IEnumerable<PublishedView> views)
+    {
         if (
-            _state.Current.Work is { } running
+            _state.Current.GetTask(project) is { } running
             && await GrainFactory.GetGrain<IWorkGrain>(running).GetAsync(CancellationToken.None)
                 is { } work
             && !WorkStateMachine.HasEnded(work.Phase)
@@ -163,7 +172,7 @@ internal sealed partial class FeatureSnapshotGrain(
             return;
 
         HashSet<string> due = [];
-        foreach (var view in Snapshot.Views)
+        foreach (var view in views)
         {
             if (await IsDueAsync(view))
                 due.Add(view.Name);
@@ -171,11 +180,22 @@ internal sealed partial class FeatureSnapshotGrain(
         if (due.Count == 0)
             return;
 
-        var id = $"features-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}";
-        await _state.CommitAsync(_state.Current with { Work = id });
-        await GrainFactory
-            .GetGrain<IWorkGrain>(id)
-            .SubmitAsync(PublishWork.SpecOf(due), CancellationToken.None);
+        var id = projects.Qualify(
+            project,
+            $"features-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}"
+        );
+        await _state.CommitAsync(_state.Current.WithTask(project, id));
+        try
+        {
+            await GrainFactory
+                .GetGrain<IWorkGrain>(id)
+                .SubmitAsync(PublishWork.SpecOf(due), CancellationToken.None);
+        }
+        catch (OverloadedException error)
+        {
+            // One project's full queue must not fail another project's call.
+            LogNotSubmitted(error, id);
+        }
     }
 
     private async Task<bool> IsDueAsync(PublishedView view)
@@ -234,4 +254,10 @@ internal sealed partial class FeatureSnapshotGrain(
 
     [LoggerMessage(LogLevel.Information, "Feature snapshot {Number} has {Count} views.")]
     private partial void LogChanged(long number, int count);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Task {Task}, which publishes feature views, was rejected; will retry in a minute."
+    )]
+    private partial void LogNotSubmitted(Exception error, string task);
 }

@@ -11,6 +11,7 @@ using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Grains.Features;
 
@@ -24,6 +25,7 @@ internal sealed class FeatureViewGrain(
     FeatureViews views,
     FeatureStore store,
     Derivations derivations,
+    ModelScopeGuard scope,
     ICatalog catalog,
     IClusterUpgrade upgrade,
     TimeProvider time,
@@ -62,6 +64,7 @@ internal sealed class FeatureViewGrain(
             );
         if (!FeatureViewDocument.TryParse(document, out var view, out var errors))
             throw DocumentError.ToException("feature view", errors);
+        await scope.RequireAsync(ChangeNotes.Grant, view.GetUses(), cancellationToken);
         if (view.IsNewerThan020)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,

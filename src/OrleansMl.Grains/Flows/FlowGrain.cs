@@ -2,11 +2,13 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
+using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
@@ -23,6 +25,7 @@ internal sealed class FlowGrain(
     [PersistentState("flow", GrainStorageNames.Default)] IPersistentState<FlowState> storage,
     FlowSteps steps,
     FlowTriggerSources causes,
+    IProjects projects,
     IFlowNotifier notices,
     IClusterUpgrade upgrade,
     FiringServices services
@@ -68,6 +71,7 @@ internal sealed class FlowGrain(
             cancellationToken
         );
         steps.Require(plan);
+        steps.RequireProject(Name, plan);
         await causes.RequireNoCycleAsync(Name, plan, cancellationToken);
         await upgrade.RequireAsync(IClusterUpgrade.Since010, "Flows", cancellationToken);
         if (plan.HasNewSpellings)
@@ -131,6 +135,7 @@ internal sealed class FlowGrain(
         if (request.From is { } from)
         {
             Plan.From(from);
+            projects.Require(Name, ResourceUse.Read(ResourceKind.Task, request.Of ?? Name));
             request = request with
             {
                 Of =
@@ -159,6 +164,9 @@ internal sealed class FlowGrain(
             throw new InvalidInputException(
                 $"parallel: expected 1 to {MaxParallel} concurrent runs, got {backfill.Parallel}."
             );
+
+        if (backfill.Dataset is not null)
+            projects.Require(Name, ResourceUse.Read(ResourceKind.Dataset, backfill.Dataset));
 
         var found = backfill.Dataset is { } dataset
             ? await causes.ListAsync(dataset, backfill, Now, cancellationToken)
@@ -264,7 +272,14 @@ internal sealed class FlowGrain(
         CancellationToken cancellationToken
     )
     {
-        if (await causes.FindAsync(Plan, State.Seen, cancellationToken) is not var (cause, seen))
+        if (
+            await causes.FindAsync(
+                Plan.Document.Triggers.Where(IsPermitted),
+                State.Seen,
+                cancellationToken
+            )
+            is not var (cause, seen)
+        )
             return null;
 
         return (
@@ -330,7 +345,7 @@ internal sealed class FlowGrain(
             Name = Name,
             IsPaused = IsPaused,
             Next = next,
-            Awaited = FlowTriggerSources.Describe(Plan, State.Seen),
+            Awaited = FlowTriggerSources.Describe(Plan, State.Seen, IsPermitted),
             LastFiring = lastFiring,
             CreatedAt = State.CreatedAt,
         };
@@ -349,12 +364,16 @@ internal sealed class FlowGrain(
             SetBy = State.SetBy,
             CreatedAt = State.CreatedAt,
             Next = NextTimes(PreviewCount),
-            Awaited = FlowTriggerSources.Describe(Plan, State.Seen),
+            Awaited = FlowTriggerSources.Describe(Plan, State.Seen, IsPermitted),
             Run = State.Job,
             Pending = State.Starting ?? State.Waiting,
             Firings = State.Firings,
             Succeeded = State.Succeeded,
         };
+
+    // A trigger whose source is no longer shared does not fire.
+    private bool IsPermitted(FlowTrigger trigger) =>
+        trigger.GetUses().All(use => projects.Permits(projects.OwnerOf(Name), use));
 
     private static FlowPlan ParsePlan(string document) =>
         FlowDocument.TryParse(document, out var plan, out var errors)

@@ -29,12 +29,12 @@ internal sealed class FlowTriggerSources(IGrainFactory grains)
 
     /// <summary>Returns the first trigger that has fired, with the updated last-seen values; null if none has.</summary>
     public async Task<(string Cause, IReadOnlyDictionary<string, string> Seen)?> FindAsync(
-        FlowPlan plan,
+        IEnumerable<FlowTrigger> triggers,
         IReadOnlyDictionary<string, string> seen,
         CancellationToken cancellationToken
     )
     {
-        foreach (var trigger in plan.Document.Triggers)
+        foreach (var trigger in triggers)
         {
             var lastSeen = seen.GetValueOrDefault(trigger.Subject, "");
             if (await FindAsync(trigger, lastSeen, cancellationToken) is var (cause, current))
@@ -141,8 +141,15 @@ internal sealed class FlowTriggerSources(IGrainFactory grains)
     /// <summary>Describes each of a flow's triggers for display.</summary>
     public static IReadOnlyList<string> Describe(
         FlowPlan plan,
-        IReadOnlyDictionary<string, string> seen
-    ) => [.. plan.Document.Triggers.Select(trigger => DescribeTrigger(trigger, seen))];
+        IReadOnlyDictionary<string, string> seen,
+        Func<FlowTrigger, bool> isPermitted
+    ) =>
+        [
+            .. plan.Document.Triggers.Select(trigger =>
+                DescribeTrigger(trigger, seen)
+                + (isPermitted(trigger) ? "" : " (inactive: no longer shared with this project)")
+            ),
+        ];
 
     private static string DescribeTrigger(
         FlowTrigger trigger,

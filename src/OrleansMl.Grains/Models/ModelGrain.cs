@@ -11,6 +11,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Trust;
 
@@ -27,6 +28,7 @@ internal sealed partial class ModelGrain(
     [PersistentState("model", GrainStorageNames.Default)] IPersistentState<ModelState> storage,
     ICatalog catalog,
     IArtifactReferences references,
+    ProjectStorage quota,
     RoutePush push,
     RuleAudit audit,
     IOptions<ModelOptions> options,
@@ -60,6 +62,9 @@ internal sealed partial class ModelGrain(
 
         var state = _state.Current;
         ModelChecks.CheckNext(Name, state, registration);
+        // Runs and federated jobs were admitted when they were submitted, and must not lose their results now.
+        if (registration.Lineage is { Run: null, Parent: null })
+            await quota.RequireSpaceForAsync(Name, [registration.Onnx], cancellationToken);
 
         var now = time.GetUtcNow();
         var id = new ModelVersionId(Name, state.LastVersion + 1);

@@ -9,6 +9,7 @@ using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Work;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Work;
@@ -21,6 +22,8 @@ internal sealed class InferenceJobGrain(
     [PersistentState("inference-job", GrainStorageNames.Default)]
         IPersistentState<InferenceJobState> state,
     IOptions<ScoringOptions> options,
+    IProjects projects,
+    ProjectStorage quota,
     WorkItemServices services
 )
     : WorkItemGrain<InferenceJobState, InferenceJobSnapshot>(
@@ -60,6 +63,9 @@ internal sealed class InferenceJobGrain(
         else
         {
             ScoringSpecs.Check(Id, spec, options.Value.MaxChunks);
+            projects.Require(Id, ResourceUses.Of(spec));
+            await quota.RequireFreeSpaceAsync(Id, cancellationToken);
+
             if (spec.Request is { } request)
                 await References.AddAsync(Owner, [request], cancellationToken);
             await HoldAsync(spec, cancellationToken);

@@ -1,6 +1,7 @@
 using Orleans.Concurrency;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Trust;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Grains.Scoring;
@@ -9,17 +10,27 @@ namespace OrleansMl.Grains.Scoring;
 [GrainType("scoring")]
 [StatelessWorker]
 [Reentrant]
-internal sealed class ScoringGrain(ScoringSubmission jobs) : Grain, IScoringGrain
+internal sealed class ScoringGrain(
+    ScoringSubmission jobs,
+    IProjects projects,
+    ModelScopeGuard scope
+) : Grain, IScoringGrain
 {
-    public Task<InferenceJobSnapshot> SubmitAsync(
+    public async Task<InferenceJobSnapshot> SubmitAsync(
         string document,
         CancellationToken cancellationToken
-    ) =>
-        jobs.SubmitAsync(
+    )
+    {
+        List<ResourceUse> uses = [.. ScoringSubmission.GetUses(document)];
+        projects.Require(this.GetPrimaryKeyString(), uses);
+        await scope.RequireAsync(ChangeNotes.Grant, uses, cancellationToken);
+
+        return await jobs.SubmitAsync(
             document,
             this.GetPrimaryKeyString(),
             ChangeNotes.RequireModel,
             ChangeNotes.CallerOr(""),
             cancellationToken
         );
+    }
 }

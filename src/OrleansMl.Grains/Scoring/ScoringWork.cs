@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
@@ -17,6 +18,7 @@ internal sealed class ScoringWork(
     DatasetScoring datasets,
     RequestScoring requests,
     ModelSignatures signatures,
+    IProjects projects,
     IOptions<ScoringOptions> options,
     TimeProvider time
 ) : IWork<InferenceJobSnapshot, ScoringStep>
@@ -30,7 +32,9 @@ internal sealed class ScoringWork(
     )
     {
         var job = work.Document;
-        var report = new ChunkReporter(grains, work, time, stop);
+        projects.Require(job.Id, ResourceUses.Of(job.Spec));
+
+        var report = new ChunkReporter(grains, projects, work, time, stop);
         var batchRows = options.Value.BatchRows;
 
         JobResult result;
@@ -64,6 +68,7 @@ internal sealed class ScoringWork(
 
     private sealed class ChunkReporter(
         IGrainFactory grains,
+        IProjects projects,
         WorkContext<InferenceJobSnapshot, ScoringStep> work,
         TimeProvider time,
         CancellationToken stop
@@ -73,6 +78,9 @@ internal sealed class ScoringWork(
 
         public Task ChunkAsync(JobChunk chunk, CancellationToken cancellationToken)
         {
+            // A long job stops at the next chunk when a share is revoked.
+            projects.Require(work.Id, ResourceUses.Of(work.Document.Spec));
+
             _rowsDone += InferenceJobState.RowsOf([chunk]);
             return work.ReportAsync(
                 _rowsDone,

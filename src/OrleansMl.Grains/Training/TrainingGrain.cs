@@ -1,6 +1,8 @@
 using Orleans.Concurrency;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Training;
 
 namespace OrleansMl.Grains.Training;
@@ -9,13 +11,16 @@ namespace OrleansMl.Grains.Training;
 [GrainType("training")]
 [StatelessWorker]
 [Reentrant]
-internal sealed class TrainingGrain(RunSubmission runs) : Grain, ITrainingGrain
+internal sealed class TrainingGrain(RunSubmission runs, ModelScopeGuard scope)
+    : Grain,
+        ITrainingGrain
 {
     public async Task<TrainingRunSnapshot> SubmitAsync(
         string yaml,
         CancellationToken cancellationToken
     )
     {
+        await scope.RequireAsync(ChangeNotes.Grant, RunSubmission.GetUses(yaml), cancellationToken);
         var run = await runs.SubmitAsync(
             yaml,
             this.GetPrimaryKeyString(),
@@ -29,6 +34,13 @@ internal sealed class TrainingGrain(RunSubmission runs) : Grain, ITrainingGrain
         return run;
     }
 
-    public Task<RunCheck> CheckAsync(string yaml, CancellationToken cancellationToken) =>
-        runs.CheckAsync(yaml, ChangeNotes.RequireModel, cancellationToken);
+    public async Task<RunCheck> CheckAsync(string yaml, CancellationToken cancellationToken)
+    {
+        // The check ignores the grain's key, and stores the rows that it joins with features.
+        List<ResourceUse> uses = [.. RunSubmission.GetUses(yaml)];
+        ChangeNotes.Require(ResourceKind.Task, uses[0].Name);
+        await scope.RequireAsync(ChangeNotes.Grant, uses, cancellationToken);
+
+        return await runs.CheckAsync(yaml, ChangeNotes.RequireModel, cancellationToken);
+    }
 }

@@ -9,6 +9,7 @@ using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;
@@ -21,6 +22,7 @@ internal sealed class WorkGrain(
     IEnumerable<WorkKind> kinds,
     Derivations derivations,
     WorkResultCache earlier,
+    ProjectStorage quota,
     IServiceProvider provider,
     WorkItemServices services
 )
@@ -214,13 +216,19 @@ internal sealed class WorkGrain(
     private async Task CreateAsync(WorkSpec spec, CancellationToken cancellationToken)
     {
         Check(spec);
-        await References.AddAsync(Inputs, spec.Inputs, cancellationToken);
-
         var kind = kinds.First(kind => kind.Name == spec.Kind);
         var derivation = await earlier.DeriveAsync(kind, Id, spec, cancellationToken);
         var cached = spec.Again
             ? null
             : await earlier.FindAsync(kind, derivation, cancellationToken);
+        if (cached is null)
+            await quota.RequireFreeSpaceAsync(
+                Id,
+                kind.GetUses(spec.Document, []),
+                cancellationToken
+            );
+
+        await References.AddAsync(Inputs, spec.Inputs, cancellationToken);
         if (cached is { Files.Count: > 0 })
             await References.AddAsync(
                 Owner,
@@ -250,7 +258,13 @@ internal sealed class WorkGrain(
             throw new InvalidInputException(
                 $"'{Id}' is not a valid task id: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
-        WorkKind.Find(kinds, spec.Kind, ChangeNotes.IsClients).Check(spec.Document);
+        var kind = WorkKind.Find(kinds, spec.Kind, ChangeNotes.IsClients);
+        kind.Check(spec.Document);
+        Require(
+            Id.Length <= kind.Options.MaxIdLength,
+            $"id: expected at most {kind.Options.MaxIdLength} characters, including a project's prefix",
+            Id.Length
+        );
 
         Require(
             spec.Priority is >= -WorkSpec.MaxPriority and <= WorkSpec.MaxPriority,

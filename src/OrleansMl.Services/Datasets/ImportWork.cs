@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
@@ -22,6 +23,7 @@ public sealed class ImportWork(
     Derivations derivations,
     IClusterUpgrade upgrade,
     DataValidation validation,
+    IProjects projects,
     TimeProvider time
 ) : IWork<ImportSpec, ImportedDataset>
 {
@@ -157,6 +159,7 @@ public sealed class ImportWork(
                 $"{importer.GetType().Module.ModuleVersionId}",
                 JsonSerializer.Serialize(options, ContractsJson.Options),
                 .. ask.Files.Select(file => $"{file.Name}/{file.Artifact}"),
+                .. projects.CacheScopeOf(ask.Dataset),
             ]),
             Files = [.. ask.Files.Select(file => file.Artifact!.Value)],
         };

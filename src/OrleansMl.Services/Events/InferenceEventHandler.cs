@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 
@@ -17,7 +18,8 @@ public sealed class InferenceEventHandler(
     ModelPredictor models,
     ModelSignatures signatures,
     ILocalPredictor local,
-    IPredictionJson json
+    IPredictionJson json,
+    IProjects projects
 ) : IEventHandler
 {
     private const int MaxInstances = 10_000;
@@ -41,6 +43,8 @@ public sealed class InferenceEventHandler(
     {
         ArgumentNullException.ThrowIfNull(events);
         var spec = Spec(group);
+        projects.Require(group.Topic, ResourceUses.Of(spec));
+
         var routes = new InferenceRoute[events.Count];
         for (var i = 0; i < routes.Length; i++)
             routes[i] = await models.RouteAsync(

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orleans.Runtime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Services.Serving;
 
@@ -79,7 +80,7 @@ internal sealed partial class PartitionConsumer(
                 cancellationToken
             );
         }
-        catch (InvalidInputException)
+        catch (Exception e) when (e is InvalidInputException or AccessRefusedException)
         {
             // One of them can never be taken, or its answer can't: the others are not to suffer for it.
             await OneByOneAsync(batch, isExhausted: false, cancellationToken);
@@ -112,7 +113,7 @@ internal sealed partial class PartitionConsumer(
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
-                var isInvalid = error is InvalidInputException;
+                var isInvalid = error is InvalidInputException or AccessRefusedException;
                 var isDead =
                     isInvalid
                     || (isExhausted && !IsClusterAway(error))

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Features;
@@ -10,6 +11,7 @@ namespace OrleansMl.Services.Features;
 /// <summary>Tells of views that get nothing new: in the log, in metrics, and as events of the topic <c>alerts</c>.</summary>
 internal sealed partial class FeatureNotices(
     IEventPublisher publisher,
+    IProjects projects,
     TimeProvider time,
     ILogger<FeatureNotices> logger
 )
@@ -21,11 +23,12 @@ internal sealed partial class FeatureNotices(
     {
         var change = isStale ? "raised" : "cleared";
         var newest = view.Facts?.Newest;
+        var topic = projects.QualifyLike(view.Name, Topic);
         try
         {
-            await publisher.EnsureTopicAsync(Topic, TopicSpec.Default, CancellationToken.None);
+            await publisher.EnsureTopicAsync(topic, TopicSpec.Default, CancellationToken.None);
             await publisher.PublishAsync(
-                Topic,
+                topic,
                 [
                     new EventMessage
                     {

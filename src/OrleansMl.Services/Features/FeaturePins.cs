@@ -6,6 +6,9 @@ internal sealed class FeaturePins(IReadOnlyList<string>? known = null)
 {
     private readonly List<string> _things = [];
 
+    /// <summary>Whether the view is loaded for online reads. These check shares on each request, so that sharing again takes effect at once.</summary>
+    public bool IsForServing { get; init; }
+
     /// <summary>The things by their names in lineages.</summary>
     public IReadOnlyList<string> Things => _things;
 

@@ -10,6 +10,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Services.Features;
 
@@ -25,6 +26,7 @@ public sealed partial class FeatureStore(
     IRowExpressions sql,
     IEventLog events,
     EventSignals signals,
+    IProjects projects,
     IHostApplicationLifetime lifetime,
     TimeProvider time,
     ILogger<FeatureStore> logger
@@ -98,9 +100,16 @@ public sealed partial class FeatureStore(
     )
     {
         var served = await GetAsync(cancellationToken);
-        if (served.Knows(features))
-            return served;
-        // Whoever was told that a view is published finds it, on every silo.
+        if (!served.Knows(features))
+            served = await CatchUpAsync(cancellationToken);
+
+        served.RequireSources(projects, features);
+        return served;
+    }
+
+    // Whoever was told that a view is published finds it, on every silo.
+    private async Task<ServedFeatures> CatchUpAsync(CancellationToken cancellationToken)
+    {
         var there = await Snapshots.GetAsync();
         var began = time.GetTimestamp();
         while (_current!.Number < there.Number && time.GetElapsedTime(began) < LongestBehind)
@@ -203,7 +212,10 @@ public sealed partial class FeatureStore(
                     Lineage.LineageNodeIds.OfView(published.Id),
                     Lineage.LineageNodeIds.Of(table),
                 ])
-                : new FeaturePins(),
+                {
+                    IsForServing = true,
+                }
+                : new FeaturePins { IsForServing = true },
             stop
         );
         if (published.File is not { } artifact)
@@ -277,7 +289,10 @@ public sealed partial class FeatureStore(
     private Task<WorkSnapshot> RepublishAsync(PublishedView view, CancellationToken stop) =>
         grains
             .GetGrain<IWorkGrain>(
-                $"features-{Lineage.Derivations.HashOf(view.Id, $"{view.Table}")[..24]}"
+                projects.QualifyLike(
+                    view.Name,
+                    $"features-{Lineage.Derivations.HashOf(view.Id, $"{view.Table}")[..24]}"
+                )
             )
             .SubmitAsync(PublishWork.SpecOf([view.Name]), stop);
 

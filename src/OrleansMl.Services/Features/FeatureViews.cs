@@ -2,12 +2,14 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
@@ -24,7 +26,8 @@ public sealed class FeatureViews(
     ILocalArtifacts artifacts,
     IFeatureFiles files,
     IRowExpressions sql,
-    TopicTables topics
+    TopicTables topics,
+    IProjects projects
 )
 {
     private const int MaxDepth = 8;
@@ -280,6 +283,9 @@ public sealed class FeatureViews(
         CancellationToken cancellationToken
     )
     {
+        if (!pins.IsForServing)
+            projects.Require(id, view.GetUses());
+
         if (view.Model is { } reference)
             return await AnsweredAsync(id, view, reference, pins, cancellationToken);
         if (view.View is { } other)
@@ -288,9 +294,12 @@ public sealed class FeatureViews(
                 : throw new InvalidInputException(
                     $"view: {other} is derived through a chain of {MaxDepth} or more views, or from itself."
                 );
-        var table = view.Topic is { } topic
-            ? await topics.FindAsync(view, topic, pins.Next, cancellationToken)
-            : await TableAsync(view.Dataset!, pins.Next, cancellationToken);
+        // Resolving a topic stores its new events, which must stop when the topic is no longer shared.
+        var table =
+            view.Topic is { } topic
+            && projects.MayRead(projects.OwnerOf(id), ResourceKind.Topic, topic)
+                ? await topics.FindAsync(view, topic, pins.Next, cancellationToken)
+                : await TableAsync(view.Dataset!, pins.Next, cancellationToken);
         pins.Add(LineageNodeIds.Of(table.Id));
         var plan = FeatureViewPlan.Of(
             FeatureTypes.Infer(view, table.Schema, sql),

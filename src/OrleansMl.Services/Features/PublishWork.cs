@@ -3,11 +3,13 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Features;
@@ -19,6 +21,7 @@ public sealed class PublishWork(
     IArtifactStore store,
     IArtifactReferences references,
     IEventLog events,
+    IProjects projects,
     TimeProvider time
 ) : IWork<PublishDocument, PublishResult>
 {
@@ -43,7 +46,9 @@ public sealed class PublishWork(
         List<PublishedView> wanted =
         [
             .. snapshot.Views.Where(view =>
-                view.Dataset is not null && (asked.Count == 0 || asked.Contains(view.Name))
+                view.Dataset is not null
+                && projects.OwnerOf(view.Name) == projects.OwnerOf(work.Id)
+                && (asked.Count == 0 || asked.Contains(view.Name))
             ),
         ];
         List<PublishedView> made = [];
@@ -132,7 +137,13 @@ public sealed class PublishWork(
                 },
             };
         }
-        catch (Exception error) when (error is InvalidInputException or NotFoundException)
+        catch (Exception error)
+            when (error
+                    is InvalidInputException
+                        or NotFoundException
+                        or ConflictException
+                        or AccessRefusedException
+            )
         {
             // The others go on, and this one answers as before.
             var known = view.Facts ?? new PublishedFeatures { Snapshot = 0 };

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Services.Features;
 
@@ -66,6 +67,23 @@ internal sealed class ServedFeatures
                 return false;
         }
         return true;
+    }
+
+    /// <summary>Throws if a requested view depends on a resource that is no longer shared with its project.</summary>
+    public void RequireSources(IProjects projects, IReadOnlyList<string> asks)
+    {
+        if (!projects.Any)
+            return;
+
+        foreach (var ask in asks)
+        {
+            for (
+                var view = _views.GetValueOrDefault(ask.Split(':')[0]);
+                view is not null;
+                view = view.Of
+            )
+                projects.Require(view.Published.Name, view.Uses);
+        }
     }
 
     /// <summary>What asks such as <c>carriers</c> and <c>carriers:late_share</c> mean, with those of one view that follow each other together.</summary>

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Services.Features;
 
@@ -48,6 +49,9 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
                 ? $"The feature view {published.Id} can't be read: {Error}"
                 : $"The feature view {published.Id} is not published yet; try again in a moment."
         );
+
+    /// <summary>The sources of the view.</summary>
+    public IReadOnlyList<ResourceUse> Uses { get; } = [.. view?.Document.GetUses() ?? []];
 
     /// <summary>Places of all its features.</summary>
     public int[] All { get; } = [.. Enumerable.Range(0, view?.Features.Count ?? 0)];

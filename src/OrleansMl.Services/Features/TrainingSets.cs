@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
@@ -11,7 +12,12 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Features;
 
 /// <summary>Provides rows that are joined with features for training: the result of an earlier, equal join, else a new one.</summary>
-public sealed class TrainingSets(IGrainFactory grains, TrainingSetWork work, TimeProvider time)
+public sealed class TrainingSets(
+    IGrainFactory grains,
+    TrainingSetWork work,
+    IProjects projects,
+    TimeProvider time
+)
 {
     /// <summary>Checks that the rows can be joined, and returns the lineage names of the dataset, the views and their tables.</summary>
     /// <exception cref="InvalidInputException">The rows cannot be joined.</exception>
@@ -22,6 +28,8 @@ public sealed class TrainingSets(IGrainFactory grains, TrainingSetWork work, Tim
     )
     {
         ArgumentNullException.ThrowIfNull(document);
+        projects.Require(document.Output, document.GetUses());
+
         var sources = await work.FindInputsAsync(document, cancellationToken);
 
         var output = await grains
@@ -52,6 +60,7 @@ public sealed class TrainingSets(IGrainFactory grains, TrainingSetWork work, Tim
         var id =
             $"rows-{Derivations.HashOf([text, $"{TrainingSetWork.Version}", .. sources])[..24]}";
 
+        id = projects.QualifyLike(document.Output, id);
         var first = await JoinAsync(id, text, by, isRetry: false, cancellationToken);
         // A join by release 0.2.0 does not record which version brought each row.
         if (

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Services.Flows;
 
@@ -9,6 +10,10 @@ public abstract class DocumentStep<TDocument> : StepKind
 {
     /// <inheritdoc/>
     public sealed override void Check(string document) => Read(document);
+
+    /// <inheritdoc/>
+    public sealed override IEnumerable<ResourceUse> GetUses(string document) =>
+        Read(document) is IUsesResources user ? user.GetUses() : [];
 
     /// <inheritdoc/>
     public sealed override Task<StepResult> RunAsync(StepCall call, CancellationToken stop)

@@ -3,13 +3,15 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Services.Flows;
 
 /// <summary>Flows that wait for a topic: each event has its run, in the order of its partition. What a flow can't take yet stays in the topic.</summary>
-public sealed class FlowEventHandler(IGrainFactory grains) : IEventHandler
+public sealed class FlowEventHandler(IGrainFactory grains, IProjects projects) : IEventHandler
 {
     private const string Prefix = "flow.";
     private const int MaxData = 65_536;
@@ -36,7 +38,10 @@ public sealed class FlowEventHandler(IGrainFactory grains) : IEventHandler
     {
         ArgumentNullException.ThrowIfNull(group);
         ArgumentNullException.ThrowIfNull(events);
-        var flow = grains.GetGrain<IFlowGrain>(group.Group[Prefix.Length..]);
+        var name = group.Group[Prefix.Length..];
+        projects.Require(name, ResourceUse.Read(ResourceKind.Topic, group.Topic));
+
+        var flow = grains.GetGrain<IFlowGrain>(name);
         foreach (var (partition, position, _, message) in events)
         {
             if (message.Data.Length > MaxData)

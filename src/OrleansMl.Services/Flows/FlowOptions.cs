@@ -18,16 +18,25 @@ public sealed class FlowOptions : ICheckedOptions
     /// <value>The default is empty.</value>
     public string NotifySecret { get; set; } = "";
 
+    /// <summary>
+    /// The webhook URLs and secret of each project other than <c>default</c>, by its name. Projects have their own so that one cannot
+    /// send signed webhooks to another's receivers. Default: none.
+    /// </summary>
+    public IDictionary<string, ProjectWebhookOptions> Projects { get; set; } =
+        new Dictionary<string, ProjectWebhookOptions>();
+
     /// <inheritdoc/>
     public IEnumerable<string> Problems()
     {
         foreach (
-            var url in NotifyUrls.Where(url =>
-                !Uri.TryCreate(url, UriKind.Absolute, out var address)
-                || address.Scheme is not ("http" or "https")
-                || address.AbsolutePath.Length == 0
-                || !url.EndsWith('/')
-            )
+            var url in NotifyUrls
+                .Concat(Projects.Values.SelectMany(project => project.NotifyUrls))
+                .Where(url =>
+                    !Uri.TryCreate(url, UriKind.Absolute, out var address)
+                    || address.Scheme is not ("http" or "https")
+                    || address.AbsolutePath.Length == 0
+                    || !url.EndsWith('/')
+                )
         )
             yield return $"{nameof(NotifyUrls)}: expected an http or https URL prefix that ends with '/', got '{url}'.";
     }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
 
@@ -15,6 +16,7 @@ public sealed class FlowSteps(
     IGrainFactory grains,
     WorkResultCache earlier,
     PromotionGatedModels judged,
+    IProjects projects,
     TimeProvider time
 )
 {
@@ -54,6 +56,33 @@ public sealed class FlowSteps(
             }
         }
     }
+
+    /// <summary>
+    /// Checks a flow's triggers, and the steps whose documents are known before a run, against the flow's project. Every step is
+    /// checked again when it starts.
+    /// </summary>
+    /// <exception cref="Contracts.Trust.AccessRefusedException">The flow uses a resource outside its project.</exception>
+    public void RequireProject(string flow, FlowPlan plan)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        if (!projects.Any)
+            return;
+
+        projects.RequireNoProjectName(flow);
+        projects.Require(flow, plan.Document.Triggers.SelectMany(trigger => trigger.GetUses()));
+
+        var known = StepValues.Of(plan);
+        foreach (var step in plan.Steps)
+        {
+            if (step.Document.With?.Draft(known) is (var document, []))
+                projects.Require(flow, GetUses(step.Document.Do, document));
+        }
+    }
+
+    private IEnumerable<ResourceUse> GetUses(string kind, string document) =>
+        _steps.TryGetValue(kind, out var step)
+            ? step.GetUses(document)
+            : WorkKind.Find(kinds, kind, fromOutside: true).GetUses(document, []);
 
     private void Check(string kind, (string Document, IReadOnlyList<string> Open) draft)
     {
@@ -102,6 +131,9 @@ public sealed class FlowSteps(
     public async Task<StepResult> RunAsync(string kind, StepCall call, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(call);
+        if (projects.Any)
+            projects.Require(call.Id, GetUses(kind, call.Document));
+
         if (call.IsJudged)
             await GrainRetry.CallAsync(
                 async () =>

@@ -3,6 +3,8 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Services.Flows;
 
@@ -15,14 +17,15 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
     private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromHours(1);
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
     private readonly FlowOptions _options;
+    private readonly IProjects _projects;
     private readonly TimeProvider _time;
     private readonly HttpClient _http;
 
     /// <summary>Makes it.</summary>
-    public NotifyStep(IOptions<FlowOptions> options, TimeProvider time)
+    public NotifyStep(IOptions<FlowOptions> options, IProjects projects, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(options);
-        (_options, _time) = (options.Value, time);
+        (_options, _projects, _time) = (options.Value, projects, time);
         // Another address than the one that was allowed is not followed.
         _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false })
         {
@@ -48,15 +51,17 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
     {
         ArgumentNullException.ThrowIfNull(call);
         ArgumentNullException.ThrowIfNull(document);
+        var (webhooks, section) = GetWebhooks(_projects.OwnerOf(call.Id));
+
         // As it is sent: what a text hides (..//, @) doesn't get past the beginning that is allowed.
         var url = new Uri(document.Url).AbsoluteUri;
         if (
-            !_options.NotifyUrls.Any(allowed =>
+            !webhooks.NotifyUrls.Any(allowed =>
                 url.StartsWith(new Uri(allowed).AbsoluteUri, StringComparison.Ordinal)
             )
         )
             throw new InvalidInputException(
-                $"'{document.Url}' is not an allowed webhook URL. Add it to {FlowOptions.Section}:{nameof(FlowOptions.NotifyUrls)}."
+                $"'{document.Url}' is not an allowed webhook URL. Add it to {section}:{nameof(FlowOptions.NotifyUrls)}."
             );
         var body = JsonSerializer.SerializeToUtf8Bytes(
             document.Body?.ToJson(_ => default)
@@ -66,7 +71,13 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
         var pause = FirstPause;
         for (var tries = 1; ; tries++)
         {
-            var (status, detail, retryAfter) = await SendAsync(url, call.Id, body, stop);
+            var (status, detail, retryAfter) = await SendAsync(
+                url,
+                call.Id,
+                body,
+                webhooks.NotifySecret,
+                stop
+            );
             if (status is >= 200 and < 300)
                 return new StepResult(JsonSerializer.SerializeToElement(new { status, tries }));
 
@@ -85,18 +96,34 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
         }
     }
 
+    /// <summary>Returns a project's webhook settings and their configuration section.</summary>
+    private (ProjectWebhookOptions Webhooks, string Section) GetWebhooks(string project)
+    {
+        if (project is ProjectSnapshot.DefaultName)
+            return (
+                new() { NotifyUrls = _options.NotifyUrls, NotifySecret = _options.NotifySecret },
+                FlowOptions.Section
+            );
+
+        return (
+            _options.Projects.TryGetValue(project, out var own) ? own : new(),
+            $"{FlowOptions.Section}:{nameof(FlowOptions.Projects)}:{project}"
+        );
+    }
+
     /// <summary>Makes one delivery attempt. The status is 0 if there was no response.</summary>
     private async Task<(int Status, string Detail, TimeSpan RetryAfter)> SendAsync(
         string url,
         string id,
         byte[] body,
+        string secret,
         CancellationToken stop
     )
     {
         using var content = new ByteArrayContent(body);
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         using var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = content };
-        WebhookHeaders.Add(request.Headers, id, body, _options.NotifySecret, _time.GetUtcNow());
+        WebhookHeaders.Add(request.Headers, id, body, secret, _time.GetUtcNow());
         try
         {
             // The status alone decides: a long, slow or undecodable body must not cause a second delivery.

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Scoring;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Work;
 
@@ -15,6 +16,7 @@ public sealed class ScoreStep(
     IGrainFactory grains,
     ScoringSubmission submission,
     ScoringPlanner planner,
+    IProjects projects,
     TimeProvider time
 ) : StepKind
 {
@@ -38,10 +40,15 @@ public sealed class ScoreStep(
         if (known is not null && known.Spec.SubmittedBy != by)
             throw new ConflictException($"The id '{id}' is already used by another job.");
 
+        projects.Require(id, ResourceUses.Of(request));
         var spec =
             known?.Spec ?? await planner.PlanAsync(grains, request, known, by, cancellationToken);
         return await job.SubmitAsync(spec, cancellationToken);
     }
+
+    /// <inheritdoc/>
+    public override IEnumerable<ResourceUse> GetUses(string document) =>
+        ScoringSubmission.GetUses(document);
 
     /// <inheritdoc/>
     public override async Task<StepResult> RunAsync(StepCall call, CancellationToken stop)

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Trust;
+
 namespace OrleansMl.Services.Flows;
 
 /// <summary>What a step of a flow can do beside the kinds of work, each of which is a step, too.</summary>
@@ -9,6 +11,10 @@ public abstract class StepKind
     /// <summary>Checks a document before it is needed.</summary>
     /// <exception cref="Contracts.InvalidInputException">It is wrong.</exception>
     public abstract void Check(string document);
+
+    /// <summary>Lists the resources that a step's document uses.</summary>
+    /// <exception cref="Contracts.InvalidInputException">The document is invalid.</exception>
+    public abstract IEnumerable<ResourceUse> GetUses(string document);
 
     /// <summary>Does it. The same call again, after a silo's death, goes on with the same: <see cref="StepCall.Id"/> names it.</summary>
     /// <exception cref="Contracts.InvalidInputException">It can't be done with this document.</exception>

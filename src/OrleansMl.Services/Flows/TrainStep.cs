@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
 
@@ -29,6 +30,10 @@ public sealed class TrainStep(
         if (!TrainingConfigParser.TryParse(document, out _, out var errors))
             throw DocumentError.ToException("training configuration", errors);
     }
+
+    /// <inheritdoc/>
+    public override IEnumerable<ResourceUse> GetUses(string document) =>
+        RunSubmission.GetUses(document);
 
     /// <inheritdoc/>
     public override async Task<StepResult> RunAsync(StepCall call, CancellationToken stop)

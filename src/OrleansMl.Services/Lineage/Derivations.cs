@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Lineage;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Lineage;
@@ -67,9 +68,25 @@ public sealed class Derivations(ICatalog catalog)
     ) => (await ListAsync(thing, MaxSteps, cancellationToken)).Where(step => step.Made != thing);
 
     /// <summary>Lists how an operation made the things whose names start with a prefix, such as all versions of a dataset.</summary>
-    public async IAsyncEnumerable<Derivation> ListMadeAsync(
+    public IAsyncEnumerable<Derivation> ListMadeAsync(
         string prefix,
         string operation,
+        CancellationToken cancellationToken
+    ) =>
+        ListAllAsync(prefix, [operation], cancellationToken)
+            .Where(step => step.Made.StartsWith(prefix, StringComparison.Ordinal));
+
+    /// <summary>Lists the steps that derived another resource from any version of a resource, such as <c>data/orders</c>.</summary>
+    public IAsyncEnumerable<Derivation> ListUsesOfAnyVersionAsync(
+        string resource,
+        CancellationToken cancellationToken
+    ) =>
+        ListAllAsync($"{resource}@", [], cancellationToken)
+            .Where(step => !step.Made.StartsWith($"{resource}@", StringComparison.Ordinal));
+
+    private async IAsyncEnumerable<Derivation> ListAllAsync(
+        string prefix,
+        IReadOnlyCollection<string> operations,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
@@ -77,7 +94,7 @@ public sealed class Derivations(ICatalog catalog)
         for (var offset = 0; ; offset += MaxSteps)
         {
             var page = await catalog.ListAsync(
-                new CatalogQuery(CatalogKinds.Derivation, [operation], prefix, offset, MaxSteps),
+                new CatalogQuery(CatalogKinds.Derivation, operations, prefix, offset, MaxSteps),
                 cancellationToken
             );
             foreach (
@@ -86,7 +103,7 @@ public sealed class Derivations(ICatalog catalog)
                 )
             )
             {
-                if (step.Made.StartsWith(prefix, StringComparison.Ordinal) && seen.Add(step.Made))
+                if (seen.Add(step.Made))
                     yield return step;
             }
             if (page.Count < MaxSteps)
@@ -98,9 +115,17 @@ public sealed class Derivations(ICatalog catalog)
     /// <param name="thing">The thing.</param>
     /// <param name="forwards">Forwards.</param>
     /// <param name="cancellationToken">Ends it.</param>
+    public Task<LineageSnapshot> FollowAsync(
+        string thing,
+        bool forwards,
+        CancellationToken cancellationToken
+    ) => FollowAsync(thing, forwards, (_, _) => true, cancellationToken);
+
+    /// <summary>Follows a resource's lineage, but only through the steps whose product the caller may read.</summary>
     public async Task<LineageSnapshot> FollowAsync(
         string thing,
         bool forwards,
+        Func<ResourceKind, string, bool> mayRead,
         CancellationToken cancellationToken
     )
     {
@@ -114,6 +139,12 @@ public sealed class Derivations(ICatalog catalog)
             {
                 if (step.Made == current == forwards || !told.Add(step.Made))
                     continue;
+                if (
+                    LineageNodeIds.ResourceOf(step.Made) is var (kind, name)
+                    && !mayRead(kind, name)
+                )
+                    continue;
+
                 steps.Add(step);
                 foreach (var found in forwards ? [step.Made] : step.Inputs)
                 {

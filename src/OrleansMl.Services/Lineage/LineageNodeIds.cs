@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Services.Lineage;
 
@@ -18,6 +19,17 @@ public static class LineageNodeIds
 
     /// <summary>A feature view version's name.</summary>
     public static string OfView(string view) => $"feature/{view}";
+
+    /// <summary>Returns the resource of a lineage node; null for a file, which belongs to no project.</summary>
+    public static (ResourceKind Kind, string Name)? ResourceOf(string node) =>
+        node.Split('@')[0].Split('/', 2) switch
+        {
+            ["data", var name] => (ResourceKind.Dataset, name),
+            ["feature", var name] => (ResourceKind.FeatureView, name),
+            ["model", var name] => (ResourceKind.Model, name),
+            ["work", var id] => (ResourceKind.Task, id),
+            _ => null,
+        };
 
     /// <summary>How a dataset version was made.</summary>
     public static Derivation Describe(DatasetManifest manifest)

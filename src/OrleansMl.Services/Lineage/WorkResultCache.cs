@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Lineage;
@@ -8,10 +9,12 @@ namespace OrleansMl.Services.Lineage;
 public sealed class WorkResultCache(
     IGrainFactory grains,
     Derivations derivations,
+    IProjects projects,
     IServiceProvider provider
 )
 {
     /// <summary>What a piece of work would be made of now; null: its kind doesn't say, so that nothing is the same again.</summary>
+    /// <exception cref="Contracts.Trust.AccessRefusedException">The task uses a resource outside its project.</exception>
     public async Task<Derivation?> DeriveAsync(
         WorkKind kind,
         string id,
@@ -21,7 +24,12 @@ public sealed class WorkResultCache(
     {
         ArgumentNullException.ThrowIfNull(kind);
         ArgumentNullException.ThrowIfNull(spec);
+
+        projects.RequireNoProjectName(id);
+        projects.Require(id, kind.GetUses(spec.Document, []));
         var inputs = await kind.FindInputsAsync(provider, spec.Document, cancellationToken);
+        projects.Require(id, kind.GetUses(spec.Document, inputs ?? []));
+
         return inputs is null
             ? null
             : new Derivation
@@ -33,6 +41,7 @@ public sealed class WorkResultCache(
                     $"{kind.Options.Version}",
                     spec.Document,
                     .. inputs,
+                    .. projects.CacheScopeOf(id),
                 ]),
                 Inputs = inputs,
                 By = spec.SubmittedBy,

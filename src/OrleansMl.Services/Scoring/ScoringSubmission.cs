@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Jobs;
@@ -6,6 +7,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Serving.Routing;
 
@@ -44,6 +46,17 @@ public sealed class ScoringSubmission(
             cancellationToken
         );
     }
+
+    /// <summary>Lists the resources that a job's definition uses.</summary>
+    /// <exception cref="InvalidInputException">The definition is invalid.</exception>
+    public static IEnumerable<ResourceUse> GetUses(string text) =>
+        ScoringDocument.TryParse(text, out var document, out var errors)
+            ? ResourceUses.Of(document.ToAsk())
+            : throw DocumentError.ToException("job", errors);
+
+    /// <summary>Generates a job ID without a project's prefix.</summary>
+    public string NewId() =>
+        $"job-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}";
 
     /// <summary>The dataset version that the same scoring made before; null: none is there.</summary>
     public async Task<DatasetManifest?> FindDoneAsync(
@@ -116,12 +129,7 @@ public sealed class ScoringSubmission(
     )
     {
         if (id is null)
-            return (
-                grains.GetGrain<IInferenceJobGrain>(
-                    $"job-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}"
-                ),
-                null
-            );
+            return (grains.GetGrain<IInferenceJobGrain>(NewId()), null);
         var grain = grains.GetGrain<IInferenceJobGrain>(id);
         return (grain, await grain.GetAsync(cancellationToken));
     }

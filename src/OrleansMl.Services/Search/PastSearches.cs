@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Services.Search;
 
@@ -12,6 +13,7 @@ namespace OrleansMl.Services.Search;
 public sealed partial class PastSearches(
     IGrainFactory grains,
     ICatalog catalog,
+    IProjects projects,
     TimeProvider time,
     ILogger<PastSearches> logger
 )
@@ -29,14 +31,18 @@ public sealed partial class PastSearches(
     {
         if (ask.Training is not null || !ask.WarmStart)
             return state;
+
+        // The search's model is in the search's project; its dataset may be shared from another.
+        var project = projects.OwnerOf(state.Model);
         var rows = await catalog.ListAsync(
-            new CatalogQuery(CatalogKinds.Found, [], Limit: Newest),
+            new CatalogQuery(CatalogKinds.Found, [], projects.Qualify(project, ""), Limit: Newest),
             cancellationToken
         );
         var nearest = PastSearch.Nearest(
-            rows.Select(row =>
-                JsonSerializer.Deserialize<PastSearch>(row.Summary, ContractsJson.Options)!
-            ),
+            rows.Where(row => projects.OwnerOf(row.Key) == project)
+                .Select(row =>
+                    JsonSerializer.Deserialize<PastSearch>(row.Summary, ContractsJson.Options)!
+                ),
             dataset.Id.Name,
             SearchSubject.TraitsOf(ask, dataset, state)
         );

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
@@ -19,5 +20,13 @@ public static class SearchServiceCollectionExtensions
             .AddSingleton<TimeDetection>()
             .AddSingleton<SearchSetup>()
             .AddSingleton<SearchFinalizer>()
-            .AddWork<SearchWork>(SearchWork.Kind, work);
+            .AddWork<SearchWork>(
+                SearchWork.Kind,
+                rules =>
+                {
+                    // The longest suffix of a trial.
+                    rules.MaxIdLength = ResourceName.MaxLength - ".t999.99".Length;
+                    work?.Invoke(rules);
+                }
+            );
 }

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Models;
@@ -8,9 +9,11 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Training;
 
@@ -24,6 +27,8 @@ namespace OrleansMl.Services.Training;
 /// <param name="upgrade">Rejects features that the previous release cannot read while a cluster upgrade is in progress.</param>
 /// <param name="time">The clock, used in generated run ids.</param>
 /// <param name="resolver">Resolves the training data.</param>
+/// <param name="projects">Determines which resources a run may use.</param>
+/// <param name="storage">Enforces the storage quota.</param>
 /// <param name="events">The event log for online training, or null if there is none.</param>
 public sealed class RunSubmission(
     IGrainFactory grains,
@@ -32,6 +37,8 @@ public sealed class RunSubmission(
     IClusterUpgrade upgrade,
     TimeProvider time,
     DataResolver resolver,
+    IProjects projects,
+    ProjectStorage storage,
     IEventLog? events = null
 )
 {
@@ -57,7 +64,11 @@ public sealed class RunSubmission(
     )
     {
         var config = Parse(yaml, requireModel);
-        var grain = grains.GetGrain<ITrainingRunGrain>(runId ?? GenerateId(config.Name));
+        var id = runId ?? GenerateId(config);
+        projects.RequireNoProjectName(id);
+        projects.Require(id, config.GetUses());
+
+        var grain = grains.GetGrain<ITrainingRunGrain>(id);
 
         // A retry keeps the dataset version that the first submission resolved, even if 'latest' has moved since.
         var existing = runId is null ? null : await grain.GetAsync(cancellationToken);
@@ -84,6 +95,7 @@ public sealed class RunSubmission(
                 ],
             };
 
+        await storage.RequireFreeSpaceAsync(config.Model, cancellationToken);
         var warnings = await GetCapacityWarningsAsync(cancellationToken);
         var run = await grain.SubmitAsync(
             spec with
@@ -116,6 +128,17 @@ public sealed class RunSubmission(
             return null;
 
         return await grains.GetGrain<ITrainingRunGrain>(runId).GetAsync(cancellationToken);
+    }
+
+    /// <summary>Lists the resources that a configuration uses. It is parsed when they are enumerated.</summary>
+    /// <exception cref="InvalidInputException">The configuration is invalid.</exception>
+    public static IEnumerable<ResourceUse> GetUses(string yaml)
+    {
+        if (!TrainingConfigParser.TryParse(yaml, out var config, out var errors))
+            throw InvalidConfiguration(errors);
+
+        foreach (var use in config.GetUses())
+            yield return use;
     }
 
     /// <summary>Throws if <see cref="SubmitAsync"/> would reject the configuration now. Submits nothing.</summary>
@@ -189,11 +212,12 @@ public sealed class RunSubmission(
         return version is null ? Parse(FirstTraining.Of(config), requireModel) : config;
     }
 
-    private static TrainingConfig Parse(string yaml, Action<string> requireModel)
+    private TrainingConfig Parse(string yaml, Action<string> requireModel)
     {
         if (!TrainingConfigParser.TryParse(yaml, out var config, out var errors))
             throw InvalidConfiguration(errors);
 
+        projects.Require(config.Model, config.GetUses());
         requireModel(config.Model);
         if (config.StartFrom is { } start)
             requireModel(start.Model.Split('@')[0]);
@@ -324,18 +348,28 @@ public sealed class RunSubmission(
             .Notes;
     }
 
-    private string GenerateId(string name)
+    private string GenerateId(TrainingConfig config)
     {
         var suffix = $"-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..6]}";
         var prefix = new string([
-            .. name.ToLowerInvariant()
+            .. config
+                .Name.ToLowerInvariant()
                 .Select(c =>
                     char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '.' or '_' ? c : '-'
                 )
-                .SkipWhile(c => !char.IsAsciiLetterOrDigit(c))
-                .Take(ResourceName.MaxLength - suffix.Length),
+                .SkipWhile(c => !char.IsAsciiLetterOrDigit(c)),
         ]);
-        return (prefix.Length > 0 ? prefix : "run") + suffix;
+
+        // A display name such as 'shop.test' must not move the run into that project.
+        var project = projects.OwnerOf(config.Model);
+        if (
+            projects.OwnerOf($"{prefix}{suffix}") is not ProjectSnapshot.DefaultName and var other
+            && other != project
+        )
+            prefix = prefix.Replace('.', '-');
+
+        prefix = projects.Qualify(project, prefix.Length > 0 ? prefix : "run");
+        return prefix[..Math.Min(prefix.Length, ResourceName.MaxLength - suffix.Length)] + suffix;
     }
 
     private static InvalidInputException InvalidConfiguration(

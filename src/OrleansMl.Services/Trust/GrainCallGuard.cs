@@ -8,6 +8,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Trust;
 
@@ -20,6 +21,7 @@ internal sealed partial class GrainCallGuard(
     ClusterKeyRing keys,
     ClusterTokens tokens,
     AccessPolicy policy,
+    ModelScopeGuard scope,
     IAuditLog audit,
     IOptions<ClusterOptions> cluster,
     ILogger<GrainCallGuard> logger
@@ -83,6 +85,14 @@ internal sealed partial class GrainCallGuard(
             ? _rules.GetOrAdd(method, GrainMethodRule.Of)
             : GrainMethodRule.Closed;
         var refusal = Denial(token.Grant, rule, asked, context.TargetId);
+        if (refusal is null && !token.Grant.Models.All)
+            refusal = await scope.DenialAsync(
+                token.Grant,
+                rule,
+                $"{context.TargetId.Key}",
+                CancellationToken.None
+            );
+
         var notes = ChangeNotes.Begin(token.Grant, rule, policy);
         if (access.Action is not { } action)
         {

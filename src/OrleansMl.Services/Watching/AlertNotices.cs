@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
 
@@ -10,11 +11,12 @@ namespace OrleansMl.Services.Watching;
 
 /// <summary>Tells of alerts: in the log, in metrics, and as events of the topic <c>alerts</c>, where something may wait to train a model anew.</summary>
 internal sealed partial class AlertNotices(
+    IProjects projects,
     ILogger<AlertNotices> logger,
     IEventPublisher? publisher = null
 )
 {
-    /// <summary>The topic.</summary>
+    /// <summary>The default project's topic. Other projects have their own, with their prefix.</summary>
     public const string Topic = "alerts";
 
     /// <summary>Publishes; false when it could not be and the same notices must be published again. A notice that is published twice is one event, by its id.</summary>
@@ -28,9 +30,10 @@ internal sealed partial class AlertNotices(
         {
             try
             {
-                await publisher.EnsureTopicAsync(Topic, TopicSpec.Default, cancellationToken);
+                var topic = projects.QualifyLike(model, Topic);
+                await publisher.EnsureTopicAsync(topic, TopicSpec.Default, cancellationToken);
                 await publisher.PublishAsync(
-                    Topic,
+                    topic,
                     [.. notices.Select(notice => Event(model, notice))],
                     cancellationToken
                 );

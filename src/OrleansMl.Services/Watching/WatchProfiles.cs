@@ -3,7 +3,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Core.Trust;
 using OrleansMl.Core.Watching;
 using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Routing;
@@ -11,13 +13,13 @@ using OrleansMl.Services.Serving.Routing;
 namespace OrleansMl.Services.Watching;
 
 /// <summary>Versions' profiles on this silo. What one is made of never changes within a revision of the policy, so that a remembered one needs no check. Thread-safe.</summary>
-internal sealed class WatchProfiles(IModelSource models, IGrainFactory grains)
+internal sealed class WatchProfiles(IModelSource models, IGrainFactory grains, IProjects projects)
     : IExplanationReferences
 {
     private static readonly WatchPolicy Unwatched = new();
     private const int MaxRemembered = 1_024;
     private readonly ConcurrentDictionary<
-        (ModelVersionId Version, long Revision),
+        (ModelVersionId Version, long Revision, bool IsRevoked),
         VersionProfile
     > _profiles = new();
 
@@ -35,20 +37,32 @@ internal sealed class WatchProfiles(IModelSource models, IGrainFactory grains)
         CancellationToken cancellationToken
     )
     {
-        if (_profiles.TryGetValue((version, serving.Revision), out var known))
-            return known;
         var policy = serving.Policy.Watch ?? Unwatched;
+        // A reference dataset that is no longer shared is treated like one that was deleted.
+        var isRevoked =
+            policy.Reference is { } reference
+            && !projects.MayRead(
+                projects.OwnerOf(version.Name),
+                ResourceKind.Dataset,
+                reference.Name
+            );
+        var key = (version, serving.Revision, isRevoked);
+        if (_profiles.TryGetValue(key, out var known))
+            return known;
+
         var record =
             await models.FindVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException($"Model version {version} was not found.");
         var profile = ProfileBuilder.Build(
             record,
-            await FindAsync(policy.Reference ?? record.Lineage.Dataset, cancellationToken),
+            isRevoked
+                ? null
+                : await FindAsync(policy.Reference ?? record.Lineage.Dataset, cancellationToken),
             policy
         );
         if (_profiles.Count >= MaxRemembered)
             _profiles.Clear();
-        _profiles[(version, serving.Revision)] = profile;
+        _profiles[key] = profile;
         return profile;
     }
 

@@ -5,6 +5,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Operations;
 
@@ -37,6 +38,11 @@ public abstract class WorkKind(string name, WorkKindRules options)
 
     /// <exception cref="InvalidInputException">The document is wrong; the details have each error's place.</exception>
     public abstract void Check(string document);
+
+    /// <summary>Lists the resources that a document uses. The document is parsed when they are enumerated.</summary>
+    /// <param name="document">The task's document.</param>
+    /// <param name="inputs">Its resolved inputs; empty if they are not known yet.</param>
+    public abstract IEnumerable<ResourceUse> GetUses(string document, IReadOnlyList<string> inputs);
 
     /// <summary>What a result depends on beside the document; null: the kind doesn't say, so that nothing is the same again.</summary>
     public abstract Task<IReadOnlyList<string>?> FindInputsAsync(
@@ -73,6 +79,15 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
         typeof(TDocument).GetProperties().Any(p => p.IsDefined(typeof(KeyAttribute)));
 
     public override void Check(string document) => Read(document);
+
+    public override IEnumerable<ResourceUse> GetUses(string document, IReadOnlyList<string> inputs)
+    {
+        if (Read(document) is not IUsesResources user)
+            yield break;
+
+        foreach (var use in user.GetUses().Concat(user.GetImplicitUses(inputs)))
+            yield return use;
+    }
 
     public override async Task<IReadOnlyList<string>?> FindInputsAsync(
         IServiceProvider services,
@@ -117,6 +132,11 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
         CancellationToken stop
     )
     {
+        // A share may have been revoked since the task was submitted.
+        services
+            .GetRequiredService<IProjects>()
+            .Require(start.Id, GetUses(start.Document, start.MadeOf));
+
         var work = services.GetRequiredService<TWork>();
         var time = services.GetRequiredService<TimeProvider>();
         var result = await work.RunAsync(

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Core.Training.Workers;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Silo.Training;
 
@@ -10,6 +11,9 @@ internal sealed partial class AttemptSession
 {
     private async Task RunWorkerAsync(string scratch, Task reports)
     {
+        // A share may have been revoked since the run was submitted.
+        services.Projects.Require(Assignment.Run.Value, ResourceUses.Of(Assignment.Spec));
+
         using var files = new AttemptFiles(id => _reporter.AcquireAsync(id, _kill.Token));
         await using var partner = FindPartner();
         var part = partner is SharedRun shared

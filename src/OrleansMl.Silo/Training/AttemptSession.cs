@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Silo.Operations;
@@ -62,6 +63,10 @@ internal sealed partial class AttemptSession(
                     Assignment.Attempt
                 );
                 await RunWorkerAsync(scratch, reports);
+            }
+            catch (AccessRefusedException e)
+            {
+                SetVerdict(new AttemptVerdict(AttemptOutcome.InvalidInput, e.Message));
             }
             catch (Exception e) when (e is not OperationCanceledException)
             {

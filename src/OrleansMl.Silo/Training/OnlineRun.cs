@@ -1,9 +1,11 @@
 using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Core.Training.Workers;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Silo.Training;
 
@@ -28,7 +30,7 @@ internal sealed partial class OnlineRun(
 
     /// <summary>A topic that was deleted or made anew does not come back.</summary>
     protected override AttemptOutcome OutcomeOf(Exception error) =>
-        error is NotFoundException or InvalidInputException
+        error is NotFoundException or InvalidInputException or AccessRefusedException
             ? AttemptOutcome.InvalidInput
             : base.OutcomeOf(error);
 
@@ -69,6 +71,10 @@ internal sealed partial class OnlineRun(
         var began = Services.Time.GetTimestamp();
         while (true)
         {
+            Services.Projects.Require(
+                Assignment.Run.Value,
+                ResourceUse.Read(ResourceKind.Topic, topic)
+            );
             var (events, next) = await log.ReadAsync(topic, from, wanted.Most, cancellationToken);
             if (events.Count > 0 || Services.Time.GetElapsedTime(began) >= Patience)
                 return new TrainingEventBatch(

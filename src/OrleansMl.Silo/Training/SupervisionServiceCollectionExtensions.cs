@@ -4,6 +4,7 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Training.Sharing;
 using OrleansMl.Services.Work;
 using OrleansMl.Silo.Operations;
@@ -57,6 +58,7 @@ internal static class SupervisionServiceCollectionExtensions
             Cores = Math.Max(1, Environment.ProcessorCount / silo.Slots.Count),
             Grains = provider.GetRequiredService<IGrainFactory>(),
             Events = provider.GetRequiredService<IEventLog>(),
+            Projects = provider.GetRequiredService<IProjects>(),
         });
         services.AddWork<SharedPartWork>(
             SharedPart.Kind,

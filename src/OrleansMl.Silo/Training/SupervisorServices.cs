@@ -1,5 +1,6 @@
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Trust;
 using OrleansMl.Silo.Operations;
 
 namespace OrleansMl.Silo.Training;
@@ -38,4 +39,7 @@ internal sealed record SupervisorServices(
 
     /// <summary>Topics, for trainings on events.</summary>
     public IEventLog? Events { get; init; }
+
+    /// <summary>Determines which resources a run may read.</summary>
+    public IProjects Projects { get; init; } = ProjectTable.Empty;
 }

@@ -65,6 +65,19 @@ internal sealed class SqlArtifactReferences(Database database) : IArtifactRefere
         return unreferenced;
     }
 
+    public async Task<IReadOnlyList<(string Owner, ArtifactId Artifact)>> ListAsync(
+        string ownerPrefix,
+        CancellationToken cancellationToken
+    ) =>
+        await database.QueryAsync(
+            "list artifact references",
+            "SELECT DISTINCT rtrim(owner, '0123456789'), artifact FROM oml_artifact_reference WHERE owner >= @first AND owner < @last",
+            row => (row.GetString(0), ArtifactId.Parse(row.GetString(1))),
+            cancellationToken,
+            ("first", ownerPrefix),
+            ("last", $"{ownerPrefix}~")
+        );
+
     private Task<int> ForEachBatchAsync(
         string what,
         string sql,

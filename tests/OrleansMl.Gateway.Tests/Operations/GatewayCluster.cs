@@ -4,6 +4,7 @@ using Orleans.TestingHost;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Gateway.Tests.Trust;
 using OrleansMl.Gateway.Tests.Work;
@@ -54,6 +55,7 @@ public sealed class GatewayCluster : IAsyncLifetime
                 silo.Services.StartLight();
                 silo.Services.AddSingleton(World);
                 silo.Services.AddSingleton(Keys);
+                silo.Services.AddSingleton<IProjects>(ProjectTable.Empty);
                 silo.Services.AddTransient(_ =>
                     World.Serving!.GetRequiredService<ModelPredictor>()
                 );

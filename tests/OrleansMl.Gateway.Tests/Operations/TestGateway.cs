@@ -139,6 +139,7 @@ public sealed class TestGateway : IAsyncDisposable
         services.AddSingleton(cluster.Storage.GetRequiredService<EventSignals>());
         services.AddSingleton<FaultPlan>();
         Port<ICatalog, MemoryCatalog>(services);
+        Port<IArtifactReferences, MemoryArtifactReferences>(services);
         services.AddSingleton<IArtifactStore>(cluster.World.Artifacts);
         services.AddSingleton<ILocalArtifacts>(cluster.World.Artifacts);
         Port<ITrainingMetricsStore, MemoryMetricsStore>(services);

@@ -5,6 +5,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Flows;
 
 namespace OrleansMl.Silo.Tests.Flows;
@@ -45,8 +47,21 @@ public sealed class NotifyStepTests
         var url = receiver.Urls.Single();
         using var step = new NotifyStep(
             Options.Create(
-                new FlowOptions { NotifyUrls = [$"{url}/hooks/"], NotifySecret = "pepper" }
+                new FlowOptions
+                {
+                    NotifyUrls = [$"{url}/hooks/"],
+                    NotifySecret = "pepper",
+                    Projects =
+                    {
+                        ["shop"] = new()
+                        {
+                            NotifyUrls = [$"{url}/hooks/shop"],
+                            NotifySecret = "salt",
+                        },
+                    },
+                }
             ),
+            new ProjectTable([new ProjectSnapshot { Name = "shop" }]),
             TimeProvider.System
         );
 
@@ -65,10 +80,20 @@ public sealed class NotifyStepTests
         Assert.Contains("returned status 400", refused.Message, StringComparison.Ordinal);
         Assert.Contains("NotifyUrls", elsewhere.Message, StringComparison.Ordinal);
 
-        Task<StepResult> TellAsync(string path) =>
+        // A project has its own receivers and secret.
+        var foreign = await Assert.ThrowsAsync<InvalidInputException>(() =>
+            TellAsync("hooks/yes", "shop.run-1.tell")
+        );
+        await TellAsync("hooks/shop", "shop.run-1.tell");
+
+        Assert.Contains("Projects:shop:NotifyUrls", foreign.Message, StringComparison.Ordinal);
+        var own = HMACSHA256.HashData("salt"u8, Encoding.UTF8.GetBytes(got[^1].Body));
+        Assert.Equal($"sha256={Convert.ToHexStringLower(own)}", got[^1].Signature);
+
+        Task<StepResult> TellAsync(string path, string id = "run-1.tell") =>
             step.RunAsync(
                 new StepCall(
-                    "run-1.tell",
+                    id,
                     $"{{ url: \"{url}/{path}\", tell: {{ text: late & wrong }} }}",
                     "flow/f"
                 ),

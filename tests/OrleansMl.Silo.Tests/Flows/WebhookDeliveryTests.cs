@@ -7,6 +7,7 @@ using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Flows;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Flows;
 
 namespace OrleansMl.Silo.Tests.Flows;
@@ -152,6 +153,7 @@ public sealed class WebhookDeliveryTests
         var document = plan.Steps[0].Document.With!.Write(StepValues.Of(plan).Find);
         using var step = new NotifyStep(
             Options.Create(new FlowOptions { NotifyUrls = [url], NotifySecret = Secret }),
+            ProjectTable.Empty,
             _time
         );
         await step.RunAsync(new StepCall("run-1.tell", document, "flow/f"), Token);

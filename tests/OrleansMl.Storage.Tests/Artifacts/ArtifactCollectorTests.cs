@@ -138,6 +138,11 @@ public sealed class ArtifactCollectorTests(PostgresServer postgres)
         public Task ReleaseAsync(string owner, CancellationToken cancellationToken) =>
             inner.ReleaseAsync(owner, cancellationToken);
 
+        public Task<IReadOnlyList<(string Owner, ArtifactId Artifact)>> ListAsync(
+            string ownerPrefix,
+            CancellationToken cancellationToken
+        ) => inner.ListAsync(ownerPrefix, cancellationToken);
+
         public virtual async Task<IReadOnlySet<ArtifactId>> FindUnreferencedAsync(
             IReadOnlyCollection<ArtifactId> artifacts,
             CancellationToken cancellationToken

@@ -44,6 +44,22 @@ public sealed class MemoryArtifactReferences(FaultPlan faults) : IArtifactRefere
             );
     }
 
+    public Task<IReadOnlyList<(string Owner, ArtifactId Artifact)>> ListAsync(
+        string ownerPrefix,
+        CancellationToken cancellationToken
+    )
+    {
+        lock (_gate)
+            return Task.FromResult<IReadOnlyList<(string, ArtifactId)>>([
+                .. _owners
+                    .Where(owner => owner.Key.StartsWith(ownerPrefix, StringComparison.Ordinal))
+                    .SelectMany(owner =>
+                        owner.Value.Select(id => (owner.Key.TrimEnd([.. "0123456789"]), id))
+                    )
+                    .Distinct(),
+            ]);
+    }
+
     private Task Apply(string name, Action<HashSet<ArtifactId>> change, string owner) =>
         faults.ApplyAsync(
             name,

@@ -3,11 +3,13 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Rounds.Strategies;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Federated.Configuration;
 
@@ -15,7 +17,7 @@ namespace OrleansMl.Core.Federated.Configuration;
 /// The definition of a federated job, YAML or JSON. What it refers to is looked up by whoever submits it, who then asks for the
 /// spec by <see cref="Resolve"/>.
 /// </summary>
-public sealed record FederatedDocument
+public sealed record FederatedDocument : IUsesResources
 {
     private readonly FederatedSpec _spec;
 
@@ -181,5 +183,20 @@ public sealed record FederatedDocument
         foreach (var error in errors)
             reading.ReportKey("model", "config", $"in the training configuration, {error}");
         return null;
+    }
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses()
+    {
+        yield return ResourceUse.Store(ResourceKind.Model, _spec.Model.RegisterAs);
+        if (Start is { } start)
+            yield return ResourceUse.Read(ResourceKind.Model, start.Model);
+        if (Dataset is { } dataset)
+            yield return ResourceUse.Read(ResourceKind.Dataset, dataset.Name);
+
+        if (Config is null || !TrainingConfigParser.TryParse(Config, out var training, out _))
+            yield break;
+        foreach (var use in training.GetUses())
+            yield return use;
     }
 }

@@ -1,10 +1,12 @@
 using System.Diagnostics.CodeAnalysis;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
 /// <summary>A pipeline as written, in YAML or JSON: sound in form, not yet checked against the models that it names.</summary>
-public sealed class PipelineDocument
+public sealed class PipelineDocument : IUsesResources
 {
     private PipelineDocument(string text, PipelineContent content, DocumentReading reading)
     {
@@ -41,4 +43,8 @@ public sealed class PipelineDocument
             out document,
             out errors
         );
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses() =>
+        Models.Select(step => ResourceUse.Read(ResourceKind.Model, step.Model));
 }

@@ -2,16 +2,18 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Training.Configuration;
 
 /// <summary>A checked training configuration, before it met a dataset. Made by <see cref="TrainingConfigParser"/>.</summary>
-public sealed record TrainingConfig
+public sealed record TrainingConfig : IUsesResources
 {
     /// <summary>A name for people.</summary>
     [Key("A display name for the run.", Unset = "the model's name")]
@@ -214,5 +216,27 @@ public sealed record TrainingConfig
             Workers = Workers?.Count ?? 1,
             Topic = Online?.Topic,
         };
+    }
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses()
+    {
+        yield return ResourceUse.Store(ResourceKind.Model, Model);
+        yield return ResourceUse.Read(ResourceKind.Dataset, Dataset.Name);
+        if (StartFrom is { } start)
+            yield return ResourceUse.Read(ResourceKind.Model, start.Model);
+        if (Online is { } online)
+            yield return ResourceUse.Read(ResourceKind.Topic, online.Topic);
+        if (Features.Count > 0)
+            yield return ResourceUse.Store(ResourceKind.Dataset, GetJoinedDatasetName());
+        foreach (var selection in Features)
+            yield return ResourceUse.Read(ResourceKind.FeatureView, selection.View);
+    }
+
+    /// <summary>Returns the name of the dataset that receives the rows joined with <see cref="Features"/>.</summary>
+    public string GetJoinedDatasetName()
+    {
+        const string Suffix = "-rows";
+        return Model[..Math.Min(Model.Length, ResourceName.MaxLength - Suffix.Length)] + Suffix;
     }
 }

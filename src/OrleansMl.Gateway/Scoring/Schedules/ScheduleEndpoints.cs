@@ -12,6 +12,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
 using OrleansMl.Core.Scoring.Schedules;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Scoring;
@@ -100,6 +101,7 @@ internal static class ScheduleEndpoints
     private static async Task<BatchScheduleSnapshot> SetAsync(
         string schedule,
         ScoringPlanner planner,
+        IProjects projects,
         HttpContext context
     )
     {
@@ -109,6 +111,9 @@ internal static class ScheduleEndpoints
         // Who may not use the model that a schedule has now may not take the schedule from it either.
         if (await grain.GetAsync(context.RequestAborted) is { } known)
             Caller.RequireModel(context, known.Spec.Batch.Model);
+
+        projects.Require(schedule, ResourceUses.Of(spec.Batch));
+        await Submissions.RequireScopeAsync(context, ResourceUses.Of(spec.Batch));
         await RequireRunnableAsync(spec.Batch, planner, context);
         return await grain.SetAsync(
             spec with
@@ -138,6 +143,7 @@ internal static class ScheduleEndpoints
         if (problems.Count > 0)
             throw RequestException.Invalid(string.Join(' ', problems));
         var preview = Preview("schedule", spec, now, context);
+        await Submissions.AuthorizeAsync(context, "check", ResourceUses.Of(spec.Batch));
         await RequireRunnableAsync(spec.Batch, planner, context);
         return preview;
     }
@@ -163,14 +169,19 @@ internal static class ScheduleEndpoints
         HttpContext context
     )
     {
-        var (grain, _) = await FindAsync(schedule, context);
+        var (grain, found) = await FindAsync(schedule, context);
+        if (!paused)
+            await Submissions.RequireScopeAsync(context, ResourceUses.Of(found.Spec.Batch));
+
         return await grain.PauseAsync(paused, context.RequestAborted);
     }
 
     private static async Task<IResult> RunAsync(string schedule, HttpContext context)
     {
         var command = CommandIds.Take(QueryReading.Text(context.Request, "commandId"));
-        var (grain, _) = await FindAsync(schedule, context);
+        var (grain, found) = await FindAsync(schedule, context);
+        await Submissions.RequireScopeAsync(context, ResourceUses.Of(found.Spec.Batch));
+
         return JsonResults.Of(
             await grain.RunAsync(command, context.RequestAborted),
             StatusCodes.Status202Accepted

@@ -76,7 +76,14 @@ internal static class PipelineEndpoints
     private static async Task<ModelSignature> ValidateAsync(
         PipelineSaving saving,
         HttpContext context
-    ) => (await saving.PlanAsync(await ReadAsync(context), context.RequestAborted)).Signature;
+    ) =>
+        (
+            await saving.PlanAsync(
+                await ReadAsync(context),
+                model => Caller.Require(context, model.Kind, model.Name),
+                context.RequestAborted
+            )
+        ).Signature;
 
     private static async Task<ModelVersionSnapshot> GetAsync(string pipeline, HttpContext context)
     {

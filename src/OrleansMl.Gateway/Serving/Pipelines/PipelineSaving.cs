@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Serving.Pipelines;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Serving.Pipelines;
 
 namespace OrleansMl.Gateway.Serving.Pipelines;
@@ -13,13 +14,24 @@ namespace OrleansMl.Gateway.Serving.Pipelines;
 internal sealed class PipelineSaving(
     PipelinePlans plans,
     IArtifactStore artifacts,
+    IProjects projects,
     IGrainFactory grains
 )
 {
-    public async Task<PipelinePlan> PlanAsync(string text, CancellationToken cancellationToken)
+    /// <param name="text">The pipeline's definition.</param>
+    /// <param name="require">Throws if a model that a step names may not be read.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<PipelinePlan> PlanAsync(
+        string text,
+        Action<ResourceUse> require,
+        CancellationToken cancellationToken
+    )
     {
         if (!PipelineDocument.TryParse(text, out var document, out var errors))
             throw Invalid(errors);
+        foreach (var model in document.GetUses())
+            require(model);
+
         var signatures = await plans.SignaturesAsync(document, cancellationToken);
         return PipelinePlanner.TryPlan(document, signatures, out var plan, out errors)
             ? plan
@@ -35,7 +47,7 @@ internal sealed class PipelineSaving(
         CancellationToken cancellationToken
     )
     {
-        var plan = await PlanAsync(text, cancellationToken);
+        var plan = await PlanAsync(text, model => projects.Require(name, model), cancellationToken);
         using var bytes = new MemoryStream(Encoding.UTF8.GetBytes(text));
         var stored = await artifacts.PutAsync(bytes, cancellationToken);
         return await grains

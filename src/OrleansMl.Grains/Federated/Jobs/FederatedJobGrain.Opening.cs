@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Work;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Starting;
@@ -42,8 +43,7 @@ internal sealed partial class FederatedJobGrain
                 return null;
             spec = spec with { Model = spec.Model with { Start = start } };
         }
-        catch (Exception error)
-            when (error is InvalidInputException or NotFoundException or ConflictException)
+        catch (Exception error) when (WorkError.IsFinal(error))
         {
             await EndAsync(state, FederatedJobPhase.Failed, error.Message);
             return null;

@@ -2,6 +2,7 @@ using Orleans.Concurrency;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
@@ -9,17 +10,26 @@ namespace OrleansMl.Grains.Federated.Jobs;
 [GrainType("federation")]
 [StatelessWorker]
 [Reentrant]
-internal sealed class FederationGrain(FederatedSubmission jobs) : Grain, IFederationGrain
+internal sealed class FederationGrain(FederatedSubmission jobs, ModelScopeGuard scope)
+    : Grain,
+        IFederationGrain
 {
-    public Task<FederatedJobSnapshot> SubmitAsync(
+    public async Task<FederatedJobSnapshot> SubmitAsync(
         string document,
         CancellationToken cancellationToken
-    ) =>
-        jobs.SubmitAsync(
+    )
+    {
+        await scope.RequireAsync(
+            ChangeNotes.Grant,
+            FederatedSubmission.Read(document).GetUses(),
+            cancellationToken
+        );
+        return await jobs.SubmitAsync(
             document,
             ChangeNotes.RequireModel,
             ChangeNotes.CallerOr(""),
             cancellationToken,
             this.GetPrimaryKeyString()
         );
+    }
 }

@@ -8,6 +8,7 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Sequences;
 using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Serving.Traffic;
@@ -20,6 +21,8 @@ internal sealed partial class ModelServingGrain(
     [PersistentState("model-serving", GrainStorageNames.Default)]
         IPersistentState<ModelServingState> state,
     RoutePush push,
+    IProjects projects,
+    ModelScopeGuard scope,
     TimeProvider time,
     IGrainContext context,
     ILogger<ModelServingGrain> logger
@@ -51,6 +54,14 @@ internal sealed partial class ModelServingGrain(
         var problems = ServingPolicyChecks.Problems(change.Policy);
         if (problems.Count > 0)
             throw new InvalidInputException(string.Join(' ', problems));
+
+        // Unchanged references are not checked again, so that a revoked share does not block other changes.
+        var added = ResourceUses
+            .Of(Model, change.Policy.Watch)
+            .Except(ResourceUses.Of(Model, current.Policy.Watch))
+            .ToList();
+        projects.Require(Model, added);
+        await scope.RequireAsync(ChangeNotes.Grant, added, cancellationToken);
 
         var model =
             await GrainFactory.GetGrain<IModelGrain>(Model).GetAsync(cancellationToken)

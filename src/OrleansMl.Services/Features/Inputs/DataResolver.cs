@@ -18,8 +18,6 @@ namespace OrleansMl.Services.Features.Inputs;
 /// <param name="joins">Joins training rows with features; null on a host without feature views.</param>
 public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = null)
 {
-    private const string JoinedSuffix = "-rows";
-
     private TrainingSets Joins =>
         joins
         ?? throw new InvalidInputException("features: this server does not support feature views.");
@@ -132,15 +130,12 @@ public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = nul
             )
             ?.Name;
 
-    private static TrainingSetDocument JoinOf(TrainingConfig config, DatasetManifest source)
-    {
-        var length = Math.Min(config.Model.Length, ResourceName.MaxLength - JoinedSuffix.Length);
-        return new TrainingSetDocument
+    private static TrainingSetDocument JoinOf(TrainingConfig config, DatasetManifest source) =>
+        new()
         {
             Dataset = DatasetReference.Parse($"{source.Id}"),
             Time = TimeOf(config, source),
             Features = config.Features,
-            Output = config.Model[..length] + JoinedSuffix,
+            Output = config.GetJoinedDatasetName(),
         };
-    }
 }

@@ -3,9 +3,11 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 using static OrleansMl.Services.Features.Inputs.CallerSignatures;
@@ -19,7 +21,8 @@ internal sealed class InputFeatures(
     FeatureStore store,
     IModelSource registry,
     ModelSignatures signatures,
-    ModelPredictor models
+    ModelPredictor models,
+    IProjects projects
 ) : IInputFeatures
 {
     // An entry lives as long as the version's signature is cached.
@@ -42,6 +45,8 @@ internal sealed class InputFeatures(
     )
     {
         var callers = await GetCallersAsync(version, cancellationToken);
+        RequireViews(version, callers.Rows.Inputs);
+
         var planner = new TableJoinPlanner(views, store, callers.Requirement, callers.Rows, rows);
         return new RowInputs(callers.Rows, rows, await planner.PlanAsync(cancellationToken));
     }
@@ -68,6 +73,7 @@ internal sealed class InputFeatures(
         var join = new RequestJoin(callers.Requirement, signature, tensors, store.MomentOf(null));
         if (lacking.Count > 0)
         {
+            RequireViews(version, lacking);
             var served = await store.GetAsync(
                 [.. lacking.Select(input => input.Feature!.View)],
                 cancellationToken
@@ -179,6 +185,19 @@ internal sealed class InputFeatures(
             };
         }
         response.Release();
+    }
+
+    private void RequireViews(ModelVersionId version, IEnumerable<TensorSignature> inputs)
+    {
+        if (projects.Any)
+            projects.Require(
+                version.Name,
+                inputs
+                    .Where(input => input.Feature is not null)
+                    .Select(input =>
+                        ResourceUse.Read(ResourceKind.FeatureView, input.Feature!.View)
+                    )
+            );
     }
 
     private static bool Lacks(

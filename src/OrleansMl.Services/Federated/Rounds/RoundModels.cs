@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Federated.Combining;
 using OrleansMl.Services.Federated.Starting;
 using OrleansMl.Services.Federated.Updates;
@@ -8,7 +9,12 @@ using OrleansMl.Services.Federated.Updates;
 namespace OrleansMl.Services.Federated.Rounds;
 
 /// <summary>Makes model files of a round's next weights, scores them, and stores those that may become versions.</summary>
-internal sealed class RoundModels(RoundFiles files, StartModel models, RoundEvaluation evaluation)
+internal sealed class RoundModels(
+    RoundFiles files,
+    StartModel models,
+    RoundEvaluation evaluation,
+    IProjects projects
+)
 {
     /// <summary>Adds to a round's result what is asked for: model files, weights of their own, scores.</summary>
     /// <param name="result">With the next weights alone.</param>
@@ -26,6 +32,9 @@ internal sealed class RoundModels(RoundFiles files, StartModel models, RoundEval
         CancellationToken cancellationToken
     )
     {
+        // A share may have been revoked since the job was submitted.
+        projects.Require(ask.Spec.Name, ResourceUses.Of(ask.Spec));
+
         var made = new List<ClusterModel>();
         for (var cluster = 0; cluster < form.Clusters; cluster++)
             made.Add(await MakeAsync(ask, form, weights, cluster, folder, cancellationToken));

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Federated.Starting;
 
@@ -135,6 +136,7 @@ internal sealed partial class RoundWork(
             is not (
                 InvalidInputException
                 or NotFoundException
+                or AccessRefusedException
                 or InvalidDataException
                 or InvalidOperationException
                 or ArgumentException

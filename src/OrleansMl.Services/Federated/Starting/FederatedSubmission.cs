@@ -7,6 +7,8 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Trust;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Training;
 
@@ -15,7 +17,14 @@ namespace OrleansMl.Services.Federated.Starting;
 /// <summary>From a definition to a federated job, whoever submits it: read, find what it refers to, submit.</summary>
 /// <param name="grains">The cluster.</param>
 /// <param name="runs">Checks the run that makes the first weights.</param>
-public sealed class FederatedSubmission(IGrainFactory grains, RunSubmission runs)
+/// <param name="projects">Determines which resources a job may use.</param>
+/// <param name="storage">Enforces the storage quota.</param>
+public sealed class FederatedSubmission(
+    IGrainFactory grains,
+    RunSubmission runs,
+    IProjects projects,
+    ProjectStorage storage
+)
 {
     /// <summary>Submits a job. One of the same name and definition is the same job, whatever its aliases point at since.</summary>
     /// <param name="text">The definition, YAML or JSON.</param>
@@ -38,6 +47,8 @@ public sealed class FederatedSubmission(IGrainFactory grains, RunSubmission runs
         var known = await grain.GetAsync(cancellationToken);
         if (known is not null)
             require(known.Spec.Model.RegisterAs);
+        else
+            await storage.RequireFreeSpaceAsync(document.Name, cancellationToken);
         return await grain.SubmitAsync(
             known?.Spec.Config == text
                 ? known.Spec
@@ -60,7 +71,9 @@ public sealed class FederatedSubmission(IGrainFactory grains, RunSubmission runs
         CancellationToken cancellationToken
     ) => ResolveAsync(Read(text), known, require, by, cancellationToken);
 
-    private static FederatedDocument Read(string text) =>
+    /// <summary>Parses a definition.</summary>
+    /// <exception cref="InvalidInputException">The definition is invalid.</exception>
+    public static FederatedDocument Read(string text) =>
         FederatedDocument.TryParse(text, out var document, out var errors)
             ? document
             : throw DocumentError.ToException("federated job", errors);
@@ -73,6 +86,8 @@ public sealed class FederatedSubmission(IGrainFactory grains, RunSubmission runs
         CancellationToken cancellationToken
     )
     {
+        projects.Require(document.Name, document.GetUses());
+
         // The same words mean the versions that they meant first: an alias may have moved since.
         var before = known is null ? null : Read(known.Config);
         var start =

@@ -9,6 +9,7 @@ using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Rounds.Strategies;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Federated.Combining;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Updates;
@@ -25,6 +26,7 @@ internal sealed class ModelPreparation(
     StartModel models,
     TrainingStarts starts,
     RoundEvaluation evaluation,
+    IProjects projects,
     IOptions<DeviceOptions> devices
 )
 {
@@ -41,6 +43,7 @@ internal sealed class ModelPreparation(
     {
         var spec = ask.Spec;
         RoundPrivacy.Check(spec);
+        projects.Require(spec.Name, ResourceUses.Of(spec));
         var id =
             spec.Model.Start
             ?? throw new InvalidInputException($"Job '{ask.Job}' has no initial model version.");

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Services.Serving.Pipelines;
@@ -15,7 +16,8 @@ public sealed class PipelinePredictor(
     ILocalPredictor local,
     PipelinePlans plans,
     Lazy<ModelPredictor> inner,
-    TimeProvider time
+    TimeProvider time,
+    IProjects projects
 ) : IVersionPredictor
 {
     /// <inheritdoc/>
@@ -39,6 +41,9 @@ public sealed class PipelinePredictor(
         ArgumentNullException.ThrowIfNull(request);
         if (await plans.GetAsync(version, cancellationToken) is not { } plan)
             return await local.PredictAsync(version, request, cancellationToken);
+        if (projects.Any)
+            projects.Require(version.Name, plan.Document.GetUses());
+
         var inputs = TensorValidation.Check(version, plan.Signature, request);
         var run = new PipelineRun(plan, inner.Value, time, request, (int)inputs[0].Shape[0]);
         var outputs = await run.RunAsync(inputs, cancellationToken);

@@ -18,11 +18,12 @@ public sealed record SharedPart(TrainingRunId Run, int Attempt, int Place)
     public static string WorkOf(TrainingRunId run, int attempt, int place)
     {
         var suffix = $".{attempt}.{place}";
-        return (
-                run.Value.Length + suffix.Length <= ResourceName.MaxLength
-                    ? run.Value
-                    : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(run.Value)))
-            ) + suffix;
+        if (run.Value.Length + suffix.Length <= ResourceName.MaxLength)
+            return run.Value + suffix;
+
+        // The beginning is kept, because it may name the run's project.
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(run.Value)));
+        return $"{run.Value[..40]}-{hash[..40]}{suffix}";
     }
 
     /// <summary>Where the slots of an attempt meet.</summary>

@@ -13,6 +13,7 @@ using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tests.Serving.Traffic;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Serving.Pipelines;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
@@ -34,7 +35,7 @@ internal sealed class PipelineWorld : IVersionPredictor, ILocalPredictor
         );
         Plans = new PipelinePlans(Source);
         var models = new Lazy<ModelPredictor>(() => Models!);
-        Predictor = new PipelinePredictor(this, this, Plans, models, Time);
+        Predictor = new PipelinePredictor(this, this, Plans, models, Time, ProjectTable.Empty);
         Models = new ModelPredictor(routes, Predictor, TrafficWorld.Router(Time), []);
     }
 

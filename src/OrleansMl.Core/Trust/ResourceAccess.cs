@@ -1,0 +1,14 @@
+namespace OrleansMl.Core.Trust;
+
+/// <summary>What a task or definition does with a resource.</summary>
+public enum ResourceAccess
+{
+    /// <summary>Reads the resource, or calls the model.</summary>
+    Read,
+
+    /// <summary>Changes the resource.</summary>
+    Change,
+
+    /// <summary>Adds a version, which counts toward the project's storage quota.</summary>
+    Store,
+}
