@@ -120,6 +120,27 @@ tests:
           - { labels: '{alertname="InferenceThreadsBusy"}', value: 1 }
           - { labels: '{alertname="TrainingRunsWait"}', value: 1 }
 
+  - name: An unavailable slot is named with its silo until it recovers
+    interval: 1m
+    input_series:
+      - series: oml_slot_unavailable{instance="a",silo="silo-1",slot="silo-1/cuda:0"}
+        values: 0x20
+      - series: oml_slot_unavailable{instance="b",silo="silo-2",slot="silo-2/cuda:0"}
+        values: 0x20
+      - series: oml_slot_unavailable{instance="b",silo="silo-2",slot="silo-2/cuda:1"}
+        values: 1x10 0x10
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SlotUnavailable
+        exp_alerts:
+          - exp_labels: { silo: silo-2, slot: "silo-2/cuda:1", severity: warning }
+            exp_annotations:
+              summary: 'Slot silo-2/cuda:1 of silo silo-2 is unavailable: its GPU is missing or failing.'
+              action: 'oml status shows the reason; run oml doctor on that node. The slot accepts tasks again once a probe passes.'
+      - eval_time: 15m
+        alertname: SlotUnavailable
+        exp_alerts: []
+
   - name: A silo that is gone, workers that die and events that nobody could answer
     interval: 1m
     input_series:

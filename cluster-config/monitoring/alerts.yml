@@ -74,12 +74,19 @@ groups:
         annotations:
           summary: 'Training workers terminated abnormally {{ $value | humanize }} times in the last hour: {{ $labels.outcome }}.'
           action: 'For OutOfMemory, raise Workers:MemoryLimitBytes or train on a silo with more memory. Otherwise, see the worker''s last output with oml runs show RUN.'
+      - alert: SlotUnavailable
+        expr: max by (silo, slot) (oml_slot_unavailable) == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Slot {{ $labels.slot }} of silo {{ $labels.silo }} is unavailable: its GPU is missing or failing.'
+          action: 'oml status shows the reason; run oml doctor on that node. The slot accepts tasks again once a probe passes.'
       - alert: TrainingRunsWait
         expr: sum(min_over_time(oml_training_queue[30m])) > 0
         labels: { severity: warning }
         annotations:
           summary: 'At least {{ $value }} training runs have been in the queue throughout the last 30 minutes.'
-          action: 'Check the slots with oml status. If none is free, add training silos; otherwise, the runs require an accelerator or labels that no slot has.'
+          action: 'Check the slots with oml status. If none is free, add training silos; otherwise, oml runs show RUN says why no slot can take the run.'
 
   - name: orleansml-silos
     rules:

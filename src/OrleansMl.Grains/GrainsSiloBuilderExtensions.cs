@@ -106,6 +106,8 @@ public static class GrainsSiloBuilderExtensions
             provider.GetRequiredService<WorkRunner>()
         );
         services.AddSingleton<WorkItemServices>();
+        services.AddSingleton<PoolQueries>();
+        services.AddSingleton<IComputeUsage, PoolQueries>();
         services.AddKeyedSingleton<IAttemptRunner, TrainingRunner>(WorkKey.RunType);
         services.AddSingleton<IWorkCalls>(provider => new Release020Calls(
             new WorkCalls(provider.GetRequiredService<IGrainFactory>()),

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Cli.Operations;
 
@@ -52,14 +53,8 @@ internal static class StatusCommand
                         ),
                         ("attempt", s => s.Attempt > 0 ? $"{s.Attempt}" : "")
                     );
-                foreach (
-                    var silo in status
-                        .Pool.Slots.Where(s => s.Problem is not null)
-                        .DistinctBy(s => s.Slot.Split('/')[0])
-                )
-                    session.Line(
-                        $"{silo.Slot.Split('/')[0]} is not accepting training runs at present: {silo.Problem}"
-                    );
+                foreach (var line in DescribeProblems(status.Pool.Slots))
+                    session.Line(line);
                 var runs = string.Join(", ", status.Runs.Select(r => $"{r.Value} {r.Key}"));
                 session.Line(
                     $"queue {status.Pool.Queue.Count} of {status.Pool.QueueLimit}; runs: {(runs.Length == 0 ? "none" : runs)}; {status.Datasets} datasets, {status.Models} models, {status.ModelVersions} versions"
@@ -67,5 +62,20 @@ internal static class StatusCommand
             }
         );
         return ExitCodes.Done;
+    }
+
+    /// <summary>Returns a line for each unavailable slot, or one for its silo if all of that silo's slots have the same problem.</summary>
+    private static IEnumerable<string> DescribeProblems(IEnumerable<SlotSnapshot> slots)
+    {
+        foreach (var silo in slots.GroupBy(slot => slot.Slot.Split('/')[0]))
+        {
+            if (silo.Select(slot => slot.Problem).Distinct().ToList() is [{ } shared])
+            {
+                yield return $"{silo.Key} is not accepting training runs at present: {shared}";
+                continue;
+            }
+            foreach (var slot in silo.Where(slot => slot.Problem is not null))
+                yield return $"slot {slot.Slot} is unavailable: {slot.Problem}";
+        }
     }
 }

@@ -58,7 +58,7 @@ internal static class RunFollower
             task.Value = progress.Step;
         }
         task.Description = Markup.Escape(
-            $"{RunText.Phase(e.Run.Phase, e.Run.QueuePosition)} {figures}"
+            $"{RunText.Phase(e.Run.Phase, e.Run.QueuePosition)} {e.Run.WaitingReason ?? figures.ToString()}"
         );
     }
 

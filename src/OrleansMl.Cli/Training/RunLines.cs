@@ -8,7 +8,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
     private readonly RunProgressSummary _figures = new();
-    private (TrainingRunPhase Phase, int Attempt, int? Position)? _state;
+    private (TrainingRunPhase Phase, int Attempt, int? Position, string? Reason)? _state;
     private readonly List<string> _held = [];
     private long _written;
     private int _epoch;
@@ -19,7 +19,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
     {
         _figures.Add(e);
         var lines = new List<string>();
-        var state = (e.Run.Phase, e.Run.Attempt, e.Run.QueuePosition);
+        var state = (e.Run.Phase, e.Run.Attempt, e.Run.QueuePosition, e.Run.WaitingReason);
         if (_state != state)
         {
             _state = state;
@@ -27,6 +27,8 @@ internal sealed class RunLines(TimeProvider timeProvider)
             _held.Clear();
             var attempt = e.Run.Attempt > 0 ? $", attempt {e.Run.Attempt}" : "";
             lines.Add($"{RunText.Phase(e.Run.Phase, e.Run.QueuePosition)}{attempt}");
+            if (e.Run.WaitingReason is { } reason)
+                lines.Add($"waiting: {reason}");
         }
         foreach (var point in e.Points)
         {

@@ -31,6 +31,7 @@ internal static class RunText
             session.Line(
                 $"{Progress(progress)}, {TextFormat.Count((long)progress.ExamplesPerSecond)} examples/s"
             );
+        Waiting(session, run);
         if (run.Error is not null)
             session.Line($"error: {run.Error}");
         if (run.Attempts.Count > 0)
@@ -49,6 +50,12 @@ internal static class RunText
         Notes(session, run.Notes);
         Warnings(session, run.Warnings);
         Promotion(session, run.Promotion);
+    }
+
+    public static void Waiting(CliSession session, TrainingRunSnapshot run)
+    {
+        if (run.WaitingReason is { } reason)
+            session.Line($"waiting: {reason}");
     }
 
     public static void Evaluations(CliSession session, IReadOnlyList<Evaluation> evaluations) =>

@@ -113,6 +113,7 @@ internal static class TrainCommand
                     session.Line(
                         $"run {run.Id} is {RunText.Phase(run.Phase, run.QueuePosition)}, on {run.Spec.Dataset} for model {run.Spec.Model}"
                     );
+                    RunText.Waiting(session, run);
                     RunText.Notes(session, run.Notes);
                     session.Line($"watch it with: oml runs watch {run.Id}");
                 }

@@ -112,7 +112,7 @@ internal static class WorkCommand
             "--accelerator",
             "Run on a training silo's compute slot with this accelerator. Default: a slot for the task's kind."
         );
-        accelerator.AcceptOnlyFromAmong("cpu", "cuda");
+        accelerator.AcceptOnlyFromAmong("auto", "cpu", "cuda");
         var slots = command.Option(
             "--slots",
             "Number of slots that the task needs at the same time.",

@@ -15,6 +15,7 @@ internal static class WorkText
                 ? ", cancellation requested"
                 : ""
         )
+        + (work.WaitingReason is null ? "" : $". {work.WaitingReason}")
         + (work.Error is null ? "" : $": {work.Error}");
 
     public static void Show(CliSession session, WorkSnapshot work)

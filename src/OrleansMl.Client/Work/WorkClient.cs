@@ -16,7 +16,7 @@ public sealed class WorkClient
     /// <param name="workId">The task's ID: the same ID with the same request returns the same task. Default: a new ID, reused for all attempts.</param>
     /// <param name="priority">The priority, -100 to 100; higher values run sooner.</param>
     /// <param name="keepFor">How long the task is kept after it ends, a minute to 3,650 days. Default: set by its kind.</param>
-    /// <param name="accelerator"><c>cpu</c> or <c>cuda</c>: compute slots of silos that train. Default: slots for its kind.</param>
+    /// <param name="accelerator"><c>auto</c>, <c>cpu</c> or <c>cuda</c>: compute slots of silos that train. Default: slots for its kind.</param>
     /// <param name="slots">Slots that it needs at once, 1 to 256.</param>
     /// <param name="again">Whether to run the task even if an identical one has already run.</param>
     /// <param name="cancellationToken">Cancels the wait; the task may have been accepted.</param>

@@ -26,7 +26,7 @@ public enum AttemptOutcome
     /// <summary>Its silo died, left or stopped renewing the slot's lease.</summary>
     LeaseLost = 6,
 
-    /// <summary>Its silo drained; the attempt wrote a checkpoint and stopped.</summary>
+    /// <summary>Its silo drained, or its disk or device failed; the task resumes from its last checkpoint on another slot.</summary>
     HandedOver = 7,
 
     /// <summary>The run was cancelled.</summary>

@@ -13,7 +13,7 @@ public sealed record SiloSlotsReport
     [Id(1)]
     public required long Incarnation { get; init; }
 
-    /// <summary>All its slots.</summary>
+    /// <summary>Its compute slots, except for <see cref="UnavailableSlots"/>.</summary>
     [Id(2)]
     public required IReadOnlyList<SlotReport> Slots { get; init; }
 
@@ -33,4 +33,8 @@ public sealed record SiloSlotsReport
     /// <summary>The slots for tasks that run inside the silo's process, by kind. Release 0.1.0 has none.</summary>
     [Id(6)]
     public IReadOnlyList<SlotReport> WorkSlots { get; init; } = [];
+
+    /// <summary>The idle slots whose device is unavailable. They are listed separately because a pool of release 0.2.0 would lease them.</summary>
+    [Id(7)]
+    public IReadOnlyList<SlotReport> UnavailableSlots { get; init; } = [];
 }

@@ -24,4 +24,8 @@ public sealed record SlotReport
     /// <summary>The type and id of the slot's task if it is not a training run, such as <c>work/import-4f7k</c>.</summary>
     [Id(4)]
     public string? Work { get; init; }
+
+    /// <summary>The reason why the slot's device is unavailable; null if it is available.</summary>
+    [Id(5)]
+    public string? Problem { get; init; }
 }

@@ -29,7 +29,7 @@ public sealed record SlotSnapshot
     [Id(5)]
     public double SecondsSinceHeartbeat { get; init; }
 
-    /// <summary>The reason why the silo currently accepts no new tasks, for example a full disk; null if it accepts them.</summary>
+    /// <summary>The reason why the slot currently accepts no new tasks, for example a failed device or a full disk; null if it accepts them.</summary>
     [Id(6)]
     public string? Problem { get; init; }
 

@@ -84,4 +84,8 @@ public sealed record TrainingRunSnapshot
     /// <summary>The findings of the leakage and sanity checks; null until the run has a model, and if they did not run.</summary>
     [Id(19)]
     public IReadOnlyList<TrainingWarning>? Warnings { get; init; }
+
+    /// <summary>The reason why no slot can take the queued task; null if it is not queued or only waits for a slot to become free.</summary>
+    [Id(25)]
+    public string? WaitingReason { get; init; }
 }

@@ -21,7 +21,7 @@ public sealed record TrainingRunSpec
     [Id(3)]
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
-    /// <summary>The accelerator that the slot must have: <c>cpu</c> or <c>cuda</c>.</summary>
+    /// <summary>The accelerator that the slot must have: <c>cpu</c>, <c>cuda</c>, or <c>auto</c> for a free GPU if there is one and a CPU otherwise.</summary>
     [Id(4)]
     public required string Accelerator { get; init; }
 

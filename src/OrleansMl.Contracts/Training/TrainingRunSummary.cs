@@ -15,7 +15,7 @@ public sealed record TrainingRunSummary
     /// <summary>The dataset version it trains on.</summary>
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
-    /// <summary><c>cpu</c> or <c>cuda</c>.</summary>
+    /// <summary>The requested accelerator: <c>cpu</c>, <c>cuda</c> or <c>auto</c>.</summary>
     public required string Accelerator { get; init; }
 
     /// <summary>The run's phase.</summary>

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Work;
 [Alias("oml.WorkNeeds")]
 public sealed record WorkNeeds
 {
-    /// <summary><c>cpu</c> or <c>cuda</c> for the compute slots of training silos; null for the slots dedicated to the task's kind.</summary>
+    /// <summary><c>cpu</c>, <c>cuda</c> or <c>auto</c> for the compute slots of training silos; null for the slots dedicated to the task's kind.</summary>
     [Id(0)]
     public string? Accelerator { get; init; }
 

@@ -104,4 +104,8 @@ public sealed record WorkSnapshot
     [JsonConverter(typeof(RawJsonConverter))]
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string? Reached { get; init; }
+
+    /// <summary>The reason why no slot can take the queued task; null if it is not queued or only waits for a slot to become free.</summary>
+    [Id(25)]
+    public string? WaitingReason { get; init; }
 }

@@ -12,7 +12,7 @@ public record PooledWork
     [JsonPropertyName("run")]
     public required WorkKey Work { get; init; }
 
-    /// <summary>The slots' kind: <c>cpu</c> or <c>cuda</c>, else a kind of work that has slots of its own.</summary>
+    /// <summary>The slots' kind: <c>cpu</c>, <c>cuda</c>, <c>auto</c>, or a task kind that has slots of its own.</summary>
     [Id(1)]
     public required string Accelerator { get; init; }
 
@@ -44,4 +44,9 @@ public record PooledWork
     /// <summary>The silo that is the first choice; null: none is.</summary>
     [Id(7)]
     public string? NearSilo { get; init; }
+
+    /// <summary>The slots on which the task had a device error; null if there are none.</summary>
+    [Id(9)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? AvoidedSlots { get; init; }
 }

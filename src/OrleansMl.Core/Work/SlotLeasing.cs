@@ -3,12 +3,11 @@ using OrleansMl.Contracts.Training;
 namespace OrleansMl.Core.Work;
 
 /// <summary>
-/// The queue and the leases of the pool: who waits, which slots work for whom. At no time has a slot two leases or a piece of work
-/// two; of the work that free slots suit, what has the highest priority comes first, then whose owner has the fewest slots, then what
-/// came first. Queue and leases are to be kept by the caller, silos' reports are not: after a restart every lease has a whole expiry to
-/// be renewed in. Not thread-safe.
+/// The pool's queue and leases. A slot never has two leases, and neither does a task; <see cref="SlotScheduler"/> decides the order.
+/// The caller persists the queue, the leases and the usage, but not the silos' reports: after a restart, every lease has a full expiry
+/// period in which to be renewed. Not thread-safe.
 /// </summary>
-public sealed class SlotLeasing
+public sealed partial class SlotLeasing
 {
     private readonly SlotLeasingRules _rules;
     private readonly SortedDictionary<long, QueuedWork> _queue = [];
@@ -66,32 +65,37 @@ public sealed class SlotLeasing
     /// <summary>The work's lease.</summary>
     public SlotLease? FindLease(WorkKey work) => _leasesByWork.GetValueOrDefault(work);
 
-    /// <summary>The work's place among its like, 1 is next; null when it does not wait.</summary>
+    /// <summary>Returns the task's position among its project's tasks of the same type, where 1 is next; null if it is not queued.</summary>
     public int? Position(WorkKey work)
     {
         if (!_tickets.TryGetValue(work, out var ticket))
             return null;
         var priority = _queue[ticket].Priority;
+        var project = Projects.OwnerOf(work.Id);
         return _queue.Values.Count(other =>
             other.Work.Type == work.Type
             && (other.Priority > priority || (other.Priority == priority && other.Ticket <= ticket))
+            && Projects.OwnerOf(other.Work.Id) == project
         );
     }
 
-    /// <summary>Queues work at the end; what waits or has slots stays where it is. False: as much of its type waits as may.</summary>
+    /// <summary>Appends a task to the queue. A task that is already queued or leased keeps its place.</summary>
+    /// <param name="work">The task.</param>
+    /// <param name="limit">Its project's maximum of queued tasks of this type; <see cref="int.MaxValue"/> for a task that was accepted earlier.</param>
+    /// <returns>False if the task is rejected; see <see cref="FindRejection"/>.</returns>
     public bool Enqueue(PooledWork work, int limit)
     {
         ArgumentNullException.ThrowIfNull(work);
+        if (work.AvoidedSlots is { Count: > 0 } && _tickets.TryGetValue(work.Work, out var ticket))
+            AddToQueue(_queue[ticket] with { AvoidedSlots = work.AvoidedSlots });
         if (Knows(work.Work))
             return true;
-        if (CountWaiting(work.Work.Type) >= limit)
+        if (FindRejection(work, limit) is not null)
             return false;
+
         AddToQueue(new QueuedWork(work, ++LastTicket));
         return true;
     }
-
-    /// <summary>How much of a type waits.</summary>
-    public int CountWaiting(string type) => _queue.Values.Count(w => w.Work.Type == type);
 
     /// <summary>Takes work out of the queue and ends its lease, which is returned.</summary>
     public SlotLease? Remove(WorkKey work)
@@ -147,6 +151,7 @@ public sealed class SlotLeasing
             && known.Report.Incarnation > report.Incarnation
         )
             return [];
+        MeterUsage(now);
         _silos[report.Silo] = new ReportedSilo(report, now);
         _unseen.RemoveWhere(slot => slot.StartsWith($"{report.Silo}/", StringComparison.Ordinal));
         List<LostLease> lost = [];
@@ -184,6 +189,7 @@ public sealed class SlotLeasing
     /// <summary>Ends leases that were not renewed in time; their work waits again.</summary>
     public IReadOnlyList<LostLease> Expire(DateTimeOffset now)
     {
+        MeterUsage(now);
         var lost = _leasesByWork
             .Values.Where(lease => now - _times[lease.LeaseId].RenewedAt >= _rules.Expiry)
             .Select(lease => new LostLease(
@@ -207,25 +213,30 @@ public sealed class SlotLeasing
         return lost;
     }
 
-    /// <summary>Leases free slots to what waits, passing over what no free slots suit.</summary>
+    /// <summary>Leases free slots to queued tasks. GPU slots are offered first, so a task that requests <c>auto</c> gets one if it can.</summary>
     public IReadOnlyList<SlotLease> Grant(DateTimeOffset now)
     {
-        var free = LiveSlots(now).Where(slot => IsFree(slot.Slot, now)).ToList();
+        MeterUsage(now);
+        var usable = LiveSlots(now).Where(slot => slot.Problem is null).ToList();
+        var kinds = usable
+            .Where(slot => IsFree(slot.Slot, now))
+            .GroupBy(slot => slot.Kind)
+            .OrderBy(kind => Accelerators.Preference(kind.Key))
+            .Select(kind => kind.ToList());
+        var ready = Queue.Where(work => IsReady(work, now));
+
         List<SlotLease> granted = [];
-        while (FindNext(free, now) is var (work, slots))
+        foreach (var free in kinds)
         {
-            free.RemoveAll(slots.Contains);
-            TakeFromQueue(work);
-            var lease = new SlotLease(work)
+            while (
+                free.Count > 0
+                && new SlotScheduler(usable, Leases, CountSlots(), Usage).FindNext(ready, free)
+                    is var (work, slots)
+            )
             {
-                LeaseId = $"lease-{++LastLease}",
-                Slot = slots[0].Slot.Slot,
-                MoreSlots = [.. slots.Skip(1).Select(slot => slot.Slot.Slot)],
-                Silo = slots[0].Silo.Silo,
-                Incarnation = slots[0].Silo.Incarnation,
-            };
-            AddLease(lease, now);
-            granted.Add(lease);
+                free.RemoveAll(slots.Contains);
+                granted.Add(Lease(work, slots, now));
+            }
         }
         return granted;
     }
@@ -263,7 +274,7 @@ public sealed class SlotLeasing
         [
             .. from silo in _silos.Values
             where now - silo.ReportedAt < _rules.Expiry
-            from slot in silo.Report.Slots.DistinctBy(s => s.Slot)
+            from slot in ComputeSlots(silo.Report)
             let lease = holders.GetValueOrDefault(slot.Slot)
             let holder = lease?.Work ?? WorkKey.Of(slot)
             orderby slot.Slot
@@ -274,7 +285,7 @@ public sealed class SlotLeasing
                 Work = holder?.ToString(),
                 Attempt = lease?.Attempt ?? slot.Attempt,
                 Draining = silo.Report.Draining,
-                Problem = silo.Report.Problem,
+                Problem = slot.Problem ?? silo.Report.Problem,
                 SecondsSinceHeartbeat = (now - silo.ReportedAt).TotalSeconds,
             },
         ];
@@ -288,56 +299,33 @@ public sealed class SlotLeasing
             .CountBy(slot => slot.Accelerator)
             .ToDictionary();
 
-    /// <summary>The next work to be given slots, and these.</summary>
-    private (QueuedWork Work, List<LiveSlot> Slots)? FindNext(
-        List<LiveSlot> free,
-        DateTimeOffset now
-    )
+    private SlotLease Lease(QueuedWork work, List<LiveSlot> slots, DateTimeOffset now)
     {
-        var kinds = free.Select(slot => slot.Slot.Accelerator).ToHashSet();
-        var shares = _leasesByWork.Values.CountBy(lease => lease.Owner).ToDictionary();
-        var candidates = _queue
-            .Values.Where(work =>
-                (kinds.Contains(work.Accelerator) || (work.Or is { } or && kinds.Contains(or)))
-                // What has still to hear that its last attempt is lost would refuse a new one.
-                && work.LostAttempt == 0
-                && !(_delayed.TryGetValue(work.Work, out var until) && until > now)
-            )
-            .OrderByDescending(work => work.Priority)
-            .ThenBy(work => shares.GetValueOrDefault(work.Owner))
-            .ThenBy(work => work.Ticket);
-        HashSet<LiveSlot> kept = [];
-        foreach (var work in candidates)
+        TakeFromQueue(work);
+        var lease = new SlotLease(work)
         {
-            var silos = free.Where(slot => Suits(work, slot) && !kept.Contains(slot))
-                .GroupBy(slot => slot.Silo.Silo)
-                .OrderBy(silo => silo.Key != work.NearSilo)
-                .ToList();
-            if (silos.Find(silo => silo.Count() >= work.Slots) is { } enough)
-                return (work, [.. enough.Take(work.Slots)]);
-            // Whoever needs several slots would never get them if later work took each that becomes free.
-            if (
-                work.Slots > 1
-                && silos
-                    .Where(silo =>
-                        LiveSlots(now)
-                            .Count(slot => slot.Silo.Silo == silo.Key && Suits(work, slot))
-                        >= work.Slots
-                    )
-                    .MaxBy(silo => silo.Count())
-                    is { } most
-            )
-                kept.UnionWith(most);
-        }
-        return null;
+            LeaseId = $"lease-{++LastLease}",
+            Slot = slots[0].Id,
+            MoreSlots = [.. slots.Skip(1).Select(slot => slot.Id)],
+            Silo = slots[0].Silo.Silo,
+            Incarnation = slots[0].Silo.Incarnation,
+        };
+        AddLease(lease, now);
+        Usage.RecordLease(
+            Projects.OwnerOf(work.Work.Id),
+            Accelerators.OfSlot(lease.Slot),
+            LastLease
+        );
+        return lease;
     }
+
+    // A task that has not been notified of its lost attempt yet would reject a new one.
+    private bool IsReady(QueuedWork work, DateTimeOffset now) =>
+        work.LostAttempt == 0 && !(_delayed.TryGetValue(work.Work, out var until) && until > now);
 
     private IEnumerable<LiveSlot> LiveSlots(DateTimeOffset now) =>
         from silo in _silos.Values
-        where
-            !silo.Report.Draining
-            && silo.Report.Problem is null
-            && now - silo.ReportedAt < _rules.Expiry
+        where now - silo.ReportedAt < _rules.Expiry
         from slot in AllSlots(silo.Report)
         orderby slot.Slot
         select new LiveSlot(silo.Report, slot);
@@ -348,15 +336,11 @@ public sealed class SlotLeasing
         && !_unseen.Contains(slot.Slot)
         && !(_cooling.TryGetValue(slot.Slot, out var until) && until > now);
 
-    private static bool Suits(PooledWork work, LiveSlot free) =>
-        (free.Slot.Accelerator == work.Accelerator || free.Slot.Accelerator == work.Or)
-        && (work.OnSilo is null || work.OnSilo == free.Silo.Silo)
-        && work.RequiredLabels.All(label =>
-            free.Silo.Labels.TryGetValue(label.Key, out var value) && value == label.Value
-        );
+    private static IEnumerable<SlotReport> ComputeSlots(SiloSlotsReport report) =>
+        report.Slots.Concat(report.UnavailableSlots).DistinctBy(slot => slot.Slot);
 
     private static IEnumerable<SlotReport> AllSlots(SiloSlotsReport report) =>
-        report.Slots.Concat(report.WorkSlots).DistinctBy(slot => slot.Slot);
+        ComputeSlots(report).Concat(report.WorkSlots).DistinctBy(slot => slot.Slot);
 
     private static IEnumerable<string> SlotsOf(SlotLease lease) =>
         lease.MoreSlots.Prepend(lease.Slot);
@@ -404,8 +388,6 @@ public sealed class SlotLeasing
         _unseen.UnionWith(SlotsOf(lease));
         Revision++;
     }
-
-    private sealed record LiveSlot(SiloSlotsReport Silo, SlotReport Slot);
 
     private sealed record ReportedSilo(SiloSlotsReport Report, DateTimeOffset ReportedAt);
 

@@ -22,4 +22,10 @@ public sealed class WorkKindRules
 
     /// <summary>The maximum length of a task's ID. A kind whose child tasks extend the ID leaves room for their suffixes.</summary>
     public int MaxIdLength { get; set; } = ResourceName.MaxLength;
+
+    /// <summary>
+    /// Whether a task of this kind waits for child tasks that need compute slots. It then never takes a compute slot itself, which could
+    /// be the last one of the cluster or of its project's quota.
+    /// </summary>
+    public bool WaitsForComputeSlots { get; set; }
 }

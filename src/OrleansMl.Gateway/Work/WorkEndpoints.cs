@@ -52,7 +52,7 @@ internal static class WorkEndpoints
             )
             .TakesQuery(
                 "accelerator",
-                "cpu or cuda, to run on a compute slot of a training silo; default: a slot for the task's kind."
+                "auto, cpu or cuda, to run on a compute slot of a training silo; default: a slot for the task's kind."
             )
             .TakesQuery(
                 "again",

@@ -38,8 +38,8 @@ internal static class RunSpecs
             $"dataset: expected name@version, got '{spec.Dataset}'"
         );
         Require(
-            spec.Accelerator is "cpu" or "cuda",
-            $"accelerator: expected cpu or cuda, got '{spec.Accelerator}'"
+            spec.Accelerator is "auto" or "cpu" or "cuda",
+            $"accelerator: expected auto, cpu or cuda, got '{spec.Accelerator}'"
         );
         Require(
             spec.MaxAttempts is >= 1 and <= MaxCount,

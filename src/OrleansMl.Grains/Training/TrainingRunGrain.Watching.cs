@@ -14,6 +14,7 @@ internal sealed partial class TrainingRunGrain
     );
     private IReadOnlyList<MetricPoint> _unpublishedPoints = [];
     private int? _position;
+    private string? _waitingReason;
     private IGrainTimer? _positionTimer;
 
     public async Task<TrainingEvent?> WaitForChangeAsync(
@@ -93,10 +94,14 @@ internal sealed partial class TrainingRunGrain
         }
 
         var position = await Pool.GetPositionAsync(Key, cancellationToken);
-        if (position == _position || State.Phase is not TrainingRunPhase.Queued)
+        var reason = await GetWaitingReasonAsync(cancellationToken);
+        if (
+            (position, reason) == (_position, _waitingReason)
+            || State.Phase is not TrainingRunPhase.Queued
+        )
             return;
 
-        _position = position;
+        (_position, _waitingReason) = (position, reason);
         NotifyChanged();
     }
 

@@ -168,6 +168,7 @@ internal sealed partial class TrainingRunGrain(
             State.Phase is TrainingRunPhase.Queued
                 ? await Pool.GetPositionAsync(Key, cancellationToken)
                 : null;
+        _waitingReason = await GetWaitingReasonAsync(cancellationToken);
         return Snapshot();
     }
 
@@ -181,6 +182,7 @@ internal sealed partial class TrainingRunGrain(
             Phase = state.Phase,
             Attempt = state.Attempt,
             QueuePosition = state.Phase is TrainingRunPhase.Queued ? _position : null,
+            WaitingReason = state.Phase is TrainingRunPhase.Queued ? _waitingReason : null,
             Progress = _progress,
             Attempts = state.Attempts,
             Checkpoints = [.. state.Checkpoints.Select(kept => kept.Reference)],

@@ -17,7 +17,7 @@ internal static class SlotReports
                 $"slots report: expected a silo name without '/', got '{report.Silo}'."
             );
 
-        var slots = report.Slots.Concat(report.WorkSlots).ToList();
+        var slots = report.Slots.Concat(report.UnavailableSlots).Concat(report.WorkSlots).ToList();
         if (slots.Count > MaxSlots)
             throw new InvalidInputException(
                 $"slots report of {report.Silo}: expected at most {MaxSlots} slots, got {slots.Count}."

@@ -10,7 +10,7 @@ public sealed class TrainingPoolOptions
     public const string Section = "OrleansMl:TrainingPool";
 
     /// <summary>
-    /// Maximum queued runs; further ones are rejected. Each adds about 200 bytes to the pool's state, which is written on every change.
+    /// Maximum queued runs per project; further ones are rejected. Each adds about 200 bytes to the pool's state, which is written on every change.
     /// Default 1,000.
     /// </summary>
     [Range(1, 10_000)]

@@ -5,10 +5,12 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Search;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work;
 
@@ -51,11 +53,12 @@ internal sealed class WorkGrain(
         get
         {
             var spec = State.Spec!;
+            var accelerator = Kind(spec).WaitsForComputeSlots ? null : spec.Needs.Accelerator;
             return new PooledWork
             {
                 Work = Key,
-                Accelerator = spec.Needs.Accelerator ?? spec.Kind,
-                Or = spec.Needs.Accelerator is null ? null : spec.Kind,
+                Accelerator = accelerator ?? spec.Kind,
+                Or = accelerator is null ? null : spec.Kind,
                 RequiredLabels = spec.Needs.Labels,
                 Slots = spec.Needs.Slots,
                 OnSilo = spec.Needs.Silo,
@@ -92,6 +95,7 @@ internal sealed class WorkGrain(
         return snapshot with
         {
             QueuePosition = await Pool.GetPositionAsync(Key, cancellationToken),
+            WaitingReason = await GetWaitingReasonAsync(cancellationToken),
         };
     }
 
@@ -216,6 +220,15 @@ internal sealed class WorkGrain(
     private async Task CreateAsync(WorkSpec spec, CancellationToken cancellationToken)
     {
         Check(spec);
+        if (spec.Needs.Accelerator == Accelerators.Auto)
+            await provider
+                .GetRequiredService<IClusterUpgrade>()
+                .RequireAsync(
+                    IClusterUpgrade.Since020,
+                    "Tasks with the accelerator 'auto'",
+                    cancellationToken
+                );
+
         var kind = kinds.First(kind => kind.Name == spec.Kind);
         var derivation = await earlier.DeriveAsync(kind, Id, spec, cancellationToken);
         var cached = spec.Again
@@ -277,8 +290,8 @@ internal sealed class WorkGrain(
             spec.Needs.Slots
         );
         Require(
-            spec.Needs.Accelerator is null or "cpu" or "cuda",
-            "accelerator: expected cpu or cuda",
+            spec.Needs.Accelerator is null or "auto" or "cpu" or "cuda",
+            "accelerator: expected auto, cpu or cuda",
             spec.Needs.Accelerator
         );
         Require(
@@ -312,14 +325,18 @@ internal sealed class WorkGrain(
         kinds.FirstOrDefault(kind => kind.Name == spec.Kind)?.Options ?? new WorkKindRules();
 
     // Specs are compared as JSON because records compare their dictionaries by reference. NearSilo is ignored because a retried
-    // submission may arrive through another silo.
+    // submission may arrive through another silo, and a trial's accelerator because an upgrade changes it while its search runs.
     private static string ToComparableJson(WorkSpec spec) =>
         JsonSerializer.Serialize(
             spec with
             {
                 SubmittedBy = "",
                 Again = false,
-                Needs = spec.Needs with { NearSilo = null },
+                Needs = spec.Needs with
+                {
+                    NearSilo = null,
+                    Accelerator = spec.Kind == TrialDocument.Kind ? null : spec.Needs.Accelerator,
+                },
             },
             ContractsJson.Options
         );

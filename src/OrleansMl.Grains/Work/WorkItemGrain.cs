@@ -357,6 +357,12 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         await _state.ClearAsync();
     }
 
+    /// <summary>Returns the reason why no slot can take the task; null if it is not queued or only waits for a slot to become free.</summary>
+    protected async Task<string?> GetWaitingReasonAsync(CancellationToken cancellationToken) =>
+        State.Course.Phase is WorkPhase.Queued
+            ? await _services.Pool.GetWaitingReasonAsync(Key, cancellationToken)
+            : null;
+
     /// <summary>Throws unless the task exists and the caller may access it.</summary>
     protected void RequireExisting()
     {
@@ -369,8 +375,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     private Task EndLeaseAsync(int attempt, string leaseId)
     {
         var requeue = State.Course.Phase is WorkPhase.Queued;
+        var needs = Needs with { AvoidedSlots = DeviceErrors.SlotsOf(State.Course) };
         return _services.TryAsync(
-            Pool.EndLeaseAsync(Needs, attempt, leaseId, requeue, CancellationToken.None),
+            Pool.EndLeaseAsync(needs, attempt, leaseId, requeue, CancellationToken.None),
             Key
         );
     }

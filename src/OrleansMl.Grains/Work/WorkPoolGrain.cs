@@ -4,6 +4,7 @@ using Orleans.Placement;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Operations;
@@ -24,6 +25,8 @@ internal sealed partial class WorkPoolGrain(
     [PersistentState("training-pool", GrainStorageNames.Default)]
         IPersistentState<WorkPoolState> storage,
     ICatalog catalog,
+    IProjects projects,
+    KeyRing keys,
     IWorkCalls calls,
     IOptions<TrainingPoolOptions> options,
     TimeProvider time,
@@ -43,8 +46,9 @@ internal sealed partial class WorkPoolGrain(
     private bool _isDispatching;
     private bool _dispatchRequested;
 
-    public override Task OnActivateAsync(CancellationToken cancellationToken)
+    public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
+        await LoadProjectsAsync(cancellationToken);
         _stopped = _stopping.Token;
         var state = _state.Current;
         var now = time.GetUtcNow();
@@ -55,7 +59,12 @@ internal sealed partial class WorkPoolGrain(
             state.Queue.Concat(state.WorkQueue),
             state.Leases.Concat(state.WorkLeases),
             now
-        );
+        )
+        {
+            Projects = projects,
+            Usage = new SlotUsageMeter(state.Usage ?? []),
+        };
+        _writtenAt = now;
         _savedRevision = _leasing.Revision;
         _reconcileAt = now;
         RecordGauges(_leasing.Queue.Count, _leasing.Leases.Count);
@@ -68,7 +77,6 @@ internal sealed partial class WorkPoolGrain(
                 KeepAlive = true,
             }
         );
-        return Task.CompletedTask;
     }
 
     public override Task OnDeactivateAsync(
@@ -78,6 +86,7 @@ internal sealed partial class WorkPoolGrain(
     {
         // Reset the gauges; the next activation, possibly on another silo, reports them.
         RecordGauges(0, 0);
+        RecordDemand(_ => default);
         return _stopping.CancelAsync();
     }
 
@@ -87,9 +96,7 @@ internal sealed partial class WorkPoolGrain(
     {
         limit ??= Release020.GetImpliedQueueLimit(work.Work, _options.QueueLimit);
         if (!_leasing.Enqueue(work, limit ?? int.MaxValue))
-            throw new OverloadedException(
-                $"The queue is full: '{work.Work.Id}' was rejected because {_leasing.CountWaiting(work.Work.Type)} tasks of the same type are waiting (limit: {limit}); submit it again later."
-            );
+            throw new OverloadedException(_leasing.FindRejection(work, limit!.Value)!);
 
         await SaveAsync();
         RequestDispatch();
@@ -97,6 +104,7 @@ internal sealed partial class WorkPoolGrain(
 
     public async Task RemoveAsync(WorkKey work, CancellationToken cancellationToken)
     {
+        _leasing.MeterUsage(time.GetUtcNow());
         var lease = _leasing.Remove(work);
         await SaveAsync();
         if (lease is not null)
@@ -112,6 +120,7 @@ internal sealed partial class WorkPoolGrain(
         CancellationToken cancellationToken
     )
     {
+        _leasing.MeterUsage(time.GetUtcNow());
         _leasing.End(work.Work, attempt, leaseId, requeue);
         // The queue limit applies only to new tasks: an accepted task is always requeued.
         if (requeue)
@@ -134,6 +143,8 @@ internal sealed partial class WorkPoolGrain(
     private Task OnTickAsync(CancellationToken cancellationToken)
     {
         RequestDispatch();
+        RecordDemand(_leasing.Demand);
+        _ = SaveUsageAsync();
         if (!_reconciling && time.GetUtcNow() >= _reconcileAt)
             _ = ReconcileAsync();
         return Task.CompletedTask;
@@ -299,6 +310,7 @@ internal sealed partial class WorkPoolGrain(
     private async Task WriteAsync()
     {
         var revision = _leasing.Revision;
+        _writtenAt = time.GetUtcNow();
         await _state.CommitAsync(
             new WorkPoolState
             {
@@ -306,6 +318,7 @@ internal sealed partial class WorkPoolGrain(
                 LastLease = _leasing.LastLease,
                 Queue = [.. _leasing.Queue],
                 Leases = [.. _leasing.Leases],
+                Usage = [.. _leasing.Usage.Entries],
             }
         );
         _savedRevision = revision;

@@ -18,4 +18,7 @@ internal sealed record WorkPoolState
 
     /// <summary>The leases that release 0.2.0 stored separately; see <see cref="WorkQueue"/>.</summary>
     public IReadOnlyList<SlotLease> WorkLeases { get; init; } = [];
+
+    /// <summary>Each project's cumulative slot usage; null in the state of release 0.2.0.</summary>
+    public IReadOnlyList<SlotUsage>? Usage { get; init; }
 }

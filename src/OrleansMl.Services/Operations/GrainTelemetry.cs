@@ -36,6 +36,20 @@ internal static class GrainTelemetry
     public static Gauge<long> Leases { get; } =
         Meter.CreateGauge<long>("oml.training.leases", description: "Compute slots in use");
 
+    /// <summary>Slots that queued tasks wait for, by <c>accelerator</c>.</summary>
+    public static Gauge<long> QueueDepth { get; } =
+        Meter.CreateGauge<long>(
+            "oml.pool.queue.depth",
+            description: "Compute slots that queued tasks are waiting for, by accelerator"
+        );
+
+    /// <summary>Leased slots, by <c>accelerator</c>.</summary>
+    public static Gauge<long> SlotsBusy { get; } =
+        Meter.CreateGauge<long>(
+            "oml.pool.slots.busy",
+            description: "Compute slots in use, by accelerator"
+        );
+
     /// <summary>Model versions registered.</summary>
     public static Counter<long> VersionsRegistered { get; } =
         Meter.CreateCounter<long>("oml.models.registered", description: "Versions registered");

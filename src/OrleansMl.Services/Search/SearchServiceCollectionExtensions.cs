@@ -26,6 +26,7 @@ public static class SearchServiceCollectionExtensions
                 {
                     // The longest suffix of a trial.
                     rules.MaxIdLength = ResourceName.MaxLength - ".t999.99".Length;
+                    rules.WaitsForComputeSlots = true;
                     work?.Invoke(rules);
                 }
             );

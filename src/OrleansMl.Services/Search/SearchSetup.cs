@@ -3,8 +3,10 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Search;
 
@@ -13,7 +15,8 @@ public sealed class SearchSetup(
     IGrainFactory grains,
     PastSearches past,
     DataResolver resolver,
-    TimeDetection detection
+    TimeDetection detection,
+    IClusterUpgrade upgrade
 )
 {
     /// <summary>Rows from which on trials are left early.</summary>
@@ -36,10 +39,10 @@ public sealed class SearchSetup(
         var pool = await grains
             .GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key)
             .GetAsync(cancellationToken);
-        var slots = pool.Slots.Count(slot => slot.Accelerator == "cpu");
+        var slots = pool.Slots.Count;
         if (slots == 0)
             throw new InvalidInputException(
-                "No silo in the cluster has a CPU training slot. Install the package orleansml-training on a silo that should train, and try again."
+                "No silo in the cluster has a training slot. Install the package orleansml-training on a silo that should train, and try again."
             );
         var source = await FindDataAsync(
             // There may be a newer version since it was submitted.
@@ -73,6 +76,22 @@ public sealed class SearchSetup(
                 ],
         };
         return await past.BeginAsync(ask, dataset, state, cancellationToken);
+    }
+
+    /// <summary>Returns whether trials may request a GPU. Silos of release 0.2.0 run every trial on a CPU.</summary>
+    /// <exception cref="ConflictException">The configuration has <c>accelerator: auto</c>, which those silos cannot read.</exception>
+    internal async Task<bool> MayUseGpusAsync(
+        IReadOnlyList<NamedSpace> spaces,
+        CancellationToken cancellationToken
+    )
+    {
+        if (SearchSubject.ConfigOf(spaces[0].Space).HasExplicitAuto)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Configurations with 'accelerator: auto'",
+                cancellationToken
+            );
+        return await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
     }
 
     /// <summary>Returns the lineage names of the search's dataset (first), its feature views and their tables.</summary>

@@ -3,6 +3,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Search;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Search;
@@ -14,6 +16,7 @@ internal sealed class SearchTrials(
     SearchDocument ask,
     SearchState state,
     IReadOnlyList<NamedSpace> spaces,
+    bool mayUseGpus,
     TimeProvider time
 )
 {
@@ -28,17 +31,14 @@ internal sealed class SearchTrials(
     {
         var until = _halves && trial.Folds == 0 ? 1 : state.Folds;
         var space = spaces.Single(space => space.Name == trial.Space).Space;
+        var config = space.Write(trial.Values);
         var done = await AwaitedWork.DoAsync(
             grains.GetGrain<IWorkGrain>(WorkOf(trial.Number, until)),
             new WorkSpec
             {
                 Kind = TrialDocument.Kind,
                 Document = JsonSerializer.Serialize(
-                    new TrialDocument(
-                        space.Write(trial.Values),
-                        state.TrainingSet ?? state.Dataset,
-                        until
-                    )
+                    new TrialDocument(config, state.TrainingSet ?? state.Dataset, until)
                     {
                         FoldsVersion = FoldsVersion,
                         Checkpoint = trial.Checkpoint,
@@ -46,7 +46,7 @@ internal sealed class SearchTrials(
                     },
                     ContractsJson.Options
                 ),
-                Needs = new WorkNeeds { Accelerator = "cpu" },
+                Needs = new WorkNeeds { Accelerator = ChooseAccelerator(config) },
                 SubmittedBy = $"search/{search}",
             },
             time,
@@ -88,6 +88,12 @@ internal sealed class SearchTrials(
                     );
                 })
         );
+
+    // An invalid configuration is still submitted, so that its trial reports the error.
+    private string ChooseAccelerator(string config) =>
+        mayUseGpus && TrainingConfigParser.TryParse(config, out var parsed, out _)
+            ? parsed.ChooseAccelerator(isAutoSupported: true)
+            : Accelerators.Cpu;
 
     private string WorkOf(int trial, int until) => $"{search}.t{trial}.{until}";
 

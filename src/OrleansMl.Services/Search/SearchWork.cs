@@ -78,7 +78,8 @@ public sealed partial class SearchWork(
             document.Seed,
             state.Parallel
         );
-        var trials = new SearchTrials(grains, work.Id, document, state, spaces, time);
+        var mayUseGpus = await beginning.MayUseGpusAsync(spaces, stop);
+        var trials = new SearchTrials(grains, work.Id, document, state, spaces, mayUseGpus, time);
         var running = new Dictionary<int, Task<SearchTrial>>();
         using var trialCancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
 

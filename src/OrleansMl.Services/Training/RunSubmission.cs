@@ -235,6 +235,9 @@ public sealed class RunSubmission(
             config.ToSpec(data.Rows.Id) with
             {
                 Data = data.RequirementOf(PlanSignature.Of(plan.Model)),
+                Accelerator = config.ChooseAccelerator(
+                    await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken)
+                ),
                 DataDecides = dataDecides,
                 Start = start,
             },
@@ -268,6 +271,13 @@ public sealed class RunSubmission(
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
                 "The keys 'optional', 'unfreeze_after', 'hash_buckets' and 'quantile'",
+                cancellationToken
+            );
+
+        if (config.HasExplicitAuto)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Configurations with 'accelerator: auto'",
                 cancellationToken
             );
 

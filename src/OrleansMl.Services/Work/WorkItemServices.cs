@@ -10,6 +10,7 @@ namespace OrleansMl.Services.Work;
 internal sealed partial class WorkItemServices(
     ICatalog catalog,
     IArtifactReferences references,
+    PoolQueries pool,
     LongPoll polls,
     TimeProvider time,
     ILogger<WorkItemServices> logger
@@ -18,6 +19,8 @@ internal sealed partial class WorkItemServices(
     public ICatalog Catalog => catalog;
 
     public IArtifactReferences References => references;
+
+    public PoolQueries Pool => pool;
 
     public LongPoll Polls => polls;
 

@@ -7,6 +7,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.Work;
@@ -173,18 +174,16 @@ internal sealed partial class WorkRunner(
                 if (isAbsent)
                     await Task.Delay(PauseForAbsent, time, running.Stop.Token)
                         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                var isStopped = link.IsRefused || running.Stop.IsCancellationRequested;
                 await link.EndAsync(
                     new AttemptEnd
                     {
                         Attempt = start.Attempt,
-                        Outcome =
-                            error is OperationCanceledException
-                            && (link.IsRefused || running.Stop.IsCancellationRequested)
-                                ? AttemptOutcome.HandedOver
-                            : isAbsent ? AttemptOutcome.LeaseLost
-                            : WorkError.IsFinal(error) ? AttemptOutcome.InvalidInput
-                            : AttemptOutcome.Error,
-                        Error = error.Message,
+                        Outcome = OutcomeOf(error, isStopped, isAbsent),
+                        Error =
+                            error is DeviceFailureException
+                                ? DeviceErrors.Describe(error.Message)
+                                : error.Message,
                         Code = WorkError.CodeOf(error),
                     }
                 );
@@ -210,6 +209,16 @@ internal sealed partial class WorkRunner(
         foreach (var input in await references.FindUnreferencedAsync(start.Inputs, default))
             await expiry.DeleteOlderAsync(input, start.SubmittedAt, default);
     }
+
+    private static AttemptOutcome OutcomeOf(Exception error, bool isStopped, bool isAbsent) =>
+        error switch
+        {
+            OperationCanceledException when isStopped => AttemptOutcome.HandedOver,
+            DeviceFailureException => AttemptOutcome.HandedOver,
+            _ when isAbsent => AttemptOutcome.LeaseLost,
+            _ when WorkError.IsFinal(error) => AttemptOutcome.InvalidInput,
+            _ => AttemptOutcome.Error,
+        };
 
     private void End(WorkKey work, Running running)
     {

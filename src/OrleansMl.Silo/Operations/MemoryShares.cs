@@ -22,7 +22,7 @@ internal sealed record MemoryShares(long Total, long Worker, long? Heap, long? M
         Of(
             ContainerMemory.ReadLimit(),
             GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
-            silo.Roles.Contains(Core.Operations.SiloRoles.Train) ? silo.Slots.Count : 0
+            silo.TrainingDevices().Count
         );
 
     /// <summary>Splits what there is.</summary>

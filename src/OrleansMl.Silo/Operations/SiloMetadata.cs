@@ -16,15 +16,15 @@ internal static class SiloMetadata
         string? grpcUrl
     )
     {
-        var trains = options.Roles.Contains(SiloRoles.Train);
         var metadata = new Dictionary<string, string>
         {
             [SiloMetadataKeys.Name] = options.Name,
             [SiloMetadataKeys.Version] = ReadVersion(),
             [SiloMetadataKeys.Roles] = string.Join(',', options.Roles),
-            [SiloMetadataKeys.Accelerators] = trains
-                ? string.Join(',', options.Slots.Select(slot => slot.Split(':')[0]).Distinct())
-                : "",
+            [SiloMetadataKeys.Accelerators] = string.Join(
+                ',',
+                options.TrainingDevices().Select(slot => slot.Split(':')[0]).Distinct()
+            ),
             [SiloMetadataKeys.Memory] = MemoryShares
                 .Of(options)
                 .Total.ToString(CultureInfo.InvariantCulture),

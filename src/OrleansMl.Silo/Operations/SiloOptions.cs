@@ -77,7 +77,7 @@ internal sealed class SiloOptions
     [Range(0, double.PositiveInfinity)]
     public long MinFreeBytes { get; set; } = 256L << 20;
 
-    /// <summary>Devices that train, each a compute slot: <c>cpu:0</c>, <c>cuda:1</c>, … Default: one <c>cpu:0</c>. At most 64.</summary>
+    /// <summary>Devices that train, each a compute slot: <c>cpu:0</c>, <c>cuda:1</c>, … Default: one <c>cpu:0</c>, which is also added if only GPUs are listed. At most 64.</summary>
     public IReadOnlyList<string> Slots { get; set; } = ["cpu:0"];
 
     /// <summary>Shows Orleans' dashboard under <c>/dashboard</c>. Default false.</summary>
@@ -132,6 +132,16 @@ internal sealed class SiloOptions
             yield return $"{Section}:{nameof(Slots)}: expected 1 to 64 devices, each once, got '{string.Join(", ", Slots)}'.";
         foreach (var slot in Slots.Where(slot => !IsDevice(slot)))
             yield return $"{Section}:{nameof(Slots)}: expected cpu:N or cuda:N, got '{slot}'.";
+    }
+
+    /// <summary>Returns the devices of the compute slots. A GPU node always has a CPU slot, so that CPU-only tasks use its cores without occupying a GPU.</summary>
+    public IReadOnlyList<string> TrainingDevices()
+    {
+        if (!Roles.Contains(SiloRoles.Train))
+            return [];
+        return Slots.Any(slot => slot.StartsWith("cpu:", StringComparison.Ordinal))
+            ? Slots
+            : [.. Slots, "cpu:0"];
     }
 
     private static bool IsDevice(string slot) =>

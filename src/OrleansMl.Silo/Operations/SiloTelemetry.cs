@@ -55,4 +55,11 @@ internal static class SiloTelemetry
             "By",
             "Free disk space in bytes, by storage location"
         );
+
+    /// <summary>1 while a GPU slot's latest probe has failed, by <c>silo</c> and <c>slot</c>.</summary>
+    public static Gauge<int> SlotUnavailable { get; } =
+        Meter.CreateGauge<int>(
+            "oml.slot.unavailable",
+            description: "1 while the device of a GPU slot is missing or failing, otherwise 0"
+        );
 }

@@ -75,6 +75,9 @@ internal sealed class WorkerOptions : ICheckedOptions
     /// <summary>Seconds between a silo's reports of its slots to the pool. Default 2; the pool's lease must be several times that.</summary>
     public double SlotReportSeconds { get; set; } = 2;
 
+    /// <summary>Seconds between probes of an unavailable GPU; its slot accepts tasks again once a probe passes. Default 60.</summary>
+    public double DeviceProbeSeconds { get; set; } = 60;
+
     /// <summary>
     /// Maximum metric points buffered for a run whose reports cannot be delivered. Default 100,000 (about 20 MB). Beyond it, the silo
     /// stops reading from the worker, which then waits.
@@ -102,6 +105,7 @@ internal sealed class WorkerOptions : ICheckedOptions
             (nameof(HandOverTimeoutSeconds), HandOverTimeoutSeconds),
             (nameof(ReportRetryTimeoutSeconds), ReportRetryTimeoutSeconds),
             (nameof(SlotReportSeconds), SlotReportSeconds),
+            (nameof(DeviceProbeSeconds), DeviceProbeSeconds),
         ];
         foreach (var (key, value) in seconds)
         {

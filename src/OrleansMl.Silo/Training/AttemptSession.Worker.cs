@@ -3,6 +3,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Core.Trust;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Silo.Training;
 
@@ -53,7 +54,8 @@ internal sealed partial class AttemptSession
             { Workers: > 1 } when services.Grains is { } grains => new SharedRun(
                 services,
                 grains,
-                Assignment
+                Assignment,
+                Accelerators.OfSlot(slot)
             ),
             { Topic: not null } when services.Events is { } events => new OnlineRun(
                 services,

@@ -218,6 +218,8 @@ internal sealed partial class AttemptSession(
             && services.Disks.Problem is { } problem
         )
             end = new AttemptVerdict(AttemptOutcome.HandedOver, $"{problem}. {end.Error}");
+        if (services.Devices is { } devices)
+            end = await devices.ReviewAsync(device, end, _abandon.Token);
         await _reporter.EndAsync(end.Outcome, end.Error, _logTail, _abandon.Token);
         return end.Outcome;
     }
@@ -252,6 +254,8 @@ internal sealed partial class AttemptSession(
                 services.Disks.Problem ?? ""
             ),
             WorkerFailed { Kind: WorkerFailureKind.DiskFull } failed => HandOver(failed.Message),
+            WorkerFailed { Kind: WorkerFailureKind.DeviceError } failed =>
+                AttemptVerdict.DeviceError(failed.Message),
             WorkerFailed { Kind: WorkerFailureKind.InvalidInput } failed => new AttemptVerdict(
                 AttemptOutcome.InvalidInput,
                 failed.Message

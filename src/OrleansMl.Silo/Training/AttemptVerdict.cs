@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Silo.Training;
 
@@ -22,4 +23,8 @@ internal sealed record AttemptVerdict(AttemptOutcome Outcome, string Error, bool
             AttemptOutcome.LeaseLost,
             "The silo left the cluster before the worker wrote a checkpoint."
         );
+
+    /// <summary>The slot's device failed. The run resumes on another slot, and the attempt does not count as a failure.</summary>
+    public static AttemptVerdict DeviceError(string reason) =>
+        new(AttemptOutcome.HandedOver, DeviceErrors.Describe(reason));
 }

@@ -4,16 +4,19 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Services.Training.Sharing;
 using OrleansMl.Services.Work;
+using OrleansMl.Silo.Training.Devices;
 
 namespace OrleansMl.Silo.Training;
 
 /// <summary>A slot's part of a training that another one leads. A part whose slot or silo is lost is work that waits again: the next slot takes the round that is open then.</summary>
 internal sealed partial class SharedPartWork(
     SupervisorServices services,
+    DeviceMonitor devices,
     IGrainFactory grains,
     ILogger<SharedPartWork> logger
 ) : IWork<SharedPart, SharedRounds>
@@ -53,7 +56,7 @@ internal sealed partial class SharedPartWork(
                 WorkerCall.DeviceOf(work.Slots[0]),
                 services
             );
-            return await WorkerCall.RunAsync(
+            var worker = WorkerCall.RunAsync(
                 services,
                 work.Slots[0],
                 job with
@@ -65,6 +68,7 @@ internal sealed partial class SharedPartWork(
                 (channel, process, watch) =>
                     FollowAsync(work, meeting, channel, process, watch, kill)
             );
+            return await devices.GuardAsync(job.Device, worker, stop);
         }
         finally
         {
@@ -115,6 +119,8 @@ internal sealed partial class SharedPartWork(
                         return new SharedRounds(counted);
                     case WorkerFailed { Kind: WorkerFailureKind.InvalidInput } failed:
                         throw new InvalidInputException(failed.Message);
+                    case WorkerFailed { Kind: WorkerFailureKind.DeviceError } failed:
+                        throw new DeviceFailureException(failed.Message);
                     case WorkerFailed failed:
                         throw new InvalidOperationException(failed.Message);
                 }

@@ -17,7 +17,8 @@ namespace OrleansMl.Silo.Training;
 internal sealed partial class SharedRun(
     SupervisorServices services,
     IGrainFactory grains,
-    AttemptAssignment assignment
+    AttemptAssignment assignment,
+    string accelerator
 ) : WorkerPartner(services, assignment)
 {
     /// <summary>How long a run waits for the slots that it asked for; then it goes on with those that are there.</summary>
@@ -58,7 +59,8 @@ internal sealed partial class SharedRun(
                         ),
                         Needs = new WorkNeeds
                         {
-                            Accelerator = spec.Accelerator,
+                            // The leader's, also for 'auto': a CPU next to a GPU would miss every round.
+                            Accelerator = accelerator,
                             Labels = spec.RequiredLabels,
                         },
                         Priority = spec.Priority,
@@ -97,7 +99,7 @@ internal sealed partial class SharedRun(
                 .GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key)
                 .GetAsync(cancellationToken);
             return pool.Slots.Count(slot =>
-                slot.Accelerator == spec.Accelerator && !slot.Draining && slot.Problem is null
+                slot.Accelerator == accelerator && !slot.Draining && slot.Problem is null
             );
         }
     }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Work;
 using OrleansMl.Silo.Operations;
+using OrleansMl.Silo.Training.Devices;
 
 namespace OrleansMl.Silo.Training;
 
@@ -10,6 +11,7 @@ namespace OrleansMl.Silo.Training;
 internal sealed partial class SlotHeartbeat(
     WorkerSupervisor supervisor,
     IWorkSlots work,
+    DeviceMonitor devices,
     IWorkerLauncher launcher,
     IGrainFactory grains,
     SiloIdentity identity,
@@ -44,6 +46,7 @@ internal sealed partial class SlotHeartbeat(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         supervisor.Changed += (_, _) => _changes.Writer.TryWrite(0);
+        devices.Changed += (_, _) => _changes.Writer.TryWrite(0);
         work.Changed += (_, _) => _changes.Writer.TryWrite(0);
         var period = TimeSpan.FromSeconds(options.Value.SlotReportSeconds);
         while (!stoppingToken.IsCancellationRequested)
@@ -104,7 +107,17 @@ internal sealed partial class SlotHeartbeat(
         if (lacks && !_lacking)
             LogLacking();
         _lacking = lacks;
-        return lacks ? [] : [.. slots.Select(work.Fill)];
+        if (lacks)
+            return [];
+        return
+        [
+            .. slots.Select(slot =>
+                work.Fill(slot) with
+                {
+                    Problem = devices.ProblemOf(slot.Slot),
+                }
+            ),
+        ];
     }
 
     private SiloSlotsReport Report(
@@ -116,12 +129,17 @@ internal sealed partial class SlotHeartbeat(
         {
             Silo = identity.Name,
             Incarnation = identity.Incarnation,
-            Slots = slots,
+            Slots = [.. slots.Where(slot => !IsWithheld(slot))],
+            UnavailableSlots = [.. slots.Where(IsWithheld)],
             WorkSlots = workSlots,
             Draining = draining,
             Problem = supervisor.Problem,
             Labels = identity.Labels,
         };
+
+    // A slot whose attempt is still ending stays listed, so that its lease is renewed.
+    private static bool IsWithheld(SlotReport slot) =>
+        slot.Problem is not null && WorkKey.Of(slot) is null;
 
     [LoggerMessage(
         LogLevel.Warning,

@@ -26,11 +26,15 @@ internal static class SupervisionServiceCollectionExtensions
         var silo = configuration.Silo;
         var workers = configuration.Workers;
         var trains = silo.Roles.Contains(SiloRoles.Train);
-        IReadOnlyList<string> devices = trains ? silo.Slots : [];
+        var devices = silo.TrainingDevices();
         workers.MemoryLimitBytes ??= MemoryShares.Of(silo).Worker;
         services.AddSingleton(Options.Create(workers));
         services.AddSingleton<IWorkerLauncher, WorkerLauncher>();
         services.AddSingleton<IDeviceProbe, WorkerDeviceProbe>();
+        services.AddSingleton(provider =>
+            ActivatorUtilities.CreateInstance<DeviceMonitor>(provider, silo.Name, devices)
+        );
+        services.AddHostedService(provider => provider.GetRequiredService<DeviceMonitor>());
         services.AddSingleton<ITrainingRuns, ClusterTrainingRuns>();
         services.AddSingleton<ITrainedModelCheck, GoldenModelCheck>();
         services.AddSingleton(_ => new WorkerDirectories(data.Path));
@@ -55,7 +59,8 @@ internal static class SupervisionServiceCollectionExtensions
             provider.GetRequiredService<ILogger<WorkerSupervisor>>()
         )
         {
-            Cores = Math.Max(1, Environment.ProcessorCount / silo.Slots.Count),
+            Cores = Math.Max(1, Environment.ProcessorCount / Math.Max(1, devices.Count)),
+            Devices = provider.GetRequiredService<DeviceMonitor>(),
             Grains = provider.GetRequiredService<IGrainFactory>(),
             Events = provider.GetRequiredService<IEventLog>(),
             Projects = provider.GetRequiredService<IProjects>(),
@@ -69,7 +74,7 @@ internal static class SupervisionServiceCollectionExtensions
                 options.KeepFor = TimeSpan.FromHours(1);
             }
         );
-        var trials = TrialSlots.Of(silo, trains);
+        var trials = TrialSlots.Of(silo);
         services.AddSingleton(trials);
         services.AddWork<TrialWork>(
             TrialDocument.Kind,

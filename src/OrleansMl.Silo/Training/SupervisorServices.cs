@@ -2,6 +2,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Trust;
 using OrleansMl.Silo.Operations;
+using OrleansMl.Silo.Training.Devices;
 
 namespace OrleansMl.Silo.Training;
 
@@ -42,4 +43,7 @@ internal sealed record SupervisorServices(
 
     /// <summary>Determines which resources a run may read.</summary>
     public IProjects Projects { get; init; } = ProjectTable.Empty;
+
+    /// <summary>Probes the device of a failed attempt; null if devices are not monitored.</summary>
+    public DeviceMonitor? Devices { get; init; }
 }

@@ -11,9 +11,9 @@ internal sealed record TrialSlots(int Spare, int All)
     private const long Least = 2L << 30;
 
     /// <summary>Of a silo with compute slots; a container's memory is shared out among these alone.</summary>
-    public static TrialSlots Of(SiloOptions silo, bool trains) =>
+    public static TrialSlots Of(SiloOptions silo) =>
         Of(
-            trains ? silo.Slots.Count : 0,
+            silo.TrainingDevices().Count,
             Environment.ProcessorCount,
             ContainerMemory.ReadLimit() is null ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes : 0
         );

@@ -10,6 +10,7 @@ using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Work;
+using OrleansMl.Silo.Training.Devices;
 
 namespace OrleansMl.Silo.Training;
 
@@ -17,13 +18,11 @@ namespace OrleansMl.Silo.Training;
 internal sealed class TrialWork(
     SupervisorServices supervision,
     TrialSlots slots,
+    DeviceMonitor devices,
     IGrainFactory grains,
     IInferenceEngine engine
 ) : IWork<TrialDocument, TrialResult>, IDerivedWork<TrialDocument, TrialResult>
 {
-    /// <summary>Trials always run on the CPU, either on a compute slot or on spare cores.</summary>
-    private const string Device = "cpu:0";
-
     private readonly SupervisorServices _services = slots.Share(supervision);
 
     /// <inheritdoc/>
@@ -56,6 +55,10 @@ internal sealed class TrialWork(
                 .GetVersionAsync(document.Dataset.Version, stop)
             ?? throw new NotFoundException($"Dataset version {document.Dataset} was not found.");
 
+        // A slot for spare cores does not name a device.
+        var slot = work.Slots[0];
+        var device = DeviceMonitor.IsGpu(slot) ? WorkerCall.DeviceOf(slot) : "cpu:0";
+
         using var workerCancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var scratch = _services.Directories.CreateScratch(work.Id, work.Attempt);
         try
@@ -70,12 +73,12 @@ internal sealed class TrialWork(
                     Name = work.Id,
                     Model = work.Id,
                     Dataset = document.Dataset,
-                    Accelerator = "cpu",
+                    Accelerator = Accelerators.OfSlot(device),
                     DataDecides = true,
                 },
                 dataset,
                 scratch,
-                Device,
+                device,
                 _services
             );
 
@@ -89,9 +92,9 @@ internal sealed class TrialWork(
             };
 
             AttemptVerdict? verdict = null;
-            return await WorkerCall.RunAsync(
+            var worker = WorkerCall.RunAsync(
                 _services,
-                work.Slots[0],
+                slot,
                 job,
                 workerCancellation,
                 received => verdict = received,
@@ -99,6 +102,7 @@ internal sealed class TrialWork(
                     ReadWorkerMessagesAsync(work, channel, process, watch, () => verdict),
                 givesWay: true
             );
+            return await devices.GuardAsync(device, worker, stop);
         }
         finally
         {
@@ -141,7 +145,12 @@ internal sealed class TrialWork(
                         {
                             Seconds = _services.Time.GetElapsedTime(startedAt).TotalSeconds,
                         };
-                    case WorkerFailed { Kind: WorkerFailureKind.InvalidInput } failed:
+                    case WorkerFailed { Kind: WorkerFailureKind.DeviceError } failed:
+                        throw new DeviceFailureException(failed.Message);
+                    case WorkerFailed
+                    {
+                        Kind: WorkerFailureKind.InvalidInput or WorkerFailureKind.OutOfMemory
+                    } failed:
                         throw new InvalidInputException(failed.Message);
                     case WorkerFailed failed:
                         throw new InvalidOperationException(failed.Message);

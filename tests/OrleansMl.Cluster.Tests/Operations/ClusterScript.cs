@@ -20,6 +20,9 @@ internal sealed class ClusterScript(string folder, string siloArguments)
     /// <summary>Where the cluster keeps its state.</summary>
     public string Folder => folder;
 
+    /// <summary>Additional environment variables for the script and the silos that it starts.</summary>
+    public Dictionary<string, string> Variables { get; } = [];
+
     /// <summary>Runs a command of the script to its end; what it printed.</summary>
     /// <exception cref="InvalidOperationException">It failed; the message holds what it printed.</exception>
     public async Task<string> RunAsync(params string[] arguments)
@@ -33,6 +36,8 @@ internal sealed class ClusterScript(string folder, string siloArguments)
         start.Environment["OML_CLUSTER_DIR"] = folder;
         start.Environment["OML_CLUSTER_ARGS"] = siloArguments;
         start.Environment["OML_CONFIGURATION"] = Configuration;
+        foreach (var (name, value) in Variables)
+            start.Environment[name] = value;
         using var process = Process.Start(start)!;
         var output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
         var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);

@@ -242,11 +242,13 @@ internal sealed class GrainCluster : IAsyncDisposable
             try
             {
                 var here = Inner.Silos.FirstOrDefault(other => other.Name == Names[silo]);
+                var work = here?.ServiceProvider.GetRequiredService<IWorkSlots>();
+                var report = Supervisor(silo).Report();
                 await Pool.ReportSlotsAsync(
-                    Supervisor(silo).Report() with
+                    report with
                     {
-                        WorkSlots =
-                            here?.ServiceProvider.GetRequiredService<IWorkSlots>().Slots ?? [],
+                        Slots = [.. report.Slots.Select(slot => work?.Fill(slot) ?? slot)],
+                        WorkSlots = work?.Slots ?? [],
                     },
                     Cancel
                 );

@@ -1,14 +1,17 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Core.Training.Configuration;
 
 /// <summary>Where to train.</summary>
 public sealed record ComputeConfig
 {
-    /// <summary><c>cpu</c> or <c>cuda</c>.</summary>
-    [Key("The accelerator that the compute slot must have.")]
-    [Words("cpu", "cuda")]
-    public string Accelerator { get; init; } = "cpu";
+    /// <summary><c>auto</c>, <c>cpu</c> or <c>cuda</c>.</summary>
+    [Key(
+        "The accelerator of the compute slot. auto takes a free GPU if there is one and a CPU otherwise; trees always train on a CPU."
+    )]
+    [Words("auto", "cpu", "cuda")]
+    public string Accelerator { get; init; } = Accelerators.Auto;
 
     /// <summary>Labels that the slot's silo must have.</summary>
     [Key("Labels that the slot's silo must have, with these values.")]

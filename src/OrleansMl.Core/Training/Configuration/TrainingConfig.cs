@@ -9,6 +9,7 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Trust;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Core.Training.Configuration;
 
@@ -175,6 +176,10 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Whether it spells a key in a way that release 0.2.0 would reject.</summary>
     public bool HasNewSpellings { get; init; }
 
+    /// <summary>Whether it spells out <c>accelerator: auto</c>, which release 0.2.0 would reject.</summary>
+    public bool HasExplicitAuto =>
+        Compute.Accelerator == Accelerators.Auto && HasKey("compute.accelerator");
+
     /// <summary>Whether it learns from the inputs alone.</summary>
     internal bool LearnsRepresentation =>
         Outputs.Any(output => output.Type is FeatureType.Representation);
@@ -185,6 +190,19 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>Whether a key stands in the YAML, its value the default or not.</summary>
     internal bool HasKey(string path) => Places.ContainsKey(path);
+
+    /// <summary>Returns the accelerator to request from the pool. <c>auto</c> becomes <c>cpu</c> if no part of the model can use a GPU.</summary>
+    /// <param name="isAutoSupported">False while the pool may run release 0.2.0, whose default was <c>cpu</c>.</param>
+    public string ChooseAccelerator(bool isAutoSupported)
+    {
+        if (Compute.Accelerator != Accelerators.Auto)
+            return Compute.Accelerator;
+
+        var hasNetwork =
+            ModelType is ModelKind.Network
+            || Members.Any(member => member.ModelType is ModelKind.Network);
+        return hasNetwork && isAutoSupported ? Accelerators.Auto : Accelerators.Cpu;
+    }
 
     /// <summary>The immutable ask for a run on an exact dataset version, which the caller resolved from <see cref="Dataset"/>.</summary>
     /// <exception cref="InvalidInputException">The version is not one that the configuration names.</exception>
@@ -206,7 +224,7 @@ public sealed record TrainingConfig : IUsesResources
             Name = Name,
             Model = Model,
             Dataset = dataset,
-            Accelerator = Compute.Accelerator,
+            Accelerator = ChooseAccelerator(isAutoSupported: true),
             MaxAttempts = Compute.MaxAttempts,
             PromotionRules = Promotion?.When ?? [],
             PromotionAlias = Promotion?.Alias ?? "champion",

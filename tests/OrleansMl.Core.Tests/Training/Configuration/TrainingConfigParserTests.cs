@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Kinds;
 
 namespace OrleansMl.Core.Tests.Training.Configuration;
 
@@ -36,7 +37,12 @@ public sealed class TrainingConfigParserTests
         Assert.Equal(new DatasetReference("points", null), config.Dataset);
         Assert.Equal(new TrainerConfig(), config.Trainer);
         Assert.Equal(2, config.Checkpoints.Keep);
-        Assert.Equal("cpu", config.Compute.Accelerator);
+        Assert.Equal("auto", config.ChooseAccelerator(isAutoSupported: true));
+        Assert.Equal("cpu", config.ChooseAccelerator(isAutoSupported: false));
+        Assert.Equal(
+            "cpu",
+            (config with { ModelType = ModelKind.Trees }).ChooseAccelerator(isAutoSupported: true)
+        );
         Assert.Null(config.Promotion);
         Assert.Equal("x", config.Inputs[0].Column);
         Assert.Equal(ScalingKind.Standardize, config.Inputs[0].Preprocessing.Scaling);
@@ -285,7 +291,7 @@ public sealed class TrainingConfigParserTests
         "trainer: { max_steps: 10, schedule: { warmup_steps: 10 } }",
         "expected fewer than max_steps (10)"
     )]
-    [InlineData("compute: { accelerator: tpu }", "expected one of cpu, cuda, got 'tpu'")]
+    [InlineData("compute: { accelerator: tpu }", "expected one of auto, cpu, cuda, got 'tpu'")]
     [InlineData("compute: { labels: { zone: 1 } }", "put it in quotes")]
     [InlineData("promotion: { when: [] }", "expected a list of 1 to 20 values")]
     [InlineData("promotion: { when: [r2 >] }", "expected a metric or a number")]

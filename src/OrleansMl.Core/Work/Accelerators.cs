@@ -1,0 +1,50 @@
+namespace OrleansMl.Core.Work;
+
+/// <summary>The accelerators that a task can request, and the slots that satisfy each request.</summary>
+public static class Accelerators
+{
+    /// <summary>A CPU slot.</summary>
+    public const string Cpu = "cpu";
+
+    /// <summary>An NVIDIA GPU slot.</summary>
+    public const string Cuda = "cuda";
+
+    /// <summary>A free GPU slot if there is one, otherwise a CPU slot. Release 0.2.0 does not know this value.</summary>
+    public const string Auto = "auto";
+
+    /// <summary>The kind of the slots in which search trials use a silo's spare cores.</summary>
+    internal const string SpareCores = "trial";
+
+    /// <summary>The accelerators of compute slots, in order of preference.</summary>
+    public static IReadOnlyList<string> All { get; } = [Cuda, Cpu];
+
+    /// <summary>Returns the accelerator of a slot or device: <c>cuda</c> for <c>silo-1/cuda:0</c>. A task kind's own slot gives that kind.</summary>
+    public static string OfSlot(string slot)
+    {
+        ArgumentNullException.ThrowIfNull(slot);
+        var device = slot[(slot.LastIndexOf('/') + 1)..];
+        return OfKind(device.Split(':')[0]);
+    }
+
+    /// <summary>Returns the accelerator under which slots of a kind count for fairness, quotas and usage.</summary>
+    internal static string OfKind(string slotKind) => slotKind == SpareCores ? Cpu : slotKind;
+
+    /// <summary>Returns whether a task can run on slots of a kind.</summary>
+    internal static bool Accepts(PooledWork work, string slotKind)
+    {
+        if (slotKind == work.Accelerator)
+            return true;
+        if (slotKind == work.Or)
+            return !(work.Accelerator == Cuda && slotKind == SpareCores);
+        return work.Accelerator == Auto && slotKind is Cpu or Cuda;
+    }
+
+    /// <summary>Orders slot kinds so that GPUs are offered first, then CPU slots, then the task kinds' own slots.</summary>
+    internal static int Preference(string slotKind) =>
+        slotKind switch
+        {
+            Cuda => 0,
+            Cpu => 1,
+            _ => 2,
+        };
+}
