@@ -6,7 +6,7 @@ namespace OrleansMl.Client;
 /// <summary>Metrics of this process's clients. Meter <c>OrleansMl.Client</c>; see docs/operations/observability.md.</summary>
 internal sealed class ClientMetrics(string transport)
 {
-    private static readonly Meter Meter = new("OrleansMl.Client");
+    private static readonly Meter Meter = new(OrleansMlTelemetry.MeterName);
 
     private static readonly Histogram<double> Duration = Meter.CreateHistogram<double>(
         "oml.client.call.duration",

@@ -32,5 +32,12 @@ internal sealed record GatewayCall(HttpMethod Method, string Path)
     /// <summary>Whether the call can be retried after an attempt that may have been executed.</summary>
     public bool IsRepeatable { get; init; } = true;
 
+    /// <summary>Whether each endpoint is tried only once, so that a health check reports a failure without delay.</summary>
+    public bool IsProbe { get; init; }
+
+    /// <summary>The method and the route's prefix, without resource names: <c>GET /api/v1/datasets</c>.</summary>
+    public string SpanName =>
+        $"{Method} /{string.Join('/', Path.Split('?')[0].Split('/').Take(Path.StartsWith("api/", StringComparison.Ordinal) ? 3 : 2))}";
+
     public override string ToString() => $"{Method} /{Path}";
 }

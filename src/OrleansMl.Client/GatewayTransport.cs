@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
@@ -103,7 +104,34 @@ internal sealed class GatewayTransport : IDisposable
         CancellationToken cancellationToken
     )
     {
+        using var span = OrleansMlTelemetry.Source.HasListeners()
+            ? OrleansMlTelemetry.Source.StartActivity(call.SpanName, ActivityKind.Client)
+            : null;
         var state = new GatewayCallState(call, cancellationToken);
+        try
+        {
+            var response = await ReceiveAsync(state, needsBody, cancellationToken);
+            OrleansMlTelemetry.SetOutcome(span, "ok", state.Tries);
+            return response;
+        }
+        catch (Exception error) when (error is OrleansMlException or OperationCanceledException)
+        {
+            OrleansMlTelemetry.SetOutcome(
+                span,
+                (error as OrleansMlException)?.Code ?? "cancelled",
+                state.Tries
+            );
+            throw;
+        }
+    }
+
+    private async Task<HttpResponseMessage> ReceiveAsync(
+        GatewayCallState state,
+        bool needsBody,
+        CancellationToken cancellationToken
+    )
+    {
+        var call = state.Call;
         var response = await ExecuteAsync(state, cancellationToken);
         if (response.IsSuccessStatusCode)
             return response;
@@ -265,6 +293,7 @@ internal sealed class GatewayTransport : IDisposable
 
     private bool ShouldRetry(GatewayCallState state, Outcome<HttpResponseMessage> outcome) =>
         (state.Call.IsRepeatable || !state.MayBeDone)
+        && !(state.Call.IsProbe && state.Asked.Contains(_endpoints.Current))
         && outcome switch
         {
             { Exception: TimeoutRejectedException } => true,

@@ -27,7 +27,7 @@ namespace OrleansMl.Client;
 /// Console.WriteLine(answer.Predictions[0].Label);
 /// </code>
 /// </example>
-public sealed class OrleansMlClient : IDisposable
+public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
 {
     private readonly GatewayTransport _transport;
     private readonly InferenceClient _inference;
@@ -110,6 +110,8 @@ public sealed class OrleansMlClient : IDisposable
     /// <summary>Runs models on tensors.</summary>
     public IInferenceClient Inference => _inference;
 
+    internal GatewayTransport Transport => _transport;
+
     /// <summary>Returns a client for a model's predictions.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="reference">A version number, an alias or <c>latest</c>. Default: the alias <c>champion</c> where it exists, else the newest.</param>
@@ -171,4 +173,34 @@ public sealed class OrleansMlClient : IDisposable
         _inference.Dispose();
         _transport.Dispose();
     }
+
+    IDatasetsClient IOrleansMlClient.Datasets => Datasets;
+
+    IFeaturesClient IOrleansMlClient.Features => Features;
+
+    IRunsClient IOrleansMlClient.Runs => Runs;
+
+    IModelsClient IOrleansMlClient.Models => Models;
+
+    IPipelinesClient IOrleansMlClient.Pipelines => Pipelines;
+
+    ITopicsClient IOrleansMlClient.Topics => Topics;
+
+    IRepositoryClient IOrleansMlClient.Repository => Repository;
+
+    IKeysClient IOrleansMlClient.Keys => Keys;
+
+    ITokensClient IOrleansMlClient.Tokens => Tokens;
+
+    IJobsClient IOrleansMlClient.Jobs => Jobs;
+
+    IFlowsClient IOrleansMlClient.Flows => Flows;
+
+    ISchedulesClient IOrleansMlClient.Schedules => Schedules;
+
+    IWorkClient IOrleansMlClient.Work => Work;
+
+    IFederatedClient IOrleansMlClient.Federated => Federated;
+
+    IModelClient IOrleansMlClient.Model(string name, string? reference) => Model(name, reference);
 }

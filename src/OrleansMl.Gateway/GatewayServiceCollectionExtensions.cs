@@ -22,6 +22,7 @@ using OrleansMl.Gateway.Serving.Repository;
 using OrleansMl.Gateway.Training;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Gateway.Trust.Jwt;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Limits;
@@ -77,6 +78,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<Spool>();
         services.AddSingleton<ImportSlots>();
         services.AddSingleton<ExportSlots>();
+        services.TryAddSingleton<ImportTasks>();
         services.AddSingleton<DatasetImports>();
         services.AddFlowStep<ImportStep>();
         services.AddSingleton<ImportResponder>();

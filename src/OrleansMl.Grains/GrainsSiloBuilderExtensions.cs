@@ -94,6 +94,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<DataValidation>();
         services.TryAddSingleton<DatasetRevisions>();
         services.TryAddSingleton<VersionBlocking>();
+        services.TryAddSingleton<ImportTasks>();
 
         services.AddSingleton<ModelComparer>();
         services.AddSingleton<ComparedVersions>();

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Client.Datasets;
 
 /// <summary>Manages datasets.</summary>
-public sealed class DatasetsClient
+public sealed class DatasetsClient : IDatasetsClient
 {
     /// <summary>The maximum number of rows in a preview.</summary>
     public const int MaxPreviewRows = 100;

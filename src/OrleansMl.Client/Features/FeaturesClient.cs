@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Features;
 namespace OrleansMl.Client.Features;
 
 /// <summary>Manages feature views: values by key and time, computed once for both training and serving.</summary>
-public sealed class FeaturesClient
+public sealed class FeaturesClient : IFeaturesClient
 {
     private const string Root = "api/v1/features";
     private readonly GatewayTransport _transport;

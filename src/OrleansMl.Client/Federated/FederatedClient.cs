@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Federated;
 namespace OrleansMl.Client.Federated;
 
 /// <summary>Manages federated jobs and opens device sessions. Devices need no API key.</summary>
-public sealed class FederatedClient
+public sealed class FederatedClient : IFederatedClient
 {
     private const string Root = "api/v1/federated/jobs";
     private readonly GatewayTransport _transport;

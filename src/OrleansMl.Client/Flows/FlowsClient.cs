@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Work;
 namespace OrleansMl.Client.Flows;
 
 /// <summary>Manages flows: workflows triggered by schedules, new data, alerts and other flows.</summary>
-public sealed class FlowsClient
+public sealed class FlowsClient : IFlowsClient
 {
     private const string Root = "api/v1/flows";
     private readonly GatewayTransport _transport;

@@ -7,7 +7,7 @@ using OrleansMl.Contracts.Serving.Watching;
 namespace OrleansMl.Client.Models;
 
 /// <summary>The model registry.</summary>
-public sealed class ModelsClient
+public sealed class ModelsClient : IModelsClient
 {
     private readonly GatewayTransport _transport;
 

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 namespace OrleansMl.Client.Serving;
 
 /// <summary>Long-running inference: batch scoring of datasets, and requests that take minutes.</summary>
-public sealed class JobsClient
+public sealed class JobsClient : IJobsClient
 {
     private const string Root = "api/v1/jobs";
     private readonly GatewayTransport _transport;

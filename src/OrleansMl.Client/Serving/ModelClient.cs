@@ -9,7 +9,7 @@ using OrleansMl.Contracts.Serving.Explanations;
 namespace OrleansMl.Client.Serving;
 
 /// <summary>Requests predictions from one model. Thread-safe; reuse the instance to avoid fetching the model's signature again.</summary>
-public sealed class ModelClient
+public sealed class ModelClient : IModelClient
 {
     private readonly GatewayTransport _transport;
     private readonly IInferenceClient _inference;

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Models;
 namespace OrleansMl.Client.Serving;
 
 /// <summary>Manages pipelines of several models. Call a pipeline like a model, with <see cref="OrleansMlClient.Model"/>.</summary>
-public sealed class PipelinesClient
+public sealed class PipelinesClient : IPipelinesClient
 {
     private const string Root = "api/v1/pipelines";
     private readonly GatewayTransport _transport;

@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Client.Serving;
 
 /// <summary>Loads and unloads model versions and reads their statistics, through the Open Inference Protocol.</summary>
-public sealed class RepositoryClient
+public sealed class RepositoryClient : IRepositoryClient
 {
     private readonly GatewayTransport _transport;
 

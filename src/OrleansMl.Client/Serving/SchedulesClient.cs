@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving.Schedules;
 namespace OrleansMl.Client.Serving;
 
 /// <summary>Schedules: batch scoring at the times of a cron expression.</summary>
-public sealed class SchedulesClient
+public sealed class SchedulesClient : ISchedulesClient
 {
     private const string Root = "api/v1/schedules";
     private readonly GatewayTransport _transport;

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Training;
 namespace OrleansMl.Client.Training;
 
 /// <summary>Manages training runs.</summary>
-public sealed partial class RunsClient
+public sealed partial class RunsClient : IRunsClient
 {
     private readonly GatewayTransport _transport;
 

@@ -8,6 +8,30 @@ namespace OrleansMl.Client.Trust;
 /// <summary>Adds token authentication to an Orleans client.</summary>
 public static class ClusterTokenClientBuilderExtensions
 {
+    /// <summary>
+    /// Authenticates this client's grain calls with a token that has all permissions of the API key given to <c>AddOrleansMlClient</c>, and
+    /// renews it before it expires.
+    /// </summary>
+    public static IClientBuilder UseOrleansMlToken(this IClientBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.Services.AddSingleton(provider =>
+        {
+            var tokens =
+                provider.GetService<ITokensClient>()
+                ?? throw new InvalidOperationException(
+                    "UseOrleansMlToken() needs a client to request tokens with. Call services.AddOrleansMlClient(…), or pass an OrleansMlClient."
+                );
+            return new ClusterTokenSource(
+                async cancellationToken =>
+                    await tokens.IssueAsync(request: null, cancellationToken),
+                provider.GetService<TimeProvider>()
+            );
+        });
+        builder.Services.AddSingleton<IOutgoingGrainCallFilter, ClusterTokenFilter>();
+        return builder;
+    }
+
     /// <summary>Authenticates this client's grain calls with a token from the gateway, renewed before it expires.</summary>
     /// <param name="builder">The client.</param>
     /// <param name="gateway">The client that requests tokens, using an API key or an issuer's token. It must live as long as the Orleans client.</param>

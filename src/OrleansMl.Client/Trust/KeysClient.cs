@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Client.Trust;
 
 /// <summary>API keys and the audit log, for administrators.</summary>
-public sealed class KeysClient
+public sealed class KeysClient : IKeysClient
 {
     private readonly GatewayTransport _transport;
 

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Client.Trust;
 
 /// <summary>Tokens with which an Orleans client calls grains.</summary>
-public sealed class TokensClient
+public sealed class TokensClient : ITokensClient
 {
     private readonly GatewayTransport _transport;
 

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Work;
 namespace OrleansMl.Client.Work;
 
 /// <summary>Manages background tasks of any kind registered on the silos, such as dataset imports and custom kinds.</summary>
-public sealed class WorkClient
+public sealed class WorkClient : IWorkClient
 {
     private const string Root = "api/v1/work";
     private readonly GatewayTransport _transport;

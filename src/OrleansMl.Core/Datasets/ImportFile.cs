@@ -16,4 +16,7 @@ public sealed record ImportFile(string Name, ArtifactId? Artifact, string? Path)
     /// <summary>Whether a file of this name was imported before with other content, so that its rows may be duplicates.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRewritten { get; init; }
+
+    /// <summary>For a file that was uploaded by grain calls: its chunks, which the import joins into <see cref="Artifact"/>.</summary>
+    public IReadOnlyList<ArtifactId>? Chunks { get; init; }
 }

@@ -4,7 +4,7 @@ using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>The ask to import files as a dataset's next version. It declares no keys: the gateway alone makes one, of files that the caller may have.</summary>
+/// <summary>A request to import files as a dataset's next version. It declares no keys, so only silos can submit one, with files that the caller may read.</summary>
 public sealed record ImportSpec : IUsesResources
 {
     /// <summary>The dataset.</summary>

@@ -1,11 +1,5 @@
-using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json;
 using Microsoft.Extensions.Hosting;
-using Orleans;
-using Orleans.Runtime;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets;
@@ -15,16 +9,13 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>Has files imported as a piece of work, and waits for its end: whoever goes away ends it, and a silo that dies doesn't.</summary>
+/// <summary>Submits an import and waits for it. The import is cancelled if the caller disconnects, but survives the death of a silo.</summary>
 internal sealed class DatasetImports(
-    IGrainFactory grains,
-    ILocalSiloDetails here,
+    ImportTasks imports,
     IHostApplicationLifetime lifetime,
     TimeProvider time
 )
 {
-    private static readonly TimeSpan KeepFor = TimeSpan.FromDays(1);
-
     /// <param name="ask">The files and how to read them.</param>
     /// <param name="by">Who asks.</param>
     /// <param name="tell">Told of progress.</param>
@@ -36,26 +27,10 @@ internal sealed class DatasetImports(
         CancellationToken cancellationToken
     )
     {
-        var document = JsonSerializer.Serialize(ask, ContractsJson.Options);
-        // A path means a file of this silo alone.
-        var silo = ask.Files.Any(file => file.Path is not null) ? here.Name : null;
-        // The same files under the same command id are the same work: who repeats a request imports nothing twice.
-        var hash = Convert.ToHexStringLower(
-            SHA256.HashData(Encoding.UTF8.GetBytes(silo + document))
-        );
-        var work = grains.GetGrain<IWorkGrain>($"{ImportWork.Kind}-{hash[..24]}");
-        var spec = new WorkSpec
-        {
-            Kind = ImportWork.Kind,
-            Document = document,
-            Inputs = [.. ask.Files.Select(file => file.Artifact).OfType<ArtifactId>()],
-            Needs = new WorkNeeds { Silo = silo, NearSilo = silo is null ? here.Name : null },
-            SubmittedBy = by,
-            KeepFor = KeepFor,
-        };
+        var work = imports.GetTask(ask);
         try
         {
-            var seen = await SubmitAsync(work, spec, cancellationToken);
+            var seen = await imports.SubmitAsync(ask, by, cancellationToken);
             while (!WorkStateMachine.HasEnded(seen.Phase))
             {
                 if (lifetime.ApplicationStopping.IsCancellationRequested)
@@ -70,55 +45,21 @@ internal sealed class DatasetImports(
                             progress.Total ?? 0
                         )
                     );
-                seen = await AskAsync(() => work.WaitAsync(seen.Revision, cancellationToken));
+                seen = await RetryAsync(() => work.WaitAsync(seen.Revision, cancellationToken));
             }
-            if (seen.Phase is not WorkPhase.Succeeded)
-                throw WorkError.Of(seen);
-            var made = JsonSerializer
-                .Deserialize<ImportedDataset>(seen.Result!, ContractsJson.Options)!
-                .Dataset;
-            return await AskAsync(
-                () =>
-                    grains
-                        .GetGrain<IDatasetGrain>(made.Name)
-                        .GetVersionAsync(made.Version, cancellationToken),
-                $"Dataset {made} was imported but has since been deleted."
-            );
+            return await imports.GetResultAsync(seen, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            await AskAsync<WorkSnapshot>(async () =>
-                await work.CancelAsync(CancellationToken.None)
-            );
+            await RetryAsync(async () => await work.CancelAsync(CancellationToken.None));
             throw;
         }
     }
 
-    /// <summary>The same ask again is the same work; what failed or was cancelled is done anew.</summary>
-    private async Task<WorkSnapshot> SubmitAsync(
-        IWorkGrain work,
-        WorkSpec spec,
-        CancellationToken cancellationToken
-    )
-    {
-        while (true)
-        {
-            var seen = await AskAsync(async () => await work.SubmitAsync(spec, cancellationToken));
-            if (seen.Phase is WorkPhase.Failed or WorkPhase.Cancelled)
-                return await work.ResumeAsync(cancellationToken);
-            if (!seen.CancelRequested)
-                return seen;
-            await work.WaitAsync(seen.Revision, cancellationToken);
-        }
-    }
-
-    private Task<T> AskAsync<T>(
-        Func<Task<T?>> ask,
-        string gone = "The import task no longer exists."
-    )
-        where T : class =>
+    private Task<WorkSnapshot> RetryAsync(Func<Task<WorkSnapshot?>> call) =>
         GrainRetry.CallAsync(
-            async () => await ask() ?? throw new NotFoundException(gone),
+            async () =>
+                await call() ?? throw new NotFoundException("The import task no longer exists."),
             time,
             CancellationToken.None
         );

@@ -25,4 +25,11 @@ public sealed class DatasetOptions
     /// <summary>Maximum bytes of a manifest as JSON (schema, shards, statistics), which is sent in messages. Default 2 MiB.</summary>
     [Range(1 << 10, 3 << 20)]
     public int MaxManifestBytes { get; set; } = 2 << 20;
+
+    /// <summary>
+    /// Maximum chunks per import by grain calls, across all files. A chunk has at most 2 MiB and adds about 140 bytes to the import's
+    /// task. Default 4,096, or 8 GiB.
+    /// </summary>
+    [Range(1, 8_192)]
+    public int MaxImportChunks { get; set; } = 4_096;
 }

@@ -20,6 +20,7 @@ public sealed class ImportWork(
     IGrainFactory grains,
     IDatasetImporter importer,
     ILocalArtifacts artifacts,
+    IArtifactStore store,
     Derivations derivations,
     IClusterUpgrade upgrade,
     DataValidation validation,
@@ -42,8 +43,13 @@ public sealed class ImportWork(
     )
     {
         ArgumentNullException.ThrowIfNull(work);
-        if (!work.Document.Options.Append)
-            return await RunAsync(work, parent: null, stop);
+        var chunks = new UploadedChunks(work.Document.Dataset, store, time);
+        var import = work.Document with
+        {
+            Files = await chunks.JoinAsync(work.Document.Files, stop),
+        };
+        if (!import.Options.Append)
+            return await RunAsync(work, import, parent: null, stop);
 
         var grain = grains.GetGrain<IDatasetGrain>(work.Document.Dataset);
         var parent = await FindParentAsync();
@@ -51,7 +57,7 @@ public sealed class ImportWork(
         {
             try
             {
-                return await RunAsync(work, parent, stop);
+                return await RunAsync(work, import, parent, stop);
             }
             catch (ConflictException)
             {
@@ -72,6 +78,7 @@ public sealed class ImportWork(
 
     private async Task<ImportedDataset> RunAsync(
         WorkContext<ImportSpec, ImportedDataset> work,
+        ImportSpec import,
         DatasetManifest? parent,
         CancellationToken stop
     )
@@ -79,7 +86,7 @@ public sealed class ImportWork(
         var (name, options) = (work.Document.Dataset, work.Document.Options);
         if ((options.Splits?.Time ?? options.Splits?.Group) is not null)
             await upgrade.RequireAsync(IClusterUpgrade.Since020, "Time and group columns", stop);
-        var origin = OriginOf(work.Document);
+        var origin = OriginOf(import);
         if (
             origin is not null
             && options.Reuse
@@ -92,7 +99,7 @@ public sealed class ImportWork(
         try
         {
             List<DatasetSourceFile> files = [];
-            foreach (var file in work.Document.Files)
+            foreach (var file in import.Files)
             {
                 if (file.Artifact is not null)
                     leases.Add(await AcquireAsync(file, stop));

@@ -42,7 +42,8 @@ internal sealed partial class AppFolder : IDisposable
         if (page.StartsWith("docs/", StringComparison.Ordinal))
             Assert.All(
                 packages,
-                package => Assert.Contains($"dotnet add package {package}\n", text)
+                package =>
+                    Assert.Contains($"dotnet add package {package} --version {Version()}\n", text)
             );
         var program = ProgramOf(page);
         foreach (var (printed, here) in places)
@@ -162,16 +163,11 @@ internal sealed partial class AppFolder : IDisposable
             "packages"
         );
 
-    // Ours have the tree's version, Orleans the one that the tree is built with.
-    private static string Reference(string package)
-    {
-        var (file, element) = package.StartsWith("OrleansMl", StringComparison.Ordinal)
-            ? ("Directory.Build.props", "Version")
-            : ("Directory.Packages.props", "OrleansVersion");
-        var text = Text(file);
-        var version = Regex.Match(text, $"<{element}>(.*?)</{element}>").Groups[1].Value;
-        return $"""<PackageReference Include="{package}" Version="{version}" />""";
-    }
+    private static string Reference(string package) =>
+        $"""<PackageReference Include="{package}" Version="{Version()}" />""";
+
+    private static string Version() =>
+        Regex.Match(Text("Directory.Build.props"), "<Version>(.*?)</Version>").Groups[1].Value;
 
     [GeneratedRegex("```csharp\n(?<code>using .*?)```", RegexOptions.Singleline)]
     private static partial Regex Program();

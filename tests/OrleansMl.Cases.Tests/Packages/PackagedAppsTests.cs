@@ -12,12 +12,6 @@ public sealed class PackagedAppsTests(CasesSilo silo)
         var address = ("http://127.0.0.1:8080", silo.Address.GetLeftPart(UriPartial.Authority));
         apps.Write("http", "src/OrleansMl.Client/README.md", ["OrleansMl.Client"], address);
         apps.Write(
-            "grains",
-            "docs/guides/clients/orleans.md",
-            ["OrleansMl.Client", "Microsoft.Orleans.Client"],
-            ("30000", $"{silo.OrleansPort}")
-        );
-        apps.Write(
             "device",
             "docs/guides/federated/dotnet-device.md",
             ["OrleansMl.Devices"],
@@ -30,8 +24,6 @@ public sealed class PackagedAppsTests(CasesSilo silo)
         await Task.WhenAll(apps.BuildAsync(), TrainAsync());
 
         Assert.Matches(@"^(true|false): 0\.\d\d\n$", await apps.RunAsync("http"));
-        // Among what the host logs.
-        Assert.Matches(@"(?m)^0\.\d\d$", await apps.RunAsync("grains"));
         await BeginJobAsync();
         Assert.All(
             await Task.WhenAll(

@@ -1,5 +1,7 @@
+using Microsoft.Extensions.Hosting;
 using Orleans;
 using OrleansMl.Client.Endpoints;
+using OrleansMl.Client.Hosting;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Serving.Resilience;
 using OrleansMl.Client.Serving.Typed;
@@ -14,6 +16,12 @@ internal static class ClientsPage
     public sealed record Passenger(long Age, string City, [Tensor("is-member")] bool Member);
 
     public sealed record Verdict(float Score, [Tensor("label")] string Class);
+
+    public static void Register(IHostApplicationBuilder builder)
+    {
+        builder.Services.AddOrleansMlClient(builder.Configuration.GetSection("OrleansMl"));
+        builder.Services.AddOrleansMlClient(options => options.Timeout = TimeSpan.FromSeconds(5));
+    }
 
     public static async Task<float> TypedAsync(OrleansMlClient client)
     {

@@ -5,13 +5,12 @@ namespace OrleansMl.Client.Tests.Documentation;
 
 /// <summary>
 /// Each example of a page is compiled: it stands, line for line, in the page's file beside this one. Whole programs, which begin with what they use, are
-/// built and run by OrleansMl.Cases.Tests.
+/// built and run by OrleansMl.Cases.Tests, and the Orleans client guide by OrleansMl.Install.Tests.
 /// </summary>
 public sealed partial class ClientsPageTests
 {
     [Theory]
     [InlineData("guides/clients/dotnet.md", "ClientsPage.cs", 5)]
-    [InlineData("guides/clients/orleans.md", "OrleansClientPage.cs", 3)]
     [InlineData("guides/federated/dotnet-device.md", "DevicePage.cs", 2)]
     public void Every_example_of_the_page_is_compiled(string page, string file, int least)
     {

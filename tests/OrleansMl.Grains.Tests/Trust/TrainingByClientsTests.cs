@@ -33,8 +33,7 @@ public sealed class TrainingByClientsTests
                     .Grains.GetGrain<ITrainingGrain>("mine")
                     .CheckAsync(Configuration("shop-a"), Cancel)
         );
-        var watched = await WithAsync(token, () => WatchAsync("mine"));
-        var cancelled = await WithAsync(token, () => cluster.Run("mine").CancelAsync(Cancel));
+        var watched = await WithAsync(token, () => WatchAndCancelAsync("mine"));
         var misfit = await Assert.ThrowsAsync<InvalidInputException>(() =>
             WithAsync(token, () => SubmitAsync(cluster.Grains, "misfit", "shop-a", "agee"))
         );
@@ -43,7 +42,7 @@ public sealed class TrainingByClientsTests
         Assert.Equal("shop-a", check.Model);
         Assert.Equal(
             (TrainingRunPhase.Queued, TrainingRunPhase.Cancelled),
-            (watched.Phase, cancelled.Phase)
+            (watched[0], watched[^1])
         );
         var detail = Assert.Single(misfit.Details!);
         Assert.Equal(3, detail.Line);
@@ -61,7 +60,7 @@ public sealed class TrainingByClientsTests
             {
                 () => SubmitAsync(cluster.Grains, "theirs", "bank"),
                 () => cluster.Run("other").GetAsync(Cancel),
-                () => WatchAsync("other"),
+                () => WatchAndCancelAsync("other"),
                 () => cluster.Run("other").CancelAsync(Cancel),
             }
         )
@@ -81,11 +80,18 @@ public sealed class TrainingByClientsTests
                 .Select(entry => (entry.Subject, entry.Outcome))
         );
 
-        async Task<TrainingRunSnapshot> WatchAsync(string run)
+        // Later events arrive through further calls, which the guard must also permit.
+        async Task<List<TrainingRunPhase>> WatchAndCancelAsync(string run)
         {
+            List<TrainingRunPhase> phases = [];
             await foreach (var seen in cluster.Run(run).WatchAsync(Cancel))
-                return seen.Run;
-            throw new InvalidOperationException($"Run {run} told nothing.");
+            {
+                phases.Add(seen.Run.Phase);
+                if (phases.Count == 1)
+                    await cluster.Run(run).CancelAsync(Cancel);
+            }
+
+            return phases;
         }
     }
 

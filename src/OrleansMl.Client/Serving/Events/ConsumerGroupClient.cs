@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving.Events;
 namespace OrleansMl.Client.Serving.Events;
 
 /// <summary>A consumer group or a subscription of a topic.</summary>
-public sealed class ConsumerGroupClient
+public sealed class ConsumerGroupClient : IConsumerGroupClient
 {
     private readonly GatewayTransport _transport;
     private readonly string _topic;

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Serving.Events;
 namespace OrleansMl.Client.Serving.Events;
 
 /// <summary>Creates topics, and publishes, reads and follows their events.</summary>
-public sealed class TopicsClient
+public sealed class TopicsClient : ITopicsClient
 {
     private readonly GatewayTransport _transport;
 
@@ -132,4 +132,9 @@ public sealed class TopicsClient
     }
 
     private GatewayPath Path(string topic) => _transport.At("api/v1/topics").Add(topic);
+
+    IConsumerGroupClient ITopicsClient.Group(string topic, string group) => Group(topic, group);
+
+    IConsumerGroupClient ITopicsClient.Subscription(string topic, string name) =>
+        Subscription(topic, name);
 }

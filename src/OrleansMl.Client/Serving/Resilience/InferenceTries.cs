@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Client.Endpoints;
 using OrleansMl.Client.Serving.Transports;
@@ -54,6 +55,7 @@ internal sealed partial class InferenceTries
     public async Task<T> RunAsync<T>(InferenceCall call)
         where T : class
     {
+        using var span = StartSpan(call);
         var outcome = "ok";
         var context = ResilienceContextPool.Shared.Get(call.Caller);
         context.Properties.Set(InferenceCall.Key, call);
@@ -120,7 +122,20 @@ internal sealed partial class InferenceTries
             ResilienceContextPool.Shared.Return(context);
             if (ClientMetrics.IsTimed)
                 _metrics.Called(call.Elapsed, outcome);
+            if (span is not null)
+                OrleansMlTelemetry.SetOutcome(span, outcome, call.Tries);
         }
+    }
+
+    private Activity? StartSpan(InferenceCall call)
+    {
+        if (!OrleansMlTelemetry.Source.HasListeners())
+            return null;
+
+        var operation = call.Request is null ? "describe" : "infer";
+        return OrleansMlTelemetry
+            .Source.StartActivity($"{operation} {call.Model}", ActivityKind.Client)
+            ?.SetTag("oml.transport", _transport.Name);
     }
 
     private async ValueTask<object> TryAsync(ResilienceContext context)

@@ -1,0 +1,87 @@
+using OrleansMl.Contracts.Datasets;
+
+namespace OrleansMl.Client.Datasets;
+
+/// <summary>The operations of <see cref="DatasetsClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+public interface IDatasetsClient
+{
+    /// <inheritdoc cref="DatasetsClient.ImportAsync"/>
+    Task<DatasetManifest> ImportAsync(
+        string name,
+        IReadOnlyList<string> paths,
+        DatasetImportOptions? options = null,
+        IProgress<DatasetImportProgress>? progress = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DatasetsClient.ListAsync"/>
+    IAsyncEnumerable<DatasetSummary> ListAsync(
+        int limit = int.MaxValue,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DatasetsClient.GetAsync"/>
+    Task<DatasetSnapshot> GetAsync(string name, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="DatasetsClient.GetVersionAsync"/>
+    Task<DatasetManifest> GetVersionAsync(
+        string name,
+        int? version = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DatasetsClient.PreviewAsync"/>
+    Task<DatasetPreview> PreviewAsync(
+        string name,
+        int? version = null,
+        long offset = 0,
+        int limit = 20,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DatasetsClient.ExportAsync"/>
+    Task<long> ExportAsync(
+        string name,
+        int? version,
+        string path,
+        DatasetExportOptions? options = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DatasetsClient.DescribeAsync"/>
+    Task<string> DescribeAsync(
+        string name,
+        int? version = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DatasetsClient.ExpectAsync"/>
+    Task<DatasetSnapshot> ExpectAsync(
+        string name,
+        string? expectations,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DatasetsClient.BlockAsync"/>
+    Task<DatasetSnapshot> BlockAsync(
+        string name,
+        int version,
+        string reason,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DatasetsClient.UnblockAsync"/>
+    Task<DatasetSnapshot> UnblockAsync(
+        string name,
+        int version,
+        string reason,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DatasetsClient.DeleteAsync"/>
+    Task DeleteAsync(
+        string name,
+        int? version = null,
+        CancellationToken cancellationToken = default
+    );
+}

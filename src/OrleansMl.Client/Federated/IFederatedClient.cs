@@ -1,0 +1,61 @@
+using OrleansMl.Contracts.Federated;
+
+namespace OrleansMl.Client.Federated;
+
+/// <summary>The operations of <see cref="FederatedClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+public interface IFederatedClient
+{
+    /// <inheritdoc cref="FederatedClient.OpenDeviceAsync"/>
+    Task<DeviceSession> OpenDeviceAsync(
+        DeviceSessionOptions? options = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="FederatedClient.SubmitAsync"/>
+    Task<FederatedJobSnapshot> SubmitAsync(
+        string document,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="FederatedClient.ListAsync"/>
+    IAsyncEnumerable<FederatedJobSummary> ListAsync(
+        int limit = int.MaxValue,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="FederatedClient.GetAsync"/>
+    Task<FederatedJobSnapshot> GetAsync(string job, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="FederatedClient.WaitAsync"/>
+    Task<FederatedJobSnapshot> WaitAsync(
+        string job,
+        long seen,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="FederatedClient.GetRoundsAsync"/>
+    Task<IReadOnlyList<RoundRecord>> GetRoundsAsync(
+        string job,
+        int from = 1,
+        int limit = 100,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="FederatedClient.PauseAsync"/>
+    Task<FederatedJobSnapshot> PauseAsync(
+        string job,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="FederatedClient.ResumeAsync"/>
+    Task<FederatedJobSnapshot> ResumeAsync(
+        string job,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="FederatedClient.CancelAsync"/>
+    Task<FederatedJobSnapshot> CancelAsync(
+        string job,
+        CancellationToken cancellationToken = default
+    );
+}

@@ -1,0 +1,154 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+
+namespace OrleansMl.Client.Grains;
+
+/// <summary>
+/// Imports data by grain calls. Each method uploads its data in chunks, submits the import, and returns the new version once it is durable.
+/// Calls that fail with their silo are retried under one command ID, so the data is imported once.
+/// </summary>
+public static class DatasetImportGrainExtensions
+{
+    private const string RowsFile = "rows.jsonl";
+
+    /// <summary>Imports local files.</summary>
+    /// <param name="dataset">The grain whose key names the dataset, which may be new.</param>
+    /// <param name="paths">The files, all in the same format.</param>
+    /// <param name="options">Format, splits, column types and append mode. A missing command ID is generated.</param>
+    /// <param name="cancellationToken">Cancels the upload or the wait. An import that was submitted continues.</param>
+    /// <exception cref="FileNotFoundException">A file does not exist.</exception>
+    /// <exception cref="InvalidInputException">A file is malformed or does not match the dataset; the message gives the location.</exception>
+    public static async Task<DatasetManifest> ImportFilesAsync(
+        this IDatasetImportGrain dataset,
+        IEnumerable<string> paths,
+        DatasetImportOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(dataset);
+        ArgumentNullException.ThrowIfNull(paths);
+
+        List<UploadedFile> files = [];
+        foreach (var path in paths)
+        {
+            await using var content = File.OpenRead(path);
+            files.Add(
+                await UploadAsync(dataset, Path.GetFileName(path), content, cancellationToken)
+            );
+        }
+
+        return await CompleteAsync(dataset, files, options, cancellationToken);
+    }
+
+    /// <summary>Imports a file from a stream.</summary>
+    /// <param name="dataset">The grain whose key names the dataset, which may be new.</param>
+    /// <param name="fileName">The file's name in messages and in the lineage.</param>
+    /// <param name="content">The file, which is read once, to its end. It is not disposed.</param>
+    /// <param name="options">Format, splits, column types and append mode. A missing command ID is generated.</param>
+    /// <param name="cancellationToken">Cancels the upload or the wait. An import that was submitted continues.</param>
+    /// <exception cref="InvalidInputException">The file is malformed or does not match the dataset; the message gives the location.</exception>
+    public static async Task<DatasetManifest> ImportStreamAsync(
+        this IDatasetImportGrain dataset,
+        string fileName,
+        Stream content,
+        DatasetImportOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(dataset);
+        ArgumentNullException.ThrowIfNull(content);
+
+        var file = await UploadAsync(dataset, fileName, content, cancellationToken);
+        return await CompleteAsync(dataset, [file], options, cancellationToken);
+    }
+
+    /// <summary>
+    /// Imports objects or dictionaries as rows, by way of JSON Lines. Each property is a column of the same name unless
+    /// <c>[JsonPropertyName]</c> renames it, null is a missing value, and enums are imported by name.
+    /// </summary>
+    /// <param name="dataset">The grain whose key names the dataset, which may be new.</param>
+    /// <param name="rows">The rows, which are enumerated once and are not held in memory.</param>
+    /// <param name="options">Splits, column types and append mode. A missing command ID is generated.</param>
+    /// <param name="cancellationToken">Cancels the upload or the wait. An import that was submitted continues.</param>
+    /// <exception cref="InvalidInputException">There are no rows, or they do not match the dataset.</exception>
+    [RequiresDynamicCode("Serializes TRow by reflection.")]
+    [RequiresUnreferencedCode("Serializes TRow by reflection.")]
+    public static Task<DatasetManifest> ImportRowsAsync<TRow>(
+        this IDatasetImportGrain dataset,
+        IEnumerable<TRow> rows,
+        DatasetImportOptions? options = null,
+        CancellationToken cancellationToken = default
+    ) => dataset.ImportRowsAsync(rows.ToAsyncEnumerable(), options, cancellationToken);
+
+    /// <summary>Imports rows that arrive asynchronously, such as the results of a database query. They are mapped as in the other overload.</summary>
+    /// <exception cref="InvalidInputException">There are no rows, or they do not match the dataset.</exception>
+    [RequiresDynamicCode("Serializes TRow by reflection.")]
+    [RequiresUnreferencedCode("Serializes TRow by reflection.")]
+    public static async Task<DatasetManifest> ImportRowsAsync<TRow>(
+        this IDatasetImportGrain dataset,
+        IAsyncEnumerable<TRow> rows,
+        DatasetImportOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(dataset);
+        ArgumentNullException.ThrowIfNull(rows);
+
+        var upload = new ChunkedUpload(dataset, RowsFile, cancellationToken);
+        await foreach (var row in rows.WithCancellation(cancellationToken))
+        {
+            await upload.WriteAsync(JsonSerializer.SerializeToUtf8Bytes(row, RowJson.Options));
+            await upload.WriteAsync(RowJson.LineEnd);
+        }
+
+        return await CompleteAsync(dataset, [await upload.EndAsync()], options, cancellationToken);
+    }
+
+    private static async Task<UploadedFile> UploadAsync(
+        IDatasetImportGrain dataset,
+        string fileName,
+        Stream content,
+        CancellationToken cancellationToken
+    )
+    {
+        var upload = new ChunkedUpload(dataset, fileName, cancellationToken);
+        var buffer = new byte[64 << 10];
+        while (await content.ReadAsync(buffer, cancellationToken) is > 0 and var count)
+            await upload.WriteAsync(buffer.AsMemory(0, count));
+
+        return await upload.EndAsync();
+    }
+
+    private static Task<DatasetManifest> CompleteAsync(
+        IDatasetImportGrain dataset,
+        List<UploadedFile> files,
+        DatasetImportOptions? options,
+        CancellationToken cancellationToken
+    )
+    {
+        options ??= new DatasetImportOptions();
+        options = options with
+        {
+            CommandId = options.CommandId ?? CommandId.New(TimeProvider.System),
+        };
+
+        // A retry begins with the submission, which also restarts an import that failed because a silo was unavailable.
+        return GrainRetries.ExecuteAsync(
+            async () =>
+            {
+                var status = await dataset.SubmitAsync(files, options, cancellationToken);
+                while (status.Manifest is null)
+                    status = await dataset.WaitAsync(
+                        status.TaskId,
+                        status.Revision,
+                        cancellationToken
+                    );
+
+                return status.Manifest;
+            },
+            cancellationToken
+        );
+    }
+}

@@ -1,0 +1,164 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Contracts.Serving.Watching;
+
+namespace OrleansMl.Client.Models;
+
+/// <summary>The operations of <see cref="ModelsClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+public interface IModelsClient
+{
+    /// <inheritdoc cref="ModelsClient.ListAsync"/>
+    IAsyncEnumerable<ModelSummary> ListAsync(
+        int limit = int.MaxValue,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.VersionsAsync"/>
+    IAsyncEnumerable<ModelVersionSummary> VersionsAsync(
+        string model,
+        int limit = int.MaxValue,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.GetAsync"/>
+    Task<ModelSnapshot> GetAsync(string model, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="ModelsClient.GetVersionAsync"/>
+    Task<ModelVersionSnapshot> GetVersionAsync(
+        string model,
+        string reference = "latest",
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.GetHistoryAsync"/>
+    Task<ModelHistory> GetHistoryAsync(
+        string model,
+        int limit = 30,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.MoveAliasAsync"/>
+    Task<ModelSnapshot> MoveAliasAsync(
+        string model,
+        string alias,
+        int version,
+        int? expected = null,
+        string? reason = null,
+        bool force = false,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.RemoveAliasAsync"/>
+    Task<ModelSnapshot> RemoveAliasAsync(
+        string model,
+        string alias,
+        int? expected = null,
+        string? reason = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.SetReviewAsync"/>
+    Task<ModelSnapshot> SetReviewAsync(
+        string model,
+        ReviewRules rules,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.ProposeAsync"/>
+    Task<ModelSnapshot> ProposeAsync(
+        string model,
+        string reference,
+        string? reason = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.ApproveAsync"/>
+    Task<ModelSnapshot> ApproveAsync(
+        string model,
+        string reference,
+        string? reason = null,
+        bool keepsAlias = false,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.DeclineAsync"/>
+    Task<ModelSnapshot> DeclineAsync(
+        string model,
+        string reference,
+        string? reason = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.ImportAsync"/>
+    Task<ModelVersionSnapshot> ImportAsync(
+        string model,
+        string path,
+        ModelImportOptions? options = null,
+        IProgress<long>? sent = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.DownloadAsync"/>
+    Task<long> DownloadAsync(
+        string model,
+        string reference,
+        ModelFile file,
+        string path,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.GetServingAsync"/>
+    Task<ServingPolicySnapshot> GetServingAsync(
+        string model,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.SetServingAsync"/>
+    Task<ServingPolicySnapshot> SetServingAsync(
+        string model,
+        ServingPolicy policy,
+        long? expected = null,
+        bool force = false,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.GetTrafficAsync"/>
+    Task<TrafficSnapshot> GetTrafficAsync(
+        string model,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.CompareTrafficAsync"/>
+    Task<VersionComparison> CompareTrafficAsync(
+        string model,
+        int? baseline = null,
+        int? candidate = null,
+        double confidence = 0.95,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.MoveCanaryAsync"/>
+    Task<TrafficSnapshot> MoveCanaryAsync(
+        string model,
+        CanaryAction action,
+        string? reason = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.SendFeedbackAsync"/>
+    Task<FeedbackResult> SendFeedbackAsync(
+        string model,
+        IReadOnlyList<OutcomeReport> outcomes,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.GetWatchAsync"/>
+    Task<WatchSnapshot> GetWatchAsync(string model, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="ModelsClient.GetAlertsAsync"/>
+    Task<IReadOnlyList<AlertSnapshot>> GetAlertsAsync(
+        string model,
+        CancellationToken cancellationToken = default
+    );
+}

@@ -1,0 +1,68 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Explanations;
+
+namespace OrleansMl.Client.Serving;
+
+/// <summary>The operations of <see cref="ModelClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+public interface IModelClient
+{
+    /// <inheritdoc cref="ModelClient.Name"/>
+    string Name { get; }
+
+    /// <inheritdoc cref="ModelClient.Reference"/>
+    string? Reference { get; }
+
+    /// <inheritdoc cref="ModelClient.PredictAsync(IReadOnlyList{InferenceTensor}, IReadOnlyList{string}?, CancellationToken)"/>
+    Task<InferenceResponse> PredictAsync(
+        IReadOnlyList<InferenceTensor> inputs,
+        IReadOnlyList<string>? outputs = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelClient.PredictAsync(ImageBatch, CancellationToken)"/>
+    Task<ClassificationResponse> PredictAsync(
+        ImageBatch images,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelClient.PredictAsync(IReadOnlyList{IReadOnlyDictionary{string, object?}}, CancellationToken)"/>
+    Task<PredictionResponse> PredictAsync(
+        IReadOnlyList<IReadOnlyDictionary<string, object?>> instances,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelClient.ExplainAsync"/>
+    Task<PredictionResponse> ExplainAsync(
+        IReadOnlyList<IReadOnlyDictionary<string, object?>> instances,
+        ExplanationRequest explain,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelClient.PredictFileAsync"/>
+    Task<FileAnswers> PredictFileAsync(
+        Func<Stream> open,
+        string name,
+        TableOptions? options = null,
+        bool asLines = false,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelClient.PredictDatasetAsync"/>
+    Task<FileAnswers> PredictDatasetAsync(
+        string dataset,
+        int? version = null,
+        string? split = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelClient.PredictAsync(IReadOnlyDictionary{string, object?}, CancellationToken)"/>
+    Task<Prediction> PredictAsync(
+        IReadOnlyDictionary<string, object?> instance,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelClient.GetSignatureAsync(CancellationToken)"/>
+    Task<ModelSignature> GetSignatureAsync(CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,85 @@
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Client.Training;
+
+/// <summary>The operations of <see cref="RunsClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+public interface IRunsClient
+{
+    /// <inheritdoc cref="RunsClient.SubmitAsync(string, TrainingRunId?, CancellationToken)"/>
+    Task<TrainingRunSnapshot> SubmitAsync(
+        string yaml,
+        TrainingRunId? runId = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="RunsClient.SubmitAsync(string, int, bool, TrainingRunId?, CancellationToken)"/>
+    Task<TrainingRunSnapshot> SubmitAsync(
+        string yaml,
+        int priority,
+        bool reuse = false,
+        TrainingRunId? runId = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="RunsClient.CheckAsync"/>
+    Task<RunCheck> CheckAsync(string yaml, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="RunsClient.GetTemplateAsync"/>
+    Task<string> GetTemplateAsync(
+        string dataset,
+        IReadOnlyList<string> targets,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="RunsClient.GetAsync"/>
+    Task<TrainingRunSnapshot> GetAsync(
+        TrainingRunId run,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="RunsClient.ListAsync"/>
+    IAsyncEnumerable<TrainingRunSummary> ListAsync(
+        IReadOnlyCollection<TrainingRunPhase>? phases = null,
+        int limit = int.MaxValue,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="RunsClient.MetricsAsync"/>
+    Task<IReadOnlyList<MetricPoint>> MetricsAsync(
+        TrainingRunId run,
+        string? series = null,
+        int limit = 1000,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="RunsClient.WatchAsync"/>
+    IAsyncEnumerable<TrainingEvent> WatchAsync(
+        TrainingRunId run,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="RunsClient.WaitAsync"/>
+    Task<TrainingRunSnapshot> WaitAsync(
+        TrainingRunId run,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="RunsClient.CancelAsync"/>
+    Task<TrainingRunSnapshot> CancelAsync(
+        TrainingRunId run,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="RunsClient.ResumeAsync"/>
+    Task<TrainingRunSnapshot> ResumeAsync(
+        TrainingRunId run,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="RunsClient.CompareAsync"/>
+    Task<RunComparison> CompareAsync(
+        IEnumerable<TrainingRunId> runs,
+        string split = "test",
+        CancellationToken cancellationToken = default
+    );
+}

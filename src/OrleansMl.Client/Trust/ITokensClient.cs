@@ -1,0 +1,16 @@
+using OrleansMl.Contracts.Trust;
+
+namespace OrleansMl.Client.Trust;
+
+/// <summary>The operations of <see cref="TokensClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+public interface ITokensClient
+{
+    /// <inheritdoc cref="TokensClient.IssueAsync"/>
+    Task<ClusterTokenAnswer> IssueAsync(
+        ClusterTokenRequest? request = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="TokensClient.RotateKeyAsync"/>
+    Task<ClusterKeyAnswer> RotateKeyAsync(CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,58 @@
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Trust;
+
+namespace OrleansMl.Contracts.Datasets;
+
+/// <summary>
+/// Imports files into the dataset that its key names, with the same validation, type inference and report as
+/// <c>POST /api/v1/datasets/{name}/import</c>. Upload each file in chunks, submit the chunks' IDs, and wait. Every call can be repeated, on
+/// any silo. The package OrleansMl.Client has extension methods that do all three.
+/// </summary>
+[Alias("oml.IDatasetImportGrain")]
+[ClientAccess(Permission.None)]
+[GrainResource(ResourceKind.Dataset)]
+public interface IDatasetImportGrain : IGrainWithStringKey
+{
+    /// <summary>The maximum size of a chunk in bytes. Larger messages would delay the other calls on their connection.</summary>
+    const int MaxChunkBytes = 2 << 20;
+
+    /// <summary>Stores a chunk and returns its ID, which is valid for this dataset only. Garbage collection deletes chunks that no import uses.</summary>
+    /// <param name="chunk">1 to <see cref="MaxChunkBytes"/> bytes of a file, which can be split at any position.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidInputException">The chunk is empty or too large, or the key is not a valid dataset name.</exception>
+    [Alias("Upload")]
+    [ClientAccess(Permission.Train, ClientScope.None, Action = "dataset.upload", Kind = "dataset")]
+    Task<ArtifactId> UploadAsync(ReadOnlyMemory<byte> chunk, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Submits an import, which is durable when this returns. Repeating the call returns the same import, and restarts it if it failed or was
+    /// cancelled.
+    /// </summary>
+    /// <param name="files">The files, all in the same format.</param>
+    /// <param name="options">The import options. <see cref="DatasetImportOptions.CommandId"/> is required.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidInputException">An argument is invalid, or a chunk was not uploaded for this dataset.</exception>
+    /// <exception cref="OverloadedException">Too many imports are queued.</exception>
+    [Alias("Submit")]
+    [ClientAccess(Permission.Train, ClientScope.None, Action = "dataset.import", Kind = "dataset")]
+    Task<DatasetImportStatus> SubmitAsync(
+        IReadOnlyList<UploadedFile> files,
+        DatasetImportOptions options,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Waits until the import's revision differs from the one seen, or for about 15 seconds. Throws the error of a failed import.</summary>
+    /// <param name="taskId">The import's <see cref="DatasetImportStatus.TaskId"/>.</param>
+    /// <param name="seen">The last <see cref="DatasetImportStatus.Revision"/> received.</param>
+    /// <param name="cancellationToken">Cancels the wait; the import continues.</param>
+    /// <exception cref="InvalidInputException">A file is malformed or does not match the dataset; the message gives the location.</exception>
+    /// <exception cref="NotFoundException">The dataset has no such import, or no version to append to.</exception>
+    /// <exception cref="ConflictException">The import was cancelled, or its command ID was used for other data.</exception>
+    [Alias("Wait")]
+    [ClientAccess(Permission.Read, ClientScope.None, OwnerOnly = true)]
+    Task<DatasetImportStatus> WaitAsync(
+        string taskId,
+        long seen,
+        CancellationToken cancellationToken
+    );
+}

@@ -1,0 +1,17 @@
+using OrleansMl.Contracts.Artifacts;
+
+namespace OrleansMl.Contracts.Datasets;
+
+/// <summary>A file that was uploaded through <see cref="IDatasetImportGrain.UploadAsync"/>.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.UploadedFile")]
+public sealed record UploadedFile
+{
+    /// <summary>The file's name without a folder, 1 to 255 characters. It appears in messages and in the lineage.</summary>
+    [Id(0)]
+    public required string Name { get; init; }
+
+    /// <summary>The IDs of the file's chunks, in order.</summary>
+    [Id(1)]
+    public required IReadOnlyList<ArtifactId> Chunks { get; init; }
+}

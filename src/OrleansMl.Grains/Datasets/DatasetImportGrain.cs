@@ -1,0 +1,172 @@
+using Microsoft.Extensions.Options;
+using Orleans.Concurrency;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
+using OrleansMl.Core.Work;
+using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Projects;
+
+namespace OrleansMl.Grains.Datasets;
+
+/// <summary>Stateless entry point through which Orleans clients upload files and submit the same import task as the gateway.</summary>
+[GrainType("dataset-import")]
+[StatelessWorker]
+[Reentrant]
+internal sealed class DatasetImportGrain(
+    ImportTasks imports,
+    IArtifactStore store,
+    ProjectStorage storage,
+    IClusterUpgrade upgrade,
+    IOptions<DatasetOptions> limits,
+    TimeProvider time
+) : Grain, IDatasetImportGrain
+{
+    private const int MaxFileNameLength = 255;
+
+    private string Dataset => this.GetPrimaryKeyString();
+
+    private UploadedChunks Chunks => new(Dataset, store, time);
+
+    public async Task<ArtifactId> UploadAsync(
+        ReadOnlyMemory<byte> chunk,
+        CancellationToken cancellationToken
+    )
+    {
+        await RequireImportableAsync(cancellationToken);
+        if (chunk.Length is 0 or > IDatasetImportGrain.MaxChunkBytes)
+            throw new InvalidInputException(
+                $"chunk: expected 1 to {IDatasetImportGrain.MaxChunkBytes} bytes, got {chunk.Length}. Split larger files into several chunks."
+            );
+
+        await storage.RequireFreeSpaceAsync(Dataset, cancellationToken);
+        ChangeNotes.Add($"{chunk.Length} bytes");
+        return await Chunks.PutAsync(chunk, cancellationToken);
+    }
+
+    public async Task<DatasetImportStatus> SubmitAsync(
+        IReadOnlyList<UploadedFile> files,
+        DatasetImportOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        await RequireImportableAsync(cancellationToken);
+        Check(files);
+        Check(options);
+        await Chunks.RequireAsync(files.SelectMany(file => file.Chunks), cancellationToken);
+
+        var task = await imports.SubmitAsync(
+            new ImportSpec
+            {
+                Dataset = Dataset,
+                Files =
+                [
+                    .. files.Select(file => new ImportFile(file.Name, null, null)
+                    {
+                        Chunks = file.Chunks,
+                    }),
+                ],
+                Options = options,
+            },
+            ChangeNotes.CallerOr(""),
+            cancellationToken
+        );
+        ChangeNotes.Add($"task {task.Id}");
+        return await DescribeAsync(task, cancellationToken);
+    }
+
+    public async Task<DatasetImportStatus> WaitAsync(
+        string taskId,
+        long seen,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!ResourceName.IsValid(taskId))
+            throw Missing();
+
+        // The caller is authorized for this dataset only, so even the timing of other tasks' changes must stay hidden.
+        var work = GrainFactory.GetGrain<IWorkGrain>(taskId);
+        var task = await work.GetAsync(cancellationToken);
+        if (task is null || ImportTasks.DatasetOf(task) != Dataset)
+            throw Missing();
+
+        if (task.Revision == seen && !WorkStateMachine.HasEnded(task.Phase))
+            task = await work.WaitAsync(seen, cancellationToken) ?? throw Missing();
+        return await DescribeAsync(task, cancellationToken);
+
+        NotFoundException Missing() => new($"Dataset '{Dataset}' has no import task '{taskId}'.");
+    }
+
+    private async Task<DatasetImportStatus> DescribeAsync(
+        WorkSnapshot task,
+        CancellationToken cancellationToken
+    ) =>
+        new()
+        {
+            TaskId = task.Id,
+            Revision = task.Revision,
+            Progress = task.Progress,
+            Manifest = WorkStateMachine.HasEnded(task.Phase)
+                ? await imports.GetResultAsync(task, cancellationToken)
+                : null,
+        };
+
+    private async Task RequireImportableAsync(CancellationToken cancellationToken)
+    {
+        if (!ResourceName.IsValid(Dataset))
+            throw new InvalidInputException(
+                $"'{Dataset}' is not a valid dataset name: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+            );
+
+        // A 0.2.0 silo that took the task could not join the chunks.
+        await upgrade.RequireAsync(
+            IClusterUpgrade.Since020,
+            "Imports by grain call",
+            cancellationToken
+        );
+    }
+
+    private void Check(IReadOnlyList<UploadedFile>? files)
+    {
+        if (files is not { Count: > 0 })
+            throw new InvalidInputException("files: expected at least one file, got none.");
+
+        foreach (var file in files)
+        {
+            if (
+                file?.Name is not { Length: > 0 and <= MaxFileNameLength }
+                || file.Name.AsSpan().ContainsAny('/', '\\')
+            )
+                throw new InvalidInputException(
+                    $"files: expected a name of 1 to {MaxFileNameLength} characters without a folder, got '{file?.Name}'."
+                );
+            if (file.Chunks is not { Count: > 0 })
+                throw new InvalidInputException($"{file.Name}: the file is empty.");
+        }
+
+        var (chunks, limit) = (files.Sum(file => file.Chunks.Count), limits.Value.MaxImportChunks);
+        if (chunks > limit)
+            throw new InvalidInputException(
+                $"files: expected at most {limit} chunks ({DatasetOptions.Section}:{nameof(DatasetOptions.MaxImportChunks)}), got {chunks}. Use larger chunks, append the rest in a second import, or import over HTTP."
+            );
+    }
+
+    private static void Check(DatasetImportOptions? options)
+    {
+        CommandIds.Check(options?.CommandId);
+        foreach (var (column, kind) in options!.ColumnKinds ?? new Dictionary<string, ColumnKind>())
+        {
+            if (!Enum.IsDefined(kind))
+                throw new InvalidInputException(
+                    $"Column '{column}': expected one of the types {string.Join(", ", Enum.GetNames<ColumnKind>())}, got {kind}."
+                );
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Trust;
+using OrleansMl.Core.Work;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Datasets;
+
+/// <summary>Submits the import tasks of HTTP requests and grain calls, and reads their results.</summary>
+public sealed class ImportTasks(
+    IGrainFactory grains,
+    IProjects projects,
+    ILocalSiloDetails here,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan KeepFor = TimeSpan.FromDays(1);
+
+    /// <summary>Returns the dataset that a task imports into, or null if the task is not an import.</summary>
+    public static string? DatasetOf(WorkSnapshot task)
+    {
+        ArgumentNullException.ThrowIfNull(task);
+        return task.Spec.Kind == ImportWork.Kind
+            ? JsonSerializer
+                .Deserialize<ImportSpec>(task.Spec.Document, ContractsJson.Options)!
+                .Dataset
+            : null;
+    }
+
+    /// <summary>Returns the task of an import. The same files under the same command ID have the same task, so a retry imports nothing twice.</summary>
+    public IWorkGrain GetTask(ImportSpec import)
+    {
+        ArgumentNullException.ThrowIfNull(import);
+        var identity = SiloOf(import) + JsonSerializer.Serialize(import, ContractsJson.Options);
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)));
+        return grains.GetGrain<IWorkGrain>(
+            projects.Qualify(projects.OwnerOf(import.Dataset), $"{ImportWork.Kind}-{hash[..24]}")
+        );
+    }
+
+    /// <summary>Submits an import, or restarts it if it failed or was cancelled.</summary>
+    public async Task<WorkSnapshot> SubmitAsync(
+        ImportSpec import,
+        string submitter,
+        CancellationToken cancellationToken
+    )
+    {
+        var work = GetTask(import);
+        var silo = SiloOf(import);
+        var spec = new WorkSpec
+        {
+            Kind = ImportWork.Kind,
+            Document = JsonSerializer.Serialize(import, ContractsJson.Options),
+            Inputs =
+            [
+                .. import
+                    .Files.SelectMany(file =>
+                        file.Artifact is { } whole ? [whole] : file.Chunks ?? []
+                    )
+                    .Distinct(),
+            ],
+            Needs = new WorkNeeds { Silo = silo, NearSilo = silo is null ? here.Name : null },
+            SubmittedBy = submitter,
+            KeepFor = KeepFor,
+        };
+
+        while (true)
+        {
+            var task = await GrainRetry.CallAsync(
+                () => work.SubmitAsync(spec, cancellationToken),
+                time,
+                CancellationToken.None
+            );
+            if (task.Phase is WorkPhase.Failed or WorkPhase.Cancelled)
+                return await work.ResumeAsync(cancellationToken);
+            if (!task.CancelRequested || task.Phase is WorkPhase.Succeeded)
+                return task;
+
+            await work.WaitAsync(task.Revision, cancellationToken);
+        }
+    }
+
+    /// <summary>Returns the version that an ended task created, or throws the task's error.</summary>
+    public async Task<DatasetManifest> GetResultAsync(
+        WorkSnapshot task,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(task);
+        if (task.Phase is not WorkPhase.Succeeded)
+            throw WorkError.Of(task);
+
+        var version = JsonSerializer
+            .Deserialize<ImportedDataset>(task.Result!, ContractsJson.Options)!
+            .Dataset;
+        var dataset = grains.GetGrain<IDatasetGrain>(version.Name);
+        return await GrainRetry.CallAsync(
+                () => dataset.GetVersionAsync(version.Version, cancellationToken),
+                time,
+                CancellationToken.None
+            )
+            ?? throw new NotFoundException(
+                $"Dataset {version} was imported but has since been deleted."
+            );
+    }
+
+    // A path names a file on this silo only.
+    private string? SiloOf(ImportSpec import) =>
+        import.Files.Any(file => file.Path is not null) ? here.Name : null;
+}

@@ -1,0 +1,163 @@
+using System.Text;
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Orleans;
+using Orleans.Hosting;
+using OrleansMl.Client;
+using OrleansMl.Client.Grains;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Datasets;
+
+namespace OrleansMl.Cases.Tests.Datasets;
+
+/// <summary>Imports by an Orleans client.</summary>
+public sealed class GrainImportTests(CasesSilo silo) : IAsyncLifetime
+{
+    private readonly IHost _app = new HostBuilder()
+        .UseOrleansClient(client => client.UseLocalhostClustering(silo.OrleansPort, "oml", "oml"))
+        .Build();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_file_of_several_chunks_gives_the_same_version_and_notes_as_over_HTTP()
+    {
+        var path = silo.Scratch("chunked.csv");
+        var padding = new string('ä', 500);
+        await File.WriteAllLinesAsync(
+            path,
+            [
+                "zip;amount;comment",
+                .. Enumerable
+                    .Range(0, 4_500)
+                    .Select(i => $"{i:00000};{(i % 9 == 0 ? "NA" : $"{i},5")};{padding}"),
+            ],
+            Cancel
+        );
+        var options = new DatasetImportOptions
+        {
+            Splits = new() { Seed = 7, Test = 0.3 },
+        };
+        using var http = new OrleansMlClient(silo.Address.ToString());
+
+        var expected = await http.Datasets.ImportAsync(
+            "chunked-http",
+            [path],
+            options,
+            cancellationToken: Cancel
+        );
+        var actual = await Dataset("chunked-grain").ImportFilesAsync([path], options, Cancel);
+
+        Assert.True(new FileInfo(path).Length > 2 * IDatasetImportGrain.MaxChunkBytes);
+        Assert.NotEmpty(actual.Reading);
+        Assert.Equal(
+            Json(expected),
+            Json(actual with { Id = expected.Id, CreatedAt = expected.CreatedAt })
+        );
+    }
+
+    [Fact]
+    public async Task Rows_keep_their_types_and_a_repeated_append_adds_them_once()
+    {
+        var dataset = Dataset("typed-rows");
+        var append = new DatasetImportOptions { Append = true, CommandId = "monday" };
+
+        var first = await dataset.ImportRowsAsync(Orders(0), cancellationToken: Cancel);
+        var appended = await dataset.ImportRowsAsync(Orders(30), append, Cancel);
+        var repeated = await dataset.ImportRowsAsync(Orders(30), append, Cancel);
+
+        Assert.Equal(
+            "Zip:Text Price:Number Count:Integer Paid:Boolean At:Date Day:Text",
+            string.Join(' ', first.Schema.Select(column => $"{column.Name}:{column.Kind}"))
+        );
+        Assert.Equal(("typed-rows@2", 60), (appended.Id.ToString(), appended.Rows));
+        Assert.Equal(appended.Id, repeated.Id);
+        await Assert.ThrowsAsync<ConflictException>(() =>
+            dataset.ImportRowsAsync(Orders(60), append, Cancel)
+        );
+        var mismatch = await Assert.ThrowsAsync<InvalidInputException>(() =>
+            dataset.ImportRowsAsync([new { Other = 1 }], new() { Append = true }, Cancel)
+        );
+        Assert.Contains("has no column 'Other'", mismatch.Message, StringComparison.Ordinal);
+
+        static IEnumerable<Order> Orders(int from) =>
+            Enumerable
+                .Range(from, 30)
+                .Select(i => new Order(
+                    $"{i:00000}",
+                    i % 10 == 0 ? double.NaN : i * 1.001,
+                    i % 7 == 0 ? null : i,
+                    i % 2 == 0,
+                    new DateTime(2026, 1, 1, 8, 30, 0, DateTimeKind.Utc).AddDays(i),
+                    (DayOfWeek)(i % 7)
+                ));
+    }
+
+    [Fact]
+    public async Task Only_the_datasets_own_chunks_and_imports_are_accessible()
+    {
+        var (owner, other) = (Dataset("chunk-owner"), Dataset("chunk-other"));
+        var chunk = await owner.UploadAsync(Encoding.UTF8.GetBytes("a,b\n1,2\n3,4\n"), Cancel);
+        var status = await SubmitAsync(owner, chunk);
+        while (status.Manifest is null)
+            status = await owner.WaitAsync(status.TaskId, status.Revision, Cancel);
+
+        foreach (
+            var foreign in new[]
+            {
+                chunk,
+                status.Manifest.Shards[0].Artifact,
+                ArtifactId.Of([1]),
+                default,
+            }
+        )
+        {
+            var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
+                SubmitAsync(other, foreign)
+            );
+            Assert.Contains(
+                "was not uploaded for dataset 'chunk-other'",
+                error.Message,
+                StringComparison.Ordinal
+            );
+        }
+        await Assert.ThrowsAsync<NotFoundException>(() =>
+            other.WaitAsync(status.TaskId, 0, Cancel)
+        );
+        await Assert.ThrowsAsync<InvalidInputException>(() =>
+            other.UploadAsync(new byte[IDatasetImportGrain.MaxChunkBytes + 1], Cancel)
+        );
+
+        static Task<DatasetImportStatus> SubmitAsync(IDatasetImportGrain dataset, ArtifactId id) =>
+            dataset.SubmitAsync(
+                [new() { Name = "a.csv", Chunks = [id] }],
+                new() { CommandId = "a" },
+                Cancel
+            );
+    }
+
+    public async ValueTask InitializeAsync() => await _app.StartAsync(Cancel);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _app.StopAsync(Cancel);
+        _app.Dispose();
+    }
+
+    private IDatasetImportGrain Dataset(string name) =>
+        _app.Services.GetRequiredService<IGrainFactory>().GetGrain<IDatasetImportGrain>(name);
+
+    private static string Json(DatasetManifest manifest) =>
+        JsonSerializer.Serialize(manifest, ContractsJson.Options);
+
+    private sealed record Order(
+        string Zip,
+        double Price,
+        int? Count,
+        bool Paid,
+        DateTime At,
+        DayOfWeek Day
+    );
+}
