@@ -50,6 +50,10 @@ public sealed class ClusterFixture : IAsyncLifetime
     private int _longEpochs;
     private TrainingRunSnapshot? _longUndisturbed;
 
+    /// <summary>The checkout of the previous release on which <c>scripts/soak upgrade</c> starts the cluster; otherwise null.</summary>
+    public static string? PreviousRelease { get; } =
+        Environment.GetEnvironmentVariable("OML_UPGRADE_FROM");
+
     /// <summary>The script.</summary>
     internal ClusterScript Script { get; private set; } = null!;
 
@@ -88,7 +92,7 @@ public sealed class ClusterFixture : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
-        Script = new ClusterScript(_folder, SiloArguments);
+        Script = new ClusterScript(_folder, SiloArguments) { Checkout = PreviousRelease ?? ClusterScript.Root };
         await Script.RunAsync("up", "--silos", "3", "--no-build");
         Client = new OrleansMlClient(
             new OrleansMlClientOptions
@@ -128,7 +132,7 @@ public sealed class ClusterFixture : IAsyncLifetime
         try
         {
             // Set by scripts/soak: it takes half a minute at the least.
-            if (Environment.GetEnvironmentVariable("OML_SOAK") is not null && Script is not null)
+            if (Environment.GetEnvironmentVariable("OML_SOAK") is not null && PreviousRelease is null && Script is not null)
                 await IdleSilos.RequireAsync(
                     Script,
                     Path.Combine(
@@ -157,8 +161,8 @@ public sealed class ClusterFixture : IAsyncLifetime
     /// <summary>Submits the run again under an id.</summary>
     public Task<TrainingRunId> SubmitAsync(string id) => SubmitAsync(id, Epochs);
 
-    /// <summary>Submits the same with more epochs, so many that this machine trains for <see cref="LongTraining"/>.</summary>
-    public Task<TrainingRunId> SubmitLongAsync(string id) => SubmitAsync(id, _longEpochs);
+    /// <summary>Submits the same with more epochs, so many that this machine trains for <paramref name="times"/> times <see cref="LongTraining"/>.</summary>
+    public Task<TrainingRunId> SubmitLongAsync(string id, int times = 1) => SubmitAsync(id, times * _longEpochs);
 
     /// <summary>The long run, undisturbed.</summary>
     public async Task<TrainingRunSnapshot> LongUndisturbedAsync() =>

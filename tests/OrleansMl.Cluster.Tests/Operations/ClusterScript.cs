@@ -23,6 +23,9 @@ internal sealed class ClusterScript(string folder, string siloArguments)
     /// <summary>Additional environment variables for the script and the silos that it starts.</summary>
     public Dictionary<string, string> Variables { get; } = [];
 
+    /// <summary>The built checkout whose silos the script starts.</summary>
+    public string Checkout { get; set; } = Root;
+
     /// <summary>Runs a command of the script to its end; what it printed.</summary>
     /// <exception cref="InvalidOperationException">It failed; the message holds what it printed.</exception>
     public async Task<string> RunAsync(params string[] arguments)
@@ -35,6 +38,7 @@ internal sealed class ClusterScript(string folder, string siloArguments)
         };
         start.Environment["OML_CLUSTER_DIR"] = folder;
         start.Environment["OML_CLUSTER_ARGS"] = siloArguments;
+        start.Environment["OML_CLUSTER_CHECKOUT"] = Checkout;
         start.Environment["OML_CONFIGURATION"] = Configuration;
         foreach (var (name, value) in Variables)
             start.Environment[name] = value;
