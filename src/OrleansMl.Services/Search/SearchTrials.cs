@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Work;
-using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Search;
 
@@ -17,11 +16,13 @@ internal sealed class SearchTrials(
     SearchState state,
     IReadOnlyList<NamedSpace> spaces,
     bool mayUseGpus,
+    bool isUpgradeOpen,
     TimeProvider time
 )
 {
     private const int FoldsVersion = 1;
 
+    private readonly TrialTasks _tasks = new(grains, search, isUpgradeOpen, time);
     private readonly SearchConstraints _constraints = SearchConstraints.Of(ask.Constraints);
     private readonly bool _halves =
         ask.Halving ?? state.Rows >= SearchSetup.HalvingRows && state.Folds > 1;
@@ -32,26 +33,24 @@ internal sealed class SearchTrials(
         var until = _halves && trial.Folds == 0 ? 1 : state.Folds;
         var space = spaces.Single(space => space.Name == trial.Space).Space;
         var config = space.Write(trial.Values);
-        var done = await AwaitedWork.DoAsync(
-            grains.GetGrain<IWorkGrain>(WorkOf(trial.Number, until)),
-            new WorkSpec
-            {
-                Kind = TrialDocument.Kind,
-                Document = JsonSerializer.Serialize(
-                    new TrialDocument(config, state.TrainingSet ?? state.Dataset, until)
-                    {
-                        FoldsVersion = FoldsVersion,
-                        Checkpoint = trial.Checkpoint,
-                        Measures = _constraints.Any && until == state.Folds,
-                    },
-                    ContractsJson.Options
-                ),
-                Needs = new WorkNeeds { Accelerator = ChooseAccelerator(config) },
-                SubmittedBy = $"search/{search}",
-            },
-            time,
-            cancellationToken
-        );
+        var spec = new WorkSpec
+        {
+            Kind = TrialDocument.Kind,
+            Document = JsonSerializer.Serialize(
+                new TrialDocument(config, state.TrainingSet ?? state.Dataset, until)
+                {
+                    // A silo of release 0.2.0 may run the trial with its own folds, so that score must not be reused later.
+                    FoldsVersion = isUpgradeOpen ? 0 : FoldsVersion,
+                    Checkpoint = trial.Checkpoint,
+                    Measures = _constraints.Any && until == state.Folds,
+                },
+                ContractsJson.Options
+            ),
+            Needs = new WorkNeeds { Accelerator = ChooseAccelerator(config) },
+            SubmittedBy = $"search/{search}",
+        };
+
+        var done = await _tasks.DoAsync(trial.Number, until, spec, cancellationToken);
         if (
             done.Phase is not WorkPhase.Succeeded
             || JsonSerializer.Deserialize<TrialResult>(done.Result!, ContractsJson.Options)
@@ -76,17 +75,9 @@ internal sealed class SearchTrials(
     /// <summary>Stops trials that run.</summary>
     public Task CancelAsync(IEnumerable<int> trials) =>
         Task.WhenAll(
-            trials
-                .SelectMany(number =>
-                    new[] { 1, state.Folds }.Distinct().Select(until => (number, until))
-                )
-                .Select(async place =>
-                {
-                    await AwaitedWork.CancelAsync(
-                        grains.GetGrain<IWorkGrain>(WorkOf(place.number, place.until)),
-                        time
-                    );
-                })
+            from number in trials
+            from until in new[] { 1, state.Folds }.Distinct()
+            select _tasks.CancelAsync(number, until)
         );
 
     // An invalid configuration is still submitted, so that its trial reports the error.
@@ -94,8 +85,6 @@ internal sealed class SearchTrials(
         mayUseGpus && TrainingConfigParser.TryParse(config, out var parsed, out _)
             ? parsed.ChooseAccelerator(isAutoSupported: true)
             : Accelerators.Cpu;
-
-    private string WorkOf(int trial, int until) => $"{search}.t{trial}.{until}";
 
     private static IReadOnlyDictionary<string, double> Served(
         IReadOnlyDictionary<string, double> metrics,

@@ -5,10 +5,12 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
+using OrleansMl.Services.Work.PreviousRelease;
 
 namespace OrleansMl.Services.Search;
 
@@ -21,6 +23,7 @@ public sealed partial class SearchWork(
     SearchSetup beginning,
     SearchFinalizer end,
     PastSearches past,
+    IClusterUpgrade upgrade,
     TimeProvider time,
     ILogger<SearchWork> logger
 ) : IWork<SearchDocument, SearchState>, IDerivedWork<SearchDocument, SearchState>
@@ -79,7 +82,17 @@ public sealed partial class SearchWork(
             state.Parallel
         );
         var mayUseGpus = await beginning.MayUseGpusAsync(spaces, stop);
-        var trials = new SearchTrials(grains, work.Id, document, state, spaces, mayUseGpus, time);
+        var isUpgradeOpen = await Release020.MayRunAsync(upgrade, stop);
+        var trials = new SearchTrials(
+            grains,
+            work.Id,
+            document,
+            state,
+            spaces,
+            mayUseGpus,
+            isUpgradeOpen,
+            time
+        );
         var running = new Dictionary<int, Task<SearchTrial>>();
         using var trialCancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
 

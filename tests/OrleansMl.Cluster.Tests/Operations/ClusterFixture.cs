@@ -92,7 +92,10 @@ public sealed class ClusterFixture : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
-        Script = new ClusterScript(_folder, SiloArguments) { Checkout = PreviousRelease ?? ClusterScript.Root };
+        Script = new ClusterScript(_folder, SiloArguments)
+        {
+            Checkout = PreviousRelease ?? ClusterScript.Root,
+        };
         await Script.RunAsync("up", "--silos", "3", "--no-build");
         Client = new OrleansMlClient(
             new OrleansMlClientOptions
@@ -132,7 +135,11 @@ public sealed class ClusterFixture : IAsyncLifetime
         try
         {
             // Set by scripts/soak: it takes half a minute at the least.
-            if (Environment.GetEnvironmentVariable("OML_SOAK") is not null && PreviousRelease is null && Script is not null)
+            if (
+                Environment.GetEnvironmentVariable("OML_SOAK") is not null
+                && PreviousRelease is null
+                && Script is not null
+            )
                 await IdleSilos.RequireAsync(
                     Script,
                     Path.Combine(
@@ -162,7 +169,8 @@ public sealed class ClusterFixture : IAsyncLifetime
     public Task<TrainingRunId> SubmitAsync(string id) => SubmitAsync(id, Epochs);
 
     /// <summary>Submits the same with more epochs, so many that this machine trains for <paramref name="times"/> times <see cref="LongTraining"/>.</summary>
-    public Task<TrainingRunId> SubmitLongAsync(string id, int times = 1) => SubmitAsync(id, times * _longEpochs);
+    public Task<TrainingRunId> SubmitLongAsync(string id, int times = 1) =>
+        SubmitAsync(id, times * _longEpochs);
 
     /// <summary>The long run, undisturbed.</summary>
     public async Task<TrainingRunSnapshot> LongUndisturbedAsync() =>

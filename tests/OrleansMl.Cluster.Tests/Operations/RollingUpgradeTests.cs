@@ -113,10 +113,17 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
         output.WriteLine($"{finishedAt:T} the upgrade is finished");
 
         await Assert.MultipleAsync(
-            async () => AssertOutlasted("run", await AssertRunAsync(run, cancellationToken), lastDrainAt),
+            async () =>
+                AssertOutlasted("run", await AssertRunAsync(run, cancellationToken), lastDrainAt),
             () => AssertRunAsync(lateRun, cancellationToken),
-            async () => AssertOutlasted("search", await AssertSearchAsync(cancellationToken), lastDrainAt),
-            () => Task.WhenAll(Schedules.Select(name => AssertFiringsAsync(name, MinuteAfter(finishedAt), cancellationToken))),
+            async () =>
+                AssertOutlasted("search", await AssertSearchAsync(cancellationToken), lastDrainAt),
+            () =>
+                Task.WhenAll(
+                    Schedules.Select(name =>
+                        AssertFiringsAsync(name, MinuteAfter(finishedAt), cancellationToken)
+                    )
+                ),
             () => AssertPredictionsAsync(predictions)
         );
     }
@@ -131,7 +138,11 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
         return Task.CompletedTask;
     }
 
-    private static void AssertOutlasted(string task, DateTimeOffset? endedAt, DateTimeOffset lastDrainAt) =>
+    private static void AssertOutlasted(
+        string task,
+        DateTimeOffset? endedAt,
+        DateTimeOffset lastDrainAt
+    ) =>
         Assert.True(
             endedAt > lastDrainAt,
             $"Inconclusive: the {task} ended at {endedAt:T}, before the last old silo was drained at {lastDrainAt:T}."
@@ -203,8 +214,7 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
         // Schedules cannot be watched. Reading one does not make it fire, so only its reminder can end this loop.
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
         BatchScheduleSnapshot schedule;
-        do
-            schedule = await client.Schedules.GetAsync(name, cancellationToken);
+        do schedule = await client.Schedules.GetAsync(name, cancellationToken);
         while (
             !schedule.Firings.Any(firing => firing.Due >= last)
             && await timer.WaitForNextTickAsync(cancellationToken)
@@ -224,7 +234,9 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
 
         foreach (var id in expected)
         {
-            var job = await client.Jobs.WatchAsync(id, cancellationToken).LastAsync(cancellationToken);
+            var job = await client
+                .Jobs.WatchAsync(id, cancellationToken)
+                .LastAsync(cancellationToken);
             Assert.True(job.Phase is InferenceJobPhase.Succeeded, $"{id}: {job.Phase} {job.Error}");
         }
 

@@ -1,0 +1,54 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Search;
+
+/// <summary>Runs and cancels the tasks of a search's trials, such as <c>SEARCH.t7.5</c> for trial 7 up to fold 5.</summary>
+/// <remarks>
+/// A search can move between releases, which write different documents for the same trial. Submitting them under one id would be a
+/// conflict, so the letter in the id differs while silos of release 0.2.0 may run, and when one has already used the regular id.
+/// </remarks>
+internal sealed class TrialTasks(
+    IGrainFactory grains,
+    string search,
+    bool isUpgradeOpen,
+    TimeProvider time
+)
+{
+    private const char Regular = 't';
+    private const char DuringUpgrade = 'u';
+    private const char Replacement = 'r';
+
+    /// <summary>Submits a trial's task and returns it once it has ended. A repeated call finds the same task.</summary>
+    public async Task<WorkSnapshot> DoAsync(
+        int trial,
+        int until,
+        WorkSpec spec,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await SubmitAsync(isUpgradeOpen ? DuringUpgrade : Regular);
+        }
+        catch (ConflictException) when (!isUpgradeOpen)
+        {
+            return await SubmitAsync(Replacement);
+        }
+
+        Task<WorkSnapshot> SubmitAsync(char letter) =>
+            AwaitedWork.DoAsync(TaskOf(letter, trial, until), spec, time, cancellationToken);
+    }
+
+    /// <summary>Cancels a trial's task, whichever id it has.</summary>
+    public Task CancelAsync(int trial, int until) =>
+        Task.WhenAll(
+            new[] { Regular, DuringUpgrade, Replacement }.Select(letter =>
+                AwaitedWork.CancelAsync(TaskOf(letter, trial, until), time)
+            )
+        );
+
+    private IWorkGrain TaskOf(char letter, int trial, int until) =>
+        grains.GetGrain<IWorkGrain>($"{search}.{letter}{trial}.{until}");
+}
