@@ -134,7 +134,7 @@ public static class DatasetImportGrainExtensions
             CommandId = options.CommandId ?? CommandId.New(TimeProvider.System),
         };
 
-        // A retry begins with the submission, which also restarts an import that failed because a silo was unavailable.
+        // A retry begins with the submission, which returns the same import.
         return GrainRetries.ExecuteAsync(
             async () =>
             {

@@ -16,7 +16,7 @@ public interface IDatasetImportGrain : IGrainWithStringKey
     /// <summary>The maximum size of a chunk in bytes. Larger messages would delay the other calls on their connection.</summary>
     const int MaxChunkBytes = 2 << 20;
 
-    /// <summary>Stores a chunk and returns its ID, which is valid for this dataset only. Garbage collection deletes chunks that no import uses.</summary>
+    /// <summary>Stores a chunk and returns its ID, which is valid for this dataset only, and until an import that uses it ends.</summary>
     /// <param name="chunk">1 to <see cref="MaxChunkBytes"/> bytes of a file, which can be split at any position.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="InvalidInputException">The chunk is empty or too large, or the key is not a valid dataset name.</exception>
@@ -25,8 +25,8 @@ public interface IDatasetImportGrain : IGrainWithStringKey
     Task<ArtifactId> UploadAsync(ReadOnlyMemory<byte> chunk, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Submits an import, which is durable when this returns. Repeating the call returns the same import, and restarts it if it failed or was
-    /// cancelled.
+    /// Submits an import, which is durable when this returns. Repeating the call returns the same import. To restart an import that failed or
+    /// was cancelled, upload its chunks again first.
     /// </summary>
     /// <param name="files">The files, all in the same format.</param>
     /// <param name="options">The import options. <see cref="DatasetImportOptions.CommandId"/> is required.</param>

@@ -60,24 +60,32 @@ internal sealed class DatasetImportGrain(
         await RequireImportableAsync(cancellationToken);
         Check(files);
         Check(options);
-        await Chunks.RequireAsync(files.SelectMany(file => file.Chunks), cancellationToken);
 
-        var task = await imports.SubmitAsync(
-            new ImportSpec
-            {
-                Dataset = Dataset,
-                Files =
-                [
-                    .. files.Select(file => new ImportFile(file.Name, null, null)
-                    {
-                        Chunks = file.Chunks,
-                    }),
-                ],
-                Options = options,
-            },
-            ChangeNotes.CallerOr(""),
-            cancellationToken
-        );
+        var import = new ImportSpec
+        {
+            Dataset = Dataset,
+            Files =
+            [
+                .. files.Select(file => new ImportFile(file.Name, null, null)
+                {
+                    Chunks = file.Chunks,
+                }),
+            ],
+            Options = options,
+        };
+        try
+        {
+            await Chunks.RequireAsync(files.SelectMany(file => file.Chunks), cancellationToken);
+        }
+        catch (InvalidInputException)
+        {
+            // An import deletes its chunks when it ends, and a repeated call must still get its result or error.
+            if (await imports.GetTask(import).GetAsync(cancellationToken) is { } earlier)
+                return await DescribeAsync(earlier, cancellationToken);
+            throw;
+        }
+
+        var task = await imports.SubmitAsync(import, ChangeNotes.CallerOr(""), cancellationToken);
         ChangeNotes.Add($"task {task.Id}");
         return await DescribeAsync(task, cancellationToken);
     }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
@@ -99,16 +100,15 @@ public sealed class GrainImportTests(CasesSilo silo) : IAsyncLifetime
     public async Task Only_the_datasets_own_chunks_and_imports_are_accessible()
     {
         var (owner, other) = (Dataset("chunk-owner"), Dataset("chunk-other"));
-        var chunk = await owner.UploadAsync(Encoding.UTF8.GetBytes("a,b\n1,2\n3,4\n"), Cancel);
-        var status = await SubmitAsync(owner, chunk);
-        while (status.Manifest is null)
-            status = await owner.WaitAsync(status.TaskId, status.Revision, Cancel);
+        var imported = await owner.UploadAsync(Encoding.UTF8.GetBytes("a,b\n1,2\n3,4\n"), Cancel);
+        var status = await ImportAsync(owner, imported);
+        var chunk = await owner.UploadAsync(Encoding.UTF8.GetBytes("a,b\n9,9\n"), Cancel);
 
         foreach (
             var foreign in new[]
             {
                 chunk,
-                status.Manifest.Shards[0].Artifact,
+                status.Manifest!.Shards[0].Artifact,
                 ArtifactId.Of([1]),
                 default,
             }
@@ -129,13 +129,30 @@ public sealed class GrainImportTests(CasesSilo silo) : IAsyncLifetime
         await Assert.ThrowsAsync<InvalidInputException>(() =>
             other.UploadAsync(new byte[IDatasetImportGrain.MaxChunkBytes + 1], Cancel)
         );
+    }
 
-        static Task<DatasetImportStatus> SubmitAsync(IDatasetImportGrain dataset, ArtifactId id) =>
-            dataset.SubmitAsync(
-                [new() { Name = "a.csv", Chunks = [id] }],
-                new() { CommandId = "a" },
+    [Fact]
+    public async Task A_submission_that_is_repeated_after_its_chunks_were_deleted_returns_the_same_version()
+    {
+        var dataset = Dataset("resubmitted");
+        var chunk = await dataset.UploadAsync(Encoding.UTF8.GetBytes("a,b\n5,6\n7,8\n"), Cancel);
+        var first = await ImportAsync(dataset, chunk);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        while (await IsStoredAsync())
+            await timer.WaitForNextTickAsync(Cancel);
+
+        var repeated = await SubmitAsync(dataset, chunk);
+
+        Assert.Equal((first.TaskId, first.Manifest!.Id), (repeated.TaskId, repeated.Manifest!.Id));
+
+        async Task<bool> IsStoredAsync()
+        {
+            using var response = await silo.Http.GetAsync(
+                new Uri($"api/v1/artifacts/{chunk}", UriKind.Relative),
                 Cancel
             );
+            return response.StatusCode is not HttpStatusCode.NotFound;
+        }
     }
 
     public async ValueTask InitializeAsync() => await _app.StartAsync(Cancel);
@@ -148,6 +165,28 @@ public sealed class GrainImportTests(CasesSilo silo) : IAsyncLifetime
 
     private IDatasetImportGrain Dataset(string name) =>
         _app.Services.GetRequiredService<IGrainFactory>().GetGrain<IDatasetImportGrain>(name);
+
+    private static Task<DatasetImportStatus> SubmitAsync(
+        IDatasetImportGrain dataset,
+        ArtifactId chunk
+    ) =>
+        dataset.SubmitAsync(
+            [new() { Name = "a.csv", Chunks = [chunk] }],
+            new() { CommandId = "a" },
+            Cancel
+        );
+
+    private static async Task<DatasetImportStatus> ImportAsync(
+        IDatasetImportGrain dataset,
+        ArtifactId chunk
+    )
+    {
+        var status = await SubmitAsync(dataset, chunk);
+        while (status.Manifest is null)
+            status = await dataset.WaitAsync(status.TaskId, status.Revision, Cancel);
+
+        return status;
+    }
 
     private static string Json(DatasetManifest manifest) =>
         JsonSerializer.Serialize(manifest, ContractsJson.Options);
