@@ -65,9 +65,9 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         {
             return TrainAlone(job, observer, rounds, events);
         }
-        catch (Exception e) when (DeviceErrors.Translate(e, job.Device) is { } translated)
+        catch (Exception e) when (DeviceErrors.IsDeviceError(e))
         {
-            throw translated;
+            throw DeviceErrors.Translate(e, job.Device);
         }
         finally
         {
@@ -94,10 +94,10 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             {
                 Trainer = plan.Trainer with { MaxSteps = Math.Max(1, steps / job.Part.Of) },
             };
-        var device = new Lazy<torch.Device>(() =>
+        var batcher = new Lazy<MicroBatcher>(() =>
         {
             torch.set_num_threads(Math.Max(job.Threads, plan.Trainer.Threads));
-            return _options.OpenDevice(job.Device);
+            return new MicroBatcher(_options.OpenDevice(job.Device), _options.AfterForward);
         });
         // Both torch and LightGBM bring OpenMP, and torch's must come first; trees alone need no torch.
         if (
@@ -105,7 +105,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 ? plan.Members.Any(member => member.Plan.Model.Trees is null)
                 : plan.Model.Trees is null
         )
-            _ = device.Value;
+            _ = batcher.Value;
         var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         var loader = new TableLoader(_reader, (long)(memory * _options.DatasetMemoryShare));
         Directory.CreateDirectory(job.ScratchDirectory);
@@ -119,7 +119,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                     TableLoader.None(plan.Model),
                     course,
                     _time,
-                    device.Value,
+                    batcher.Value,
                     events!
                 )
             : plan.Model.Trees is not null
@@ -127,8 +127,8 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             || plan.CrossValidation is not null
                 ? Fit()
             : plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
-                ? new NewtonTrainer(job, plan, Load(plan), course, _time, device.Value)
-            : new Trainer(job, plan, Load(plan), course, _time, device.Value, rounds);
+                ? new NewtonTrainer(job, plan, Load(plan), course, _time, batcher.Value)
+            : new Trainer(job, plan, Load(plan), course, _time, batcher.Value, rounds);
         if (job.Part.Follows)
         {
             ((Trainer)trainer).Follow(rounds!);
@@ -179,6 +179,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 .. plan.Notes,
                 .. copies.Notes,
                 .. trainer.Notes,
+                .. batcher.IsValueCreated ? batcher.Value.Notes : [],
                 .. BaselineNotes.Of(
                     trainer.Model,
                     job.Dataset,
@@ -205,6 +206,6 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 )
             );
 
-        FittedTraining Fit() => new(job, plan, Load, course, _time, () => device.Value);
+        FittedTraining Fit() => new(job, plan, Load, course, _time, () => batcher.Value);
     }
 }

@@ -60,11 +60,12 @@ internal sealed class Consolidation : IDisposable
         }
     }
 
-    /// <summary>What leaving the weights costs: to be added to the loss.</summary>
+    /// <summary>What leaving the weights costs: a vector of one element, like the distillation cost, to be added to the loss.</summary>
     public torch.Tensor Cost() =>
         _held
             .Select(held => held.Weights.sub(held.Anchor).square().mul(held.Need).sum())
             .Aggregate((sum, cost) => sum + cost)
+            .view(1)
             .mul(_strength / 2);
 
     public void Dispose()

@@ -2,6 +2,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Models;
 using TorchSharp;
 using static TorchSharp.torch.nn.functional;
@@ -35,14 +36,14 @@ internal sealed class Distillation : IDisposable
     }
 
     /// <summary>What differing from the earlier version's answers costs: to be added to the loss.</summary>
-    public torch.Tensor Cost(IReadOnlyList<torch.Tensor> outputs, Batch batch)
+    public torch.Tensor Cost(IReadOnlyList<torch.Tensor> outputs, Batch batch, MicroBatcher batcher)
     {
-        IReadOnlyList<torch.Tensor> answers;
-        using (torch.no_grad())
-            answers = _teacher.Forward(batch, training: false);
+        var answers = batcher.Infer(batch, part => _teacher.Forward(part, training: false));
+        // Costs are scaled as vectors of one element: the device that stands in for a GPU in tests makes scaled scalars 64-bit.
         return _heads
             .Select(head => Cost(head.Head, head.Known, outputs, answers))
             .Aggregate((sum, cost) => sum + cost)
+            .view(1)
             .mul(_weight);
     }
 
@@ -75,6 +76,7 @@ internal sealed class Distillation : IDisposable
                     .mul(output.div(Temperature).log_softmax(1))
                     .sum(1)
                     .mean()
+                    .view(1)
                     .mul(-Temperature * Temperature);
             case FeatureType.Binary:
                 return binary_cross_entropy_with_logits(output, answer.sigmoid());

@@ -28,19 +28,18 @@ internal static class DeviceErrors
     /// <summary>Whether an allocation on the GPU failed. The device stays usable after that.</summary>
     public static bool IsOutOfMemory(Exception error) => Mentions(error, OutOfMemoryTexts);
 
-    /// <summary>Returns the exception that reports a native error as the device's, or null if the error has another cause.</summary>
-    public static Exception? Translate(Exception error, string device)
-    {
-        if (IsOutOfMemory(error))
-            return new DeviceOutOfMemoryException(
-                $"The model does not fit in the memory of '{device}', and a smaller micro-batch cannot help. Use a smaller model or input size, a GPU with more memory, or compute.accelerator: cpu. {FirstLine(error)}",
-                error
-            );
+    /// <summary>Whether the device caused an error, by failing or by running out of memory.</summary>
+    public static bool IsDeviceError(Exception error) =>
+        IsOutOfMemory(error) || Mentions(error, FailureTexts);
 
-        return Mentions(error, FailureTexts)
-            ? new DeviceFailureException($"The device '{device}' failed: {FirstLine(error)}", error)
-            : null;
-    }
+    /// <summary>Returns the exception that reports a device's error to the silo.</summary>
+    public static Exception Translate(Exception error, string device) =>
+        IsOutOfMemory(error)
+            ? new DeviceOutOfMemoryException(
+                $"Training does not fit in the memory of '{device}', even with gradient accumulation. Use a smaller model, input size or trainer.batch_size, a GPU with more memory, or compute.accelerator: cpu. {FirstLine(error)}",
+                error
+            )
+            : new DeviceFailureException($"The device '{device}' failed: {FirstLine(error)}", error);
 
     /// <summary>Returns an error's message without the native stack trace that follows it.</summary>
     public static string FirstLine(Exception error) => error.Message.Trim().Split('\n')[0].Trim();

@@ -5,11 +5,11 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Export.Trees;
 using OrleansMl.Engines.Torch.Fitting.Trees;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Updates.Safetensors;
-using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Fitting;
 
@@ -48,14 +48,14 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <param name="load">Reads the rows as a model takes them.</param>
     /// <param name="observer">Who is told.</param>
     /// <param name="time">For seconds of training and between checkpoints.</param>
-    /// <param name="device">Where networks learn; asked only if there is one.</param>
+    /// <param name="batcher">Opens the device; called only if a network is trained.</param>
     public FittedTraining(
         AttemptInput job,
         TrainingPlan plan,
         Func<TrainingPlan, TrainingTables> load,
         ITrainingObserver observer,
         TimeProvider time,
-        Func<torch.Device> device
+        Func<MicroBatcher> batcher
     )
     {
         (_job, _plan, _observer, _time) = (job, plan, observer, time);
@@ -65,7 +65,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             job,
             new QuietObserver(observer, () => Progress),
             time,
-            device
+            batcher
         );
         _clock = new TrainingClock(time, job.TrainingSecondsBefore);
         _fingerprint = TrainingCheckpoint.FingerprintOf(job);

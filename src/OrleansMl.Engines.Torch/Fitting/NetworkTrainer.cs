@@ -2,11 +2,11 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Export.Trees;
 using OrleansMl.Engines.Torch.Fitting.Trees;
 using OrleansMl.Engines.Torch.Solving;
 using OrleansMl.Engines.Torch.Training;
-using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Fitting;
 
@@ -15,7 +15,7 @@ internal sealed class NetworkTrainer(
     AttemptInput job,
     ITrainingObserver observer,
     TimeProvider time,
-    Func<torch.Device> device
+    Func<MicroBatcher> batcher
 )
 {
     /// <summary>Of fewer, threads would wait for each other longer than they work.</summary>
@@ -69,8 +69,8 @@ internal sealed class NetworkTrainer(
         var part = job with { ResumeFrom = null };
         TrainingAttempt training =
             plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
-                ? new NewtonTrainer(part, alone, tables, observer, time, device())
-                : new Trainer(part, alone, tables, observer, time, device());
+                ? new NewtonTrainer(part, alone, tables, observer, time, batcher())
+                : new Trainer(part, alone, tables, observer, time, batcher());
         training.Run();
         return new FittedNetwork(training, (training as Trainer)?.BestEpoch ?? 1);
     }

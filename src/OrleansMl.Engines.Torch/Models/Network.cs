@@ -48,11 +48,12 @@ internal sealed class Network
     public NetworkParameters Parameters { get; }
 
     /// <summary>A tensor a head: logits N×C for a category, N×W for what pictures are compared by, N×1 for the others.</summary>
-    public IReadOnlyList<torch.Tensor> Forward(Batch batch, bool training)
-    {
-        var combined = Combine(batch, training);
-        return [.. _heads.Select(head => head(combined, training))];
-    }
+    public IReadOnlyList<torch.Tensor> Forward(Batch batch, bool training) =>
+        Heads(Combine(batch, training), training);
+
+    /// <summary>Applies the heads to the trunk's output.</summary>
+    public IReadOnlyList<torch.Tensor> Heads(torch.Tensor combined, bool training) =>
+        [.. _heads.Select(head => head(combined, training))];
 
     /// <summary>The same as the exported graph has it: a representation is what its head gets.</summary>
     public IReadOnlyList<torch.Tensor> Answer(Batch batch)
@@ -69,7 +70,8 @@ internal sealed class Network
         ];
     }
 
-    private torch.Tensor Combine(Batch batch, bool training)
+    /// <summary>Runs the trunk: the encoders and the combiner.</summary>
+    public torch.Tensor Combine(Batch batch, bool training)
     {
         var encoded = new torch.Tensor[_groups.Count];
         for (var i = 0; i < encoded.Length; i++)

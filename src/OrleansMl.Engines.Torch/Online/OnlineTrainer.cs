@@ -5,6 +5,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Updates.Numbers;
 using TorchSharp;
@@ -42,14 +43,14 @@ internal sealed class OnlineTrainer : TrainingAttempt
         TrainingTables tables,
         ITrainingObserver observer,
         TimeProvider time,
-        torch.Device device,
+        MicroBatcher batcher,
         ITrainingEvents events
     )
-        : base(job, plan, tables, observer, time, device)
+        : base(job, plan, tables, observer, time, batcher)
     {
         (_job, _plan, _config, _events, _tables) = (job, plan, plan.Online!, events, tables);
-        _optimizer = Optimizer.Create(Config, Network.Parameters, device);
-        _meter = new StepMeter(plan.Model.Heads, device);
+        _optimizer = Optimizer.Create(Config, Network.Parameters, Device);
+        _meter = new StepMeter(plan.Model.Heads);
         _past = new PastWeights(Network, Evaluate);
         _position = _config.From;
         if (job.ResumeFrom is { } path)
@@ -136,7 +137,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
             throw new InvalidInputException(
                 $"None of the first {_learnt:N0} events from {_config.Topic} could be used for training: all have a missing or unknown value for {Labels}. Events must be JSON objects with the columns of {_job.Dataset.Id}."
             );
-        files.Write(Network, _tables, Device);
+        files.Write(Network, _tables, Batcher);
     }
 
     /// <summary>Events that were judged and learnt from.</summary>
@@ -147,7 +148,6 @@ internal sealed class OnlineTrainer : TrainingAttempt
 
     public override void Dispose()
     {
-        _meter.Dispose();
         _optimizer.Dispose();
         base.Dispose();
     }
@@ -187,15 +187,20 @@ internal sealed class OnlineTrainer : TrainingAttempt
     {
         using var scope = torch.NewDisposeScope();
         var there = batch.To(Device);
-        torch.manual_seed(
-            (long)(SplitMix64.For(Config.Seed, RandomPurpose.Dropout, _step).Next() >> 1)
+        var seed = (long)(SplitMix64.For(Config.Seed, RandomPurpose.Dropout, _step).Next() >> 1);
+        var (loss, outputs) = Batcher.Backward(
+            Network,
+            there,
+            seed,
+            all =>
+            {
+                var value = Loss.Of(all, there);
+                return (value, value);
+            }
         );
-        var outputs = Network.Forward(there, training: true);
-        var loss = Loss.Of(outputs, there);
-        loss.backward();
         _optimizer.Step(Config.Optimizer.LearningRate * Share(_step), _step + 1);
         _step++;
-        _meter.Add(_step, loss, outputs, batch, reported: true);
+        _meter.Add(_step, loss, outputs, batch);
         _past.Add(loss.item<float>());
         Clock.Count(batch.Rows);
     }
@@ -219,7 +224,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
                 Evaluations = Evaluate(),
                 Progress = Progress,
                 TrainingSeconds = Seconds,
-                Notes = Notes,
+                Notes = [.. Notes, .. Batcher.Notes],
             },
             Observer.Stop
         );

@@ -3,8 +3,8 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Training;
-using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Solving;
 
@@ -32,9 +32,9 @@ internal sealed class NewtonTrainer : TrainingAttempt
         TrainingTables tables,
         ITrainingObserver observer,
         TimeProvider time,
-        torch.Device device
+        MicroBatcher batcher
     )
-        : base(job, plan, tables, observer, time, device)
+        : base(job, plan, tables, observer, time, batcher)
     {
         _plan = plan;
         _heads = HeadsOf(tables.Train);

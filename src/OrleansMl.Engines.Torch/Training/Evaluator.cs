@@ -3,6 +3,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Models;
 using TorchSharp;
 
@@ -12,7 +13,7 @@ namespace OrleansMl.Engines.Torch.Training;
 internal sealed class Evaluator(
     Network network,
     HeadLoss loss,
-    torch.Device device,
+    MicroBatcher batcher,
     IReadOnlyList<OutputBaseline> baselines,
     TrainerConfig config
 )
@@ -58,8 +59,8 @@ internal sealed class Evaluator(
             for (var i = 0; i < count; i++)
                 batchRows[i] = start + i;
             var batch = assembler.Assemble(batchRows.AsSpan(0, count), start);
-            var there = batch.To(device);
-            var outputs = network.Forward(there, training: false);
+            var there = batch.To(batcher.Device);
+            var outputs = batcher.Infer(there, part => network.Forward(part, training: false));
             var mean = loss.Of(outputs, there).item<float>();
             foreach (var metrics in into)
                 metrics.AddLoss(mean, count);

@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Updates.Safetensors;
@@ -34,12 +35,12 @@ internal sealed class ModelFiles(string folder)
     /// <summary>Writes all three.</summary>
     /// <param name="network">The model.</param>
     /// <param name="tables">Where the golden rows come from.</param>
-    /// <param name="device">Where the network is.</param>
+    /// <param name="batcher">Runs the network on its device.</param>
     /// <param name="kept">Arrays beside the weights, and what is said of them.</param>
     public void Write(
         Network network,
         TrainingTables tables,
-        torch.Device device,
+        MicroBatcher batcher,
         (IEnumerable<SafetensorsTensor> Arrays, KeyValuePair<string, string> About)? kept = null
     )
     {
@@ -47,7 +48,7 @@ internal sealed class ModelFiles(string folder)
         using var noGradient = torch.no_grad();
         using var assembler = new BatchAssembler(tables.RawSplit, network.Plan);
         var rows = Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0]).ToArray();
-        var outputs = network.Answer(assembler.Assemble(rows).To(device));
+        var outputs = batcher.Infer(assembler.Assemble(rows).To(batcher.Device), network.Answer);
         Write(
             [new TrainedModelParameters(network.Plan, network.Parameters.ToNamed())],
             tables.RawInputs,

@@ -9,14 +9,9 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>
-/// Adds up loss and scores of training steps. On the processor it reads each step's values, which costs nothing there;
-/// on a device it keeps them until somebody asks, so that no step waits for the device.
-/// </summary>
-internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads, torch.Device device) : IDisposable
+/// <summary>Adds up the loss and scores of every training step, so that a GPU reports the same metrics as a CPU.</summary>
+internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
 {
-    private readonly List<(long Step, torch.Tensor Loss, int Rows)> _pending = [];
-
     /// <summary>Since the last step metrics.</summary>
     public StepSums Interval { get; private set; } = StepSums.Empty(heads.Count);
 
@@ -28,22 +23,10 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads, torch.Device devi
     /// <param name="loss">A scalar.</param>
     /// <param name="outputs">A tensor a head.</param>
     /// <param name="batch">What they are for, on the processor.</param>
-    /// <param name="reported">Whether this step's metrics are reported.</param>
-    public void Add(
-        long step,
-        torch.Tensor loss,
-        IReadOnlyList<torch.Tensor> outputs,
-        Batch batch,
-        bool reported
-    )
+    /// <exception cref="InvalidInputException">The loss is not finite.</exception>
+    public void Add(long step, torch.Tensor loss, IReadOnlyList<torch.Tensor> outputs, Batch batch)
     {
-        var onProcessor = device.type == DeviceType.CPU;
-        if (onProcessor)
-            AddLoss(step, loss.item<float>(), batch.Rows);
-        else
-            _pending.Add((step, loss.detach().DetachFromDisposeScope(), batch.Rows));
-        if (!onProcessor && !reported)
-            return;
+        AddLoss(step, loss.item<float>(), batch.Rows);
         for (var i = 0; i < heads.Count; i++)
             Interval.Scores[i] +=
                 heads[i].Type is FeatureType.Representation
@@ -52,22 +35,9 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads, torch.Device devi
         Interval.ScoredRows += batch.Rows;
     }
 
-    /// <summary>Reads what is pending.</summary>
-    /// <exception cref="InvalidInputException">A step's loss isn't finite.</exception>
-    public void Settle()
-    {
-        foreach (var (step, loss, rows) in _pending)
-        {
-            using (loss)
-                AddLoss(step, loss.item<float>(), rows);
-        }
-        _pending.Clear();
-    }
-
     /// <summary>Ends the interval: its metrics, by name.</summary>
     public Dictionary<string, double> EndInterval()
     {
-        Settle();
         var metrics = Metrics(Interval);
         Epoch.Add(Interval);
         Interval = StepSums.Empty(heads.Count);
@@ -86,7 +56,6 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads, torch.Device devi
     /// <summary>The metrics of all steps since the epoch began, by name; nothing ends.</summary>
     public Dictionary<string, double> Whole()
     {
-        Settle();
         var whole = StepSums.Empty(heads.Count);
         whole.Add(Epoch);
         whole.Add(Interval);
@@ -98,13 +67,6 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads, torch.Device devi
     {
         Interval = interval;
         Epoch = epoch;
-    }
-
-    public void Dispose()
-    {
-        foreach (var (_, loss, _) in _pending)
-            loss.Dispose();
-        _pending.Clear();
     }
 
     private Dictionary<string, double> Metrics(StepSums sums)

@@ -15,6 +15,9 @@ public sealed record TorchTrainingOptions
     /// <summary>Opens a slot's device. Tests substitute a device that needs no GPU.</summary>
     internal Func<string, torch.Device> OpenDevice { get; init; } = TrainingDevice.Open;
 
+    /// <summary>Called with the size of each forward pass. Tests inject device faults here.</summary>
+    internal Action<long>? AfterForward { get; init; }
+
     /// <summary>Checks the values.</summary>
     /// <exception cref="InvalidOperationException">One is outside its range; the message names it.</exception>
     public void Validate()

@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.Schedules;
 using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Engines.Torch.Continuing;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Sharing;
 using OrleansMl.Updates.Numbers;
@@ -49,31 +50,31 @@ internal sealed class Trainer : TrainingAttempt
         TrainingTables tables,
         ITrainingObserver observer,
         TimeProvider time,
-        torch.Device device,
+        MicroBatcher batcher,
         ITrainingRounds? rounds = null
     )
-        : base(job, plan, tables, observer, time, device)
+        : base(job, plan, tables, observer, time, batcher)
     {
         (_part, _workers, _folder) = (job.Part, plan.Workers, job.ScratchDirectory);
         _rows = tables.Order;
         _continuation = plan.Continuation;
         _length = new TrainingLength(_rows?.Length ?? tables.Train.Rows, Config);
-        _optimizer = Optimizer.Create(Config, Network.Parameters, device);
+        _optimizer = Optimizer.Create(Config, Network.Parameters, Device);
         _batches = new BatchAssembler(tables.Train, plan.Model, Config.Augmentation, Config.Seed);
-        _meter = new StepMeter(plan.Model.Heads, device);
+        _meter = new StepMeter(plan.Model.Heads);
         _earlyStopping = Config.EarlyStopping is { } stopping ? new EarlyStopping(stopping) : null;
         _order = new int[_length.Rows];
         _hasDropout = plan.Model.HasDropout();
         _loss = _continuation?.Since is null
             ? Loss
-            : new HeadLoss(plan.Model.Heads, device, PresentClasses.Of(plan.Model, tables.Train));
+            : new HeadLoss(plan.Model.Heads, Device, PresentClasses.Of(plan.Model, tables.Train));
         if (
             _continuation is { Consolidation: > 0 and var strength }
             && tables.Earlier is { Rows: > 0 }
         )
-            _consolidation = new(Network, tables.Earlier, strength, device, observer.Stop);
+            _consolidation = new(Network, tables.Earlier, strength, Device, observer.Stop);
         if (_continuation is { Distillation: > 0 })
-            _distillation = new(Network, _continuation, device);
+            _distillation = new(Network, _continuation, Device);
         if (rounds is not null && _workers is not null && !_part.Follows)
             _rounds = new LeadingRounds(
                 rounds,
@@ -116,10 +117,8 @@ internal sealed class Trainer : TrainingAttempt
         while (_step < _length.TotalSteps && _earlyStopping is not { Ended: true })
         {
             Observer.Stop.ThrowIfCancellationRequested();
-            var reported =
-                (_step + 1) % Config.LogEverySteps == 0 || _step + 1 == _length.TotalSteps;
-            TakeStep(reported);
-            if (reported)
+            TakeStep();
+            if (_step % Config.LogEverySteps == 0 || _step == _length.TotalSteps)
                 ReportStep();
             var isWhole = EndRound();
             if (_step % _length.StepsPerEpoch == 0 || _step == _length.TotalSteps)
@@ -128,11 +127,11 @@ internal sealed class Trainer : TrainingAttempt
                 continue;
             if (Observer.HandOverRequested)
             {
-                WriteCheckpoint();
+                WriteCheckpoint(ToCheckpoint);
                 return false;
             }
             if (_step < _length.TotalSteps && CheckpointIsDue(_stepsAtOnce))
-                WriteCheckpoint();
+                WriteCheckpoint(ToCheckpoint);
         }
         if (_earlyStopping?.BestWeights is { } best)
             Network.Parameters.Set(best);
@@ -153,7 +152,7 @@ internal sealed class Trainer : TrainingAttempt
                 while (_step < round.Until)
                 {
                     Observer.Stop.ThrowIfCancellationRequested();
-                    TakeStep(reported: false);
+                    TakeStep();
                 }
                 _meter.EndInterval();
                 Observer.OnProgress(Progress, []);
@@ -178,7 +177,7 @@ internal sealed class Trainer : TrainingAttempt
         files.Write(
             Network,
             Tables,
-            Device,
+            Batcher,
             Config.Optimizer.Keep
                 ? SavedOptimizerState.Write(_optimizer, Network.Parameters, _step - _firstStep)
                 : null
@@ -190,33 +189,24 @@ internal sealed class Trainer : TrainingAttempt
         _consolidation?.Dispose();
         if (_loss != Loss)
             _loss.Dispose();
-        _meter.Dispose();
         _batches.Dispose();
         _optimizer.Dispose();
         base.Dispose();
     }
 
-    private void TakeStep(bool reported)
+    private void TakeStep()
     {
         using var scope = torch.NewDisposeScope();
         var batch = _batches.Assemble(NextRows(), _step);
         var there = batch.To(Device);
-        if (_hasDropout)
-            torch.manual_seed(
-                (long)(
-                    SplitMix64
-                        .For(Config.Seed, RandomPurpose.Dropout, (_step * _part.Of) + _part.Place)
-                        .Next() >> 1
-                )
-            );
-        var outputs = Network.Forward(there, training: true);
-        var loss = _loss.Of(outputs, there);
-        var cost = loss;
-        if (_consolidation is not null)
-            cost += _consolidation.Cost();
-        if (_distillation is not null)
-            cost += _distillation.Cost(outputs, there);
-        cost.backward();
+        var random = SplitMix64.For(
+            Config.Seed,
+            RandomPurpose.Dropout,
+            (_step * _part.Of) + _part.Place
+        );
+        long? seed = _hasDropout ? (long)(random.Next() >> 1) : null;
+        var (loss, outputs) = Batcher.Backward(Network, there, seed, all => Objective(all, there));
+
         var rate = LearningRateSchedule.At(
             Config.Schedule,
             Config.Optimizer.LearningRate,
@@ -226,9 +216,23 @@ internal sealed class Trainer : TrainingAttempt
         // Who joined later begins with moments of 0, whatever the others' step.
         _optimizer.Step(rate, _step - _firstStep + 1);
         _step++;
-        _meter.Add(_step, loss, outputs, batch, reported);
+        _meter.Add(_step, loss, outputs, batch);
         _learnt += batch.Rows;
         Clock.Count(batch.Rows);
+    }
+
+    private (torch.Tensor Loss, torch.Tensor Cost) Objective(
+        IReadOnlyList<torch.Tensor> outputs,
+        Batch batch
+    )
+    {
+        var loss = _loss.Of(outputs, batch);
+        var cost = loss;
+        if (_consolidation is not null)
+            cost += _consolidation.Cost();
+        if (_distillation is not null)
+            cost += _distillation.Cost(outputs, batch, Batcher);
+        return (loss, cost);
     }
 
     /// <summary>Lets the other slots begin from the same weights.</summary>
@@ -294,6 +298,8 @@ internal sealed class Trainer : TrainingAttempt
         );
         if (_rounds?.Slots is { } slots)
             metrics["slots"] = slots;
+        if (Batcher.TrainingLimit is { } limit)
+            metrics["micro_batch_size"] = limit;
         Observer.OnProgress(Progress, [Point("step", metrics)]);
     }
 
@@ -307,12 +313,6 @@ internal sealed class Trainer : TrainingAttempt
             _earlyStopping?.Observe(metrics, Network.Parameters.ToArrays);
         }
         Observer.OnProgress(Progress, points);
-    }
-
-    private void WriteCheckpoint()
-    {
-        _meter.Settle();
-        WriteCheckpoint(ToCheckpoint);
     }
 
     private TrainingCheckpoint ToCheckpoint() =>

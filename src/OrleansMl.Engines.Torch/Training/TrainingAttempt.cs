@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Continuing;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Models;
 using TorchSharp;
 
@@ -30,7 +31,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
         TrainingTables tables,
         ITrainingObserver observer,
         TimeProvider time,
-        torch.Device device
+        MicroBatcher batcher
     )
     {
         _job = job;
@@ -39,18 +40,18 @@ internal abstract class TrainingAttempt : ITrainingAttempt
         Config = plan.Trainer;
         Tables = tables;
         Observer = observer;
-        Device = device;
+        Batcher = batcher;
         Network = new Network(
             plan.Model,
-            NetworkParameters.Initialize(plan.Model, Config.Seed, device)
+            NetworkParameters.Initialize(plan.Model, Config.Seed, Device)
         );
         _continuation = plan.Continuation;
         if (_continuation is not null)
             _start = StartWeights.Set(Network.Parameters, _continuation, job.Start!.WeightsPath);
-        Loss = new HeadLoss(plan.Model.Heads, device);
+        Loss = new HeadLoss(plan.Model.Heads, Device);
         _baselines =
             tables.Train.Rows == 0 ? [] : TargetBaselines.Of(plan.Model.Heads, tables.Train);
-        _evaluator = new Evaluator(Network, Loss, device, _baselines, Config);
+        _evaluator = new Evaluator(Network, Loss, batcher, _baselines, Config);
         Fingerprint = TrainingCheckpoint.FingerprintOf(job);
         Clock = new TrainingClock(time, job.TrainingSecondsBefore);
         _lastCheckpoint = time.GetTimestamp();
@@ -72,7 +73,10 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     protected ITrainingObserver Observer { get; }
 
     /// <summary>Where the network is.</summary>
-    public torch.Device Device { get; }
+    public torch.Device Device => Batcher.Device;
+
+    /// <summary>Runs batches through the network.</summary>
+    public MicroBatcher Batcher { get; }
 
     /// <summary>What is trained.</summary>
     public Network Network { get; }
@@ -116,7 +120,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     public virtual IReadOnlyList<string> Notes => _warnings;
 
     /// <summary>Writes the model.</summary>
-    public virtual void Write(ModelFiles files) => files.Write(Network, Tables, Device);
+    public virtual void Write(ModelFiles files) => files.Write(Network, Tables, Batcher);
 
     public virtual void Dispose()
     {

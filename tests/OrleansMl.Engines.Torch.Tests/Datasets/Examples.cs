@@ -37,13 +37,17 @@ internal static class Examples
     }
 
     /// <summary>Columns of every kind; what is bought and spent follows from them.</summary>
-    public static MemoryDataset Customers(int train, int validation = 0, int test = 0)
+    public static MemoryDataset Customers(int train, int validation = 0, int test = 0) =>
+        Customers(new MemoryDataset(train, validation, test));
+
+    /// <summary>Adds the same columns to a dataset that has none.</summary>
+    public static MemoryDataset Customers(MemoryDataset rows)
     {
         string[] cities = ["Bern", "Oslo", "Rom"];
         double Age(int row) => 20 + (row * 7919 % 60);
         string City(int row) => cities[row * 31 % 3];
         bool Member(int row) => row * 17 % 5 < 2;
-        return new MemoryDataset(train, validation, test)
+        return rows
             .Number("age", row => row % 11 == 0 ? double.NaN : Age(row))
             .Text("city", row => row % 13 == 0 ? null : City(row))
             .Boolean("member", row => row % 17 == 0 ? null : Member(row))

@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Tests.Export;
 using OrleansMl.Engines.Torch.Training;
@@ -40,7 +41,7 @@ public sealed class NetworkTests
                 files.Write(
                     new Network(plan, parameters),
                     PlanTables.Of(plan, 40, seed),
-                    torch.CPU
+                    new MicroBatcher(torch.CPU)
                 );
                 using var session = engine.Load(files.OnnxPath, PlanSignature.Of(plan));
                 Assert.InRange(

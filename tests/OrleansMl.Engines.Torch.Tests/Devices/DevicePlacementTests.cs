@@ -1,0 +1,101 @@
+using System.Runtime.InteropServices;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Models;
+using OrleansMl.Engines.Torch.Tests.Datasets;
+using OrleansMl.Engines.Torch.Tests.Training;
+using TorchSharp;
+
+namespace OrleansMl.Engines.Torch.Tests.Devices;
+
+/// <summary>Finds tensors on the wrong device without a GPU, by training on <see cref="StrictDevice"/>.</summary>
+public sealed class DevicePlacementTests : IDisposable
+{
+    private readonly TrainingPaths _paths = new();
+
+    public void Dispose() => _paths.Dispose();
+
+    [Theory]
+    [InlineData("table")]
+    [InlineData("regression")]
+    [InlineData("cnn")]
+    [InlineData("resnet")]
+    [InlineData("newton")]
+    [InlineData("ensemble")]
+    [InlineData("resumed")]
+    [InlineData("fine-tuning")]
+    [InlineData("online")]
+    [InlineData("leader")]
+    [InlineData("follower")]
+    public void Training_on_another_device_matches_the_cpu(string path) =>
+        TrainingPaths.AssertSame(_paths.Train(path), _paths.Train(path, StrictDevice.Options));
+
+    // This device repeats the projection head's forward pass on each read, which moves the head's running statistics.
+    [Fact]
+    public void Contrastive_training_on_another_device_gives_the_weights_of_the_cpu() =>
+        TrainingPaths.AssertSameArrays(_paths.Train("contrastive"), _paths.Train("contrastive", StrictDevice.Options), "weight", "bias");
+
+    // Like a GPU, this device draws other dropout masks than the CPU.
+    [Fact]
+    public void Training_with_dropout_on_another_device_exports_a_valid_model() =>
+        TrainingBench.CheckExport(_paths.Train("dropout", StrictDevice.Options));
+
+    [Fact]
+    public void Gradient_accumulation_on_another_device_matches_the_cpu()
+    {
+        var strict = StrictDevice.Options;
+        var small = strict with { AfterForward = strict.AfterForward + MicroBatchTests.FitsOnly(10) };
+        TrainingPaths.AssertSame(_paths.Train("cnn"), _paths.Train("cnn", small));
+    }
+
+    [Theory]
+    [InlineData("features")]
+    [InlineData("targets")]
+    [InlineData("weights")]
+    public void A_planted_cpu_tensor_fails_the_step(string planted)
+    {
+        var plan = TrainingPlanner
+            .Plan(Configurations.Everything, Examples.Corners(20, 8).Manifest)
+            .Model;
+        using var scope = torch.NewDisposeScope();
+
+        Step(onCpu: "nothing");
+        Assert.Throws<ExternalException>(() => Step(onCpu: planted));
+
+        void Step(string onCpu)
+        {
+            torch.Device DeviceOf(string part) => part == onCpu ? torch.CPU : StrictDevice.Open();
+
+            using var parameters = NetworkParameters.Initialize(plan, 1, DeviceOf("weights"));
+            using var loss = new HeadLoss(plan.Heads, StrictDevice.Open());
+            var batch = new Batch(
+                2,
+                [torch.rand(2, Examples.Side, Examples.Side, 1).to(DeviceOf("features"))],
+                [torch.arange(2).to(DeviceOf("targets"))]
+            );
+            loss.Of(new Network(plan, parameters).Forward(batch, training: true), batch);
+        }
+    }
+
+    [Fact]
+    public void Opening_a_device_turns_tf32_off()
+    {
+        torch.InitializeDeviceType(DeviceType.CPU);
+        torch.backends.cudnn.allow_tf32 = true;
+        torch.backends.cuda.matmul.allow_tf32 = true;
+
+        TrainingDevice.Open("cpu:0");
+
+        Assert.False(torch.backends.cudnn.allow_tf32);
+        Assert.False(torch.backends.cuda.matmul.allow_tf32);
+    }
+
+    [Fact]
+    public void The_probe_passes_a_working_device_and_explains_a_missing_one()
+    {
+        Assert.InRange(DeviceProbe.DifferenceFromCpu(StrictDevice.Open()), 0, 1e-5);
+        Assert.True(DeviceProbe.Run("cpu:0").IsAvailable);
+        Assert.Contains("'cuda:99' is not available", DeviceProbe.Run("cuda:99").Error);
+    }
+}
