@@ -113,6 +113,7 @@ internal sealed class OmlProgram(CliEnvironment environment)
                     UpCommand.Build(),
                     DownCommand.Build(),
                     StatusCommand.Build(),
+                    DoctorCommand.Build(),
                     UpgradeCommand.Build(),
                 ]
             ),

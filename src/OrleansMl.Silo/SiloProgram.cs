@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
+using OrleansMl.Silo.Doctor;
 using OrleansMl.Silo.Operations;
 
 namespace OrleansMl.Silo;
@@ -32,6 +33,8 @@ internal static partial class SiloProgram
             var configuration = SiloConfiguration.Load(line, ReadEnvironment());
             if (line.CheckOnly)
                 return Print("The configuration is valid.");
+            if (line.Doctor)
+                return await NodeDoctor.RunAsync(configuration) ? Stopped : Failed;
             // Before anything is written: a start that can't be leaves nothing behind.
             var endpoints = SiloEndpoints.Resolve(configuration.Silo);
             endpoints.RequireFree();

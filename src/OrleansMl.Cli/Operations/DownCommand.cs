@@ -44,7 +44,8 @@ internal static class DownCommand
         return ExitCodes.Done;
     }
 
-    private static Process? Find(int id)
+    /// <summary>Returns the silo process with this ID, or null if it has ended.</summary>
+    internal static Process? Find(int id)
     {
         try
         {

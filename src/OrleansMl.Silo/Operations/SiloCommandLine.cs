@@ -18,6 +18,7 @@ internal sealed class SiloCommandLine
           --slots A,B            Silo:Slots, training devices: cpu:0, cuda:0, … (default cpu:0)
           --Section:Key VALUE    any other key, for example --Workers:Threads 2
           --check                validate the configuration and exit
+          --doctor               check this machine, print the results as JSON and exit (see oml doctor)
           --help, --version
 
         Set keys in the environment as OML_Section__Key, for example OML_Silo__Name=silo-2.
@@ -50,6 +51,9 @@ internal sealed class SiloCommandLine
     /// <summary>Only check.</summary>
     public bool CheckOnly { get; private set; }
 
+    /// <summary>Check the machine instead of starting.</summary>
+    public bool Doctor { get; private set; }
+
     /// <summary>Print the help.</summary>
     public bool ShowHelp { get; private set; }
 
@@ -75,6 +79,9 @@ internal sealed class SiloCommandLine
                     break;
                 case "--check":
                     line.CheckOnly = true;
+                    break;
+                case "--doctor":
+                    line.Doctor = true;
                     break;
                 default:
                     var value = equals > 0 ? args[i][(equals + 1)..] : Next(args, ref i);

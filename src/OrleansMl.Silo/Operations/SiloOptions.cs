@@ -35,7 +35,12 @@ internal sealed class SiloOptions
     /// The cleartext gRPC listen address, with the role gateway. It is HTTP/2 only, because a port cannot negotiate the HTTP version
     /// without TLS. Port 0 picks a free port. Default: none, no second port is opened.
     /// </summary>
-    public string? GrpcUrl { get; set; }
+    public string? GrpcUrl
+    {
+        get;
+        // An empty value lets one silo override the address in a shared configuration file.
+        set => field = string.IsNullOrEmpty(value) ? null : value;
+    }
 
     /// <summary>
     /// The address at which other silos reach this one. Default 127.0.0.1, for silos on one machine. Any other address requires mutual

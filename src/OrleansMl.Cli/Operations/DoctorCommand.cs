@@ -1,0 +1,85 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Text.Json;
+using OrleansMl.Contracts;
+
+namespace OrleansMl.Cli.Operations;
+
+/// <summary><c>oml doctor</c>: has the silo program check this machine, and prints the results.</summary>
+internal static class DoctorCommand
+{
+    public static Command Build()
+    {
+        var command = new Command(
+            "doctor",
+            "Check this machine with its silo's configuration: libraries, database, artifact store, and a small training on each slot. The silo may be running or stopped. Exits with 1 if a check fails."
+        );
+        var data = command.Option<string?>(
+            "--data DIR",
+            "The silo's data folder. If its silo is running, that silo's arguments and environment are used. Default: oml-data if it exists, otherwise the installed service's."
+        );
+        var config = command.Option<string?>("--config FILE", "The silo's configuration file.");
+        var rest = command.Argument<string[]>(
+            "SILO-ARGUMENTS",
+            "After --: further arguments for the silo, for example -- --slots cuda:0.",
+            arity: ArgumentArity.ZeroOrMore
+        );
+        command.Examples(
+            "oml doctor",
+            "oml doctor --config cluster-config/three-silos/silo-1.json --json",
+            "oml doctor -- --slots cuda:0,cuda:1"
+        );
+        return command.Runs(session =>
+            RunAsync(
+                session,
+                SiloInvocation.Find(session.Get(config), session.Get(data), session.Environment.Variable),
+                session.Get(rest) ?? []
+            )
+        );
+    }
+
+    private static async Task<int> RunAsync(CliSession session, SiloInvocation silo, string[] rest)
+    {
+        var program = SiloLocator.Find(AppContext.BaseDirectory, session.Environment.Variable);
+        var start = new ProcessStartInfo(program[0], [.. program.Skip(1), "--doctor", .. silo.Arguments, .. rest])
+        {
+            WorkingDirectory = silo.WorkingDirectory,
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        foreach (var (name, value) in silo.Variables)
+            start.Environment[name] = value;
+
+        if (!session.Json)
+            session.Line($"Checking {silo.Source}");
+        using var process = Process.Start(start)!;
+        await using var stopping = session.Stopping.Register(() => SiloSignals.Stop(process));
+        var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
+        var output = await process.StandardOutput.ReadToEndAsync(CancellationToken.None);
+        await process.WaitForExitAsync(CancellationToken.None);
+        session.Stopping.ThrowIfCancellationRequested();
+
+        if (!output.StartsWith('['))
+        {
+            session.Note((await errors).TrimEnd());
+            session.Note($"error: the silo program exited with code {process.ExitCode} and ran no checks.");
+            return process.ExitCode == ExitCodes.BadInput ? ExitCodes.BadInput : ExitCodes.Failed;
+        }
+
+        var checks = JsonSerializer.Deserialize<Check[]>(output, ContractsJson.Options)!;
+        var failed = checks.Count(check => !check.Passed);
+        session.Result(
+            new { configuration = silo.Source, passed = failed == 0, checks },
+            () =>
+            {
+                foreach (var check in checks)
+                    session.Line($"{(check.Passed ? "ok" : "FAILED"), -7} {check.Name, -15} {check.Detail}");
+                session.Line(failed == 0 ? $"All {checks.Length} checks passed." : $"{failed} of {checks.Length} checks failed.");
+            }
+        );
+        return failed == 0 ? ExitCodes.Done : ExitCodes.Failed;
+    }
+
+    private sealed record Check(string Name, bool Passed, string Detail, double? ExamplesPerSecond = null);
+}

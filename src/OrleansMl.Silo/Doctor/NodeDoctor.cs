@@ -1,0 +1,165 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using Microsoft.ML.OnnxRuntime;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Operations;
+using OrleansMl.Engines.Onnx.Serving;
+using OrleansMl.Silo.Operations;
+using OrleansMl.Storage;
+
+namespace OrleansMl.Silo.Doctor;
+
+/// <summary>Checks whether a silo with this configuration can work on this machine. It takes no lock and opens no port.</summary>
+internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch, TimeProvider time)
+{
+    private static readonly TimeSpan StorageTimeout = TimeSpan.FromSeconds(20);
+
+    /// <summary>Runs all checks, prints them as a JSON array, and returns whether all passed.</summary>
+    public static async Task<bool> RunAsync(SiloConfiguration configuration)
+    {
+        NativeEnvironment.KeepFilesPrivate();
+        NativeEnvironment.DisableOnnxRuntimeTelemetry();
+
+        // A signal cancels the checks instead of the process, so that workers and temporary files are removed.
+        using var stop = new CancellationTokenSource();
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Cancel);
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Cancel);
+
+        var scratch = Directory.CreateTempSubdirectory("oml-doctor-");
+        try
+        {
+            var doctor = new NodeDoctor(configuration, scratch.FullName, TimeProvider.System);
+            var checks = await doctor.CheckAsync(stop.Token);
+            System.Console.WriteLine(JsonSerializer.Serialize(checks, ContractsJson.Options));
+            return checks.All(check => check.Passed);
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
+
+        void Cancel(PosixSignalContext signal)
+        {
+            signal.Cancel = true;
+            stop.Cancel();
+        }
+    }
+
+    /// <summary>Runs all checks. Those that may wait for a server or a device run concurrently.</summary>
+    public async Task<IReadOnlyList<DoctorCheck>> CheckAsync(CancellationToken cancellationToken)
+    {
+        var storage = new StorageDiagnostics(configuration.Storage, time);
+        var staging = Path.Combine(scratch, "staging");
+        var basics = Task.WhenAll(
+            Check("data folder", _ => Task.FromResult(CheckDataFolder())),
+            Check("database", storage.CheckDatabaseAsync),
+            Check("artifact store", token => storage.CheckArtifactsAsync(staging, token)),
+            Check("ONNX Runtime", _ => Task.FromResult(CheckOnnxRuntime()))
+        );
+
+        var training = configuration.Silo.Roles.Contains(SiloRoles.Train)
+            ? await CheckTrainingAsync(cancellationToken)
+            : [];
+        return [.. await basics, .. training];
+
+        Task<DoctorCheck> Check(string name, Func<CancellationToken, Task<string>> check) =>
+            GuardAsync(
+                name,
+                async token => new DoctorCheck(name, true, await check(token)),
+                StorageTimeout,
+                cancellationToken
+            );
+    }
+
+    private string CheckDataFolder()
+    {
+        var found = StorageDiagnostics.CheckFolder(configuration.Silo.DataDirectory);
+        if (!Directory.Exists(configuration.Silo.DataDirectory))
+            return found;
+
+        var disk = new DriveInfo(Path.GetFullPath(configuration.Silo.DataDirectory));
+        var minimum = Math.Min(configuration.Silo.MinFreeBytes, disk.TotalSize / 10);
+        return disk.AvailableFreeSpace >= minimum
+            ? found
+            : throw new IOException(
+                $"{found}, but the silo accepts no runs below {minimum / 1e9:F1} GB (Silo:MinFreeBytes). Free some space."
+            );
+    }
+
+    private string CheckOnnxRuntime()
+    {
+        var options = configuration.Fill(ConfigurationSections.Onnx, new OnnxEngineOptions());
+        var version = OrtEnv.Instance().GetVersionString();
+        if (options.ExecutionProvider != "cuda")
+            return $"version {version}, serving on the CPU";
+
+        using var session = new Microsoft.ML.OnnxRuntime.SessionOptions();
+        try
+        {
+            session.AppendExecutionProvider_CUDA(options.DeviceId);
+        }
+        catch (EntryPointNotFoundException e)
+        {
+            throw new InvalidOperationException(
+                "Onnx:ExecutionProvider is cuda, but this build's ONNX Runtime has no CUDA support. Build with -p:Accelerator=cuda, or set it to cpu.",
+                e
+            );
+        }
+        return $"version {version}, serving on cuda:{options.DeviceId}";
+    }
+
+    private async Task<IReadOnlyList<DoctorCheck>> CheckTrainingAsync(CancellationToken cancellationToken)
+    {
+        await using var trainings = new TestTrainings(configuration, scratch);
+        var timeout = TimeSpan.FromSeconds(configuration.Workers.StartTimeoutSeconds);
+
+        // All CPU slots are the same device, so they share the reference run.
+        var cpu = GuardAsync("LibTorch", trainings.CheckCpuAsync, timeout, cancellationToken);
+        var slots = configuration.Silo.TrainingDevices().Select(CheckSlotAsync).ToArray();
+        var trees = GuardAsync("LightGBM", trainings.CheckTreesAsync, timeout, cancellationToken);
+
+        var library = await cpu is { Passed: true }
+            ? new DoctorCheck("LibTorch", true, "trained a network in the worker")
+            : await cpu;
+        return [library, await trees, .. await Task.WhenAll(slots)];
+
+        async Task<DoctorCheck> CheckSlotAsync(string device)
+        {
+            var check = device.StartsWith("cpu:", StringComparison.Ordinal)
+                ? await cpu
+                : await GuardAsync(device, token => trainings.CheckGpuAsync(device, token), timeout, cancellationToken);
+            return check with { Name = $"slot {device}" };
+        }
+    }
+
+    /// <summary>Turns every error and a timeout into a failed check.</summary>
+    private async Task<DoctorCheck> GuardAsync(
+        string name,
+        Func<CancellationToken, Task<DoctorCheck>> check,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        using var deadline = new CancellationTokenSource(timeout, time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        try
+        {
+            return await check(stop.Token) with { Name = name };
+        }
+        catch (OperationCanceledException)
+        {
+            return new DoctorCheck(
+                name,
+                false,
+                deadline.IsCancellationRequested
+                    ? $"The check did not finish within {timeout.TotalSeconds:F0} s."
+                    : "The check was interrupted."
+            );
+        }
+        catch (Exception e)
+        {
+            var cause = e is TypeInitializationException ? e.GetBaseException() : e;
+            return new DoctorCheck(name, false, cause.Message.ReplaceLineEndings(" ").Trim());
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Workers;
+using OrleansMl.Silo.Operations;
+using OrleansMl.Silo.Training;
+
+namespace OrleansMl.Silo.Doctor;
+
+/// <summary>Runs one job in a worker process, without a cluster.</summary>
+internal static class StandaloneWorker
+{
+    /// <summary>Returns the job's outcome.</summary>
+    /// <exception cref="InvalidOperationException">The worker is missing or crashed.</exception>
+    /// <exception cref="InvalidDataException">The worker reported a failure.</exception>
+    public static async Task<TrainingOutcome> TrainAsync(
+        WorkerOptions options,
+        string socket,
+        AttemptInput job,
+        CancellationToken cancellationToken
+    )
+    {
+        using var link = new WorkerLink(socket);
+        var start = WorkerLauncher.StartInfo(options, job.Threads, "--socket", socket);
+        using var process = WorkerProcess.Start(start, tailLines: 5, _ => { });
+        try
+        {
+            // No lease can expire here, so the worker gets no pings. It still exits when the socket closes.
+            var timeouts = new WorkerOptions
+            {
+                StartTimeoutSeconds = options.StartTimeoutSeconds,
+                PingTimeoutSeconds = 2 * options.StartTimeoutSeconds,
+            };
+            await link.ConnectAsync(process, timeouts, cancellationToken);
+            await link.Channel.SendAsync(new StartTraining { Job = job }, cancellationToken);
+
+            while (await link.Channel.ReceiveAsync(cancellationToken) is { } message)
+            {
+                if (message is WorkerCompleted completed)
+                    return completed.Outcome;
+                if (message is WorkerFailed failed)
+                    throw new InvalidDataException(failed.Message);
+            }
+
+            await process.Exited.WaitAsync(cancellationToken);
+            throw new InvalidOperationException($"The worker process {process.ExitDescription}.");
+        }
+        catch (Exception e) when (e is InvalidOperationException or IOException)
+        {
+            throw new InvalidOperationException($"{e.Message} {string.Join(' ', process.LogTail)}", e);
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+}

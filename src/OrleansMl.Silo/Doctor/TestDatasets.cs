@@ -1,0 +1,60 @@
+using System.Buffers.Binary;
+using OrleansMl.Core.Datasets;
+
+namespace OrleansMl.Silo.Doctor;
+
+/// <summary>Writes the small, easily learned datasets that <c>oml doctor</c> trains on.</summary>
+internal static class TestDatasets
+{
+    private const int Rows = 1_280;
+    private const int Side = 16;
+
+    /// <summary>Writes textured images in IDX format. The label is the quadrant that is brighter.</summary>
+    public static IReadOnlyList<DatasetSourceFile> WriteImages(string folder)
+    {
+        var labels = new byte[Rows];
+        var pixels = new byte[Rows * Side * Side];
+        for (var i = 0; i < pixels.Length; i++)
+        {
+            var (row, y, x) = (i / (Side * Side), i / Side % Side, i % Side);
+            var quadrant = (y / (Side / 2) * 2) + (x / (Side / 2));
+            labels[row] = (byte)(row % 4);
+            pixels[i] = (byte)((Noise(i) % 128) + (quadrant == labels[row] ? 96 : 0));
+        }
+
+        return
+        [
+            Write(folder, "train-images-idx3-ubyte", [.. IdxHeader(Rows, Side, Side), .. pixels]),
+            Write(folder, "train-labels-idx1-ubyte", [.. IdxHeader(Rows), .. labels]),
+        ];
+    }
+
+    /// <summary>Writes a table whose label is a range of its one input.</summary>
+    public static IReadOnlyList<DatasetSourceFile> WriteTable(string folder)
+    {
+        var rows = Enumerable
+            .Range(0, Rows)
+            .Select(row => Noise(row) % 900)
+            .Select(x => $"{x},class-{x / 300}\n");
+        return [Write(folder, "table.csv", System.Text.Encoding.UTF8.GetBytes($"x,label\n{string.Concat(rows)}"))];
+    }
+
+    private static long Noise(long index) => index * index % 1_000_003 * 7_919 % 1_000_003;
+
+    private static byte[] IdxHeader(params int[] shape)
+    {
+        const int UnsignedBytes = 0x0800;
+        var header = new byte[sizeof(int) * (1 + shape.Length)];
+        BinaryPrimitives.WriteInt32BigEndian(header, UnsignedBytes + shape.Length);
+        for (var i = 0; i < shape.Length; i++)
+            BinaryPrimitives.WriteInt32BigEndian(header.AsSpan(sizeof(int) * (1 + i)), shape[i]);
+        return header;
+    }
+
+    private static DatasetSourceFile Write(string folder, string name, byte[] content)
+    {
+        var path = Path.Combine(folder, name);
+        File.WriteAllBytes(path, content);
+        return new DatasetSourceFile(name, path);
+    }
+}

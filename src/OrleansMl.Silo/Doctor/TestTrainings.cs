@@ -1,0 +1,195 @@
+using System.Runtime.InteropServices;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving;
+using OrleansMl.Core.Training;
+using OrleansMl.Data;
+using OrleansMl.Engines.Onnx;
+using OrleansMl.Silo.Operations;
+using OrleansMl.Silo.Training;
+using OrleansMl.Storage;
+
+namespace OrleansMl.Silo.Doctor;
+
+/// <summary>Trains small models with the silo's worker and predicts with its serving engine, all in a temporary folder.</summary>
+internal sealed class TestTrainings : IAsyncDisposable
+{
+    /// <summary>Rounding accumulates over the steps, so two devices agree less closely than a model and its export.</summary>
+    private const double Tolerance = 1e-3;
+
+    private const double MinimumAccuracy = 0.9;
+
+    // No dropout and no kinks (ReLU, max pooling), so that every correct device ends with nearly the same weights.
+    private const string Network = """
+        model: doctor
+        dataset: doctor
+        input_features:
+          - name: image
+            type: image
+            encoder: { type: cnn, channels: [8, 8], stride: 2, pooling: none, hidden: [32], activation: tanh }
+        output_features: [{ name: label, type: category }]
+        trainer: { epochs: 4, batch_size: 64, optimizer: { type: sgd, learning_rate: 0.05 } }
+        """;
+
+    private const string Trees = """
+        model: doctor
+        dataset: doctor
+        model_type: trees
+        input_features: [{ name: x, type: number }]
+        output_features: [{ name: label, type: category }]
+        trees: { num_iterations: 10 }
+        """;
+
+    private readonly SiloConfiguration _configuration;
+    private readonly string _scratch;
+    private readonly ServiceProvider _services;
+    private readonly WorkerDirectories _directories;
+    private Task<AttemptInput>? _network;
+    private Task<TestModel>? _reference;
+
+    /// <summary>Prepares an artifact store and worker folders of its own, apart from the silo's.</summary>
+    public TestTrainings(SiloConfiguration configuration, string scratch)
+    {
+        _configuration = configuration;
+        _scratch = scratch;
+        _directories = new WorkerDirectories(scratch);
+
+        var storage = new StorageOptions();
+        storage.Database.ConnectionString = $"Data Source={Path.Combine(scratch, "unused.db")}";
+        storage.Artifacts.Path = Path.Combine(scratch, "artifacts");
+        _services = new ServiceCollection()
+            .AddLogging()
+            .AddOrleansMlStorage(storage)
+            .AddOrleansMlData()
+            .AddOnnxEngine(options => configuration.Fill(ConfigurationSections.Onnx, options))
+            .BuildServiceProvider();
+    }
+
+    /// <summary>Trains the reference network on the CPU. Call this before <see cref="CheckGpuAsync"/>, which need not wait for it.</summary>
+    public async Task<DoctorCheck> CheckCpuAsync(CancellationToken cancellationToken)
+    {
+        _network = ImportAsync(Network, TestDatasets.WriteImages, cancellationToken);
+        _reference = TrainAsync(_network, "cpu:0", cancellationToken);
+        return Describe(await _reference, "");
+    }
+
+    /// <summary>Trains the same network on a GPU and compares its predictions with the reference's.</summary>
+    public async Task<DoctorCheck> CheckGpuAsync(string device, CancellationToken cancellationToken)
+    {
+        var model = await TrainAsync(_network!, device, cancellationToken);
+        var reference = await _reference!;
+
+        var difference = model
+            .Probabilities.Zip(reference.Probabilities, (a, b) => Math.Abs(a - b))
+            .Max();
+        return difference <= Tolerance
+            ? Describe(model, $", and the CPU's model within {difference:0.0e0}")
+            : throw new DeviceFailureException(
+                $"The model trained on '{device}' differs from the CPU's by {difference:0.0e0} in a probability, expected at most {Tolerance}. Check the GPU and its driver."
+            );
+    }
+
+    /// <summary>Trains boosted trees on the CPU.</summary>
+    public async Task<DoctorCheck> CheckTreesAsync(CancellationToken cancellationToken)
+    {
+        var job = ImportAsync(Trees, TestDatasets.WriteTable, cancellationToken);
+        await TrainAsync(job, "cpu:0", cancellationToken);
+        return new DoctorCheck("", true, "trained boosted trees in the worker");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _services.DisposeAsync();
+        _directories.Dispose();
+    }
+
+    private static DoctorCheck Describe(TestModel model, string comparison) =>
+        new(
+            "",
+            true,
+            $"{model.ExamplesPerSecond:N0} examples/s; predictions match the trained model within {model.ExportDifference:0.0e0}{comparison}"
+        )
+        {
+            ExamplesPerSecond = Math.Round(model.ExamplesPerSecond),
+        };
+
+    private async Task<AttemptInput> ImportAsync(
+        string config,
+        Func<string, IReadOnlyList<DatasetSourceFile>> write,
+        CancellationToken cancellationToken
+    )
+    {
+        var request = new DatasetImportRequest { Name = "doctor", Files = write(_scratch) };
+        var imported = await _services
+            .GetRequiredService<IDatasetImporter>()
+            .ImportAsync(request, progress: null, cancellationToken);
+
+        // Nothing evicts from this store, so the paths outlive their leases.
+        var paths = new List<string>();
+        foreach (var shard in imported.Shards)
+        {
+            using var lease = await _services
+                .GetRequiredService<ILocalArtifacts>()
+                .AcquireAsync(shard.Artifact, cancellationToken);
+            paths.Add(lease.Path);
+        }
+
+        return new AttemptInput
+        {
+            Config = config,
+            Dataset = new DatasetManifest
+            {
+                Id = new DatasetVersionId(request.Name, 1),
+                Schema = imported.Schema,
+                Shards = imported.Shards,
+                Splits = imported.Splits,
+                Statistics = imported.Statistics,
+                Rows = imported.Shards.Sum(shard => shard.Rows),
+                Bytes = imported.Shards.Sum(shard => shard.Bytes),
+            },
+            ShardPaths = paths,
+            ScratchDirectory = _scratch,
+            Device = "cpu:0",
+            Threads = _configuration.Workers.Threads,
+        };
+    }
+
+    private async Task<TestModel> TrainAsync(
+        Task<AttemptInput> imported,
+        string device,
+        CancellationToken cancellationToken
+    )
+    {
+        var job = await imported with
+        {
+            Device = device,
+            ScratchDirectory = _directories.CreateScratch("doctor", 1),
+        };
+        var outcome = await StandaloneWorker.TrainAsync(
+            _configuration.Workers,
+            _directories.NextSocket(),
+            job,
+            cancellationToken
+        );
+
+        var accuracy = outcome.Evaluations[0].Metrics["accuracy"];
+        if (accuracy < MinimumAccuracy)
+            throw new DeviceFailureException(
+                $"The test model reached an accuracy of {accuracy:F2} on '{device}', expected at least {MinimumAccuracy}."
+            );
+
+        var sample = GoldenSample.Parse(await File.ReadAllBytesAsync(outcome.GoldenPath, cancellationToken));
+        using var session = _services
+            .GetRequiredService<IInferenceEngine>()
+            .Load(outcome.OnnxPath, outcome.Signature!);
+        var probabilities = session.Run(sample.Inputs, ["label_probabilities"])[0];
+        return new TestModel(
+            MemoryMarshal.Cast<byte, float>(probabilities.Data.Span).ToArray(),
+            GoldenCheck.Verify(session, sample),
+            outcome.Evaluations[0].Examples * outcome.Progress!.Epochs / outcome.TrainingSeconds
+        );
+    }
+
+    private sealed record TestModel(float[] Probabilities, double ExportDifference, double ExamplesPerSecond);
+}
