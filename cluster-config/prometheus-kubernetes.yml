@@ -7,7 +7,7 @@ scrape_configs:
       - role: pod
     relabel_configs:
       - source_labels: [__meta_kubernetes_pod_label_app_kubernetes_io_name, __meta_kubernetes_pod_container_port_name]
-        regex: orleansml;http
+        regex: orleansml(-gpu)?;http
         action: keep
       - source_labels: [__meta_kubernetes_namespace]
         target_label: namespace

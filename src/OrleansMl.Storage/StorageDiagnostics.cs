@@ -34,7 +34,10 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new IOException($"Cannot write to '{path}' as {Environment.UserName}: {e.Message}", e);
+            throw new IOException(
+                $"Cannot write to '{path}' as {Environment.UserName}: {e.Message}",
+                e
+            );
         }
 
         var free = $"{new DriveInfo(existing).AvailableFreeSpace / 1e9:F1} GB free";
@@ -58,9 +61,12 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
             await using var connection = await database.OpenAsync(cancellationToken);
             if (
                 !isEmbedded
-                && await connection.ScalarAsync("SHOW transaction_read_only", cancellationToken) is "on"
+                && await connection.ScalarAsync("SHOW transaction_read_only", cancellationToken)
+                    is "on"
             )
-                throw new UnavailableException($"{name} is read-only. Connect to the primary server.");
+                throw new UnavailableException(
+                    $"{name} is read-only. Connect to the primary server."
+                );
 
             var versions = await connection.QueryAsync(
                 "SELECT version FROM oml_migration",
@@ -88,7 +94,10 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
     /// <summary>Checks the artifact store. In S3 it writes, reads and deletes one object of random bytes.</summary>
     /// <param name="scratch">A temporary folder.</param>
     /// <param name="cancellationToken">Cancels the check.</param>
-    public async Task<string> CheckArtifactsAsync(string scratch, CancellationToken cancellationToken)
+    public async Task<string> CheckArtifactsAsync(
+        string scratch,
+        CancellationToken cancellationToken
+    )
     {
         var artifacts = options.Artifacts;
         if (artifacts.Kind == ArtifactKind.Local)
@@ -117,7 +126,11 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
         try
         {
             // Reading to the end verifies the hash.
-            await using var stream = await store.OpenReadAsync(artifact.Id, null, cancellationToken);
+            await using var stream = await store.OpenReadAsync(
+                artifact.Id,
+                null,
+                cancellationToken
+            );
             await stream.CopyToAsync(Stream.Null, cancellationToken);
         }
         finally
@@ -145,7 +158,11 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
     private Database Connect()
     {
         var settings = options.Database;
-        var retry = new DatabaseRetry(TimeSpan.FromSeconds(1), time, NullLogger<DatabaseRetry>.Instance);
+        var retry = new DatabaseRetry(
+            TimeSpan.FromSeconds(1),
+            time,
+            NullLogger<DatabaseRetry>.Instance
+        );
         if (settings.Provider != DatabaseProvider.Sqlite)
             return new PostgreSqlDatabase(
                 settings.ConnectionString,
@@ -154,7 +171,10 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
             );
 
         // A read-write connection would checkpoint an existing write-ahead log, and a read-only one would leave a new log behind.
-        var sqlite = new SqliteConnectionStringBuilder(settings.ConnectionString) { Pooling = false };
+        var sqlite = new SqliteConnectionStringBuilder(settings.ConnectionString)
+        {
+            Pooling = false,
+        };
         sqlite.Mode = File.Exists($"{sqlite.DataSource}-wal")
             ? SqliteOpenMode.ReadOnly
             : SqliteOpenMode.ReadWrite;
@@ -163,5 +183,8 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
 
     private static bool IsMissingTable(DbException error) =>
         error is PostgresException { SqlState: PostgresErrorCodes.UndefinedTable }
-        || (error is SqliteException && error.Message.Contains("no such table", StringComparison.Ordinal));
+        || (
+            error is SqliteException
+            && error.Message.Contains("no such table", StringComparison.Ordinal)
+        );
 }

@@ -31,7 +31,11 @@ internal sealed partial class Containerfile
             Path.Combine(SourceTree.Root, "build", "packaging", "Containerfile"),
             TestContext.Current.CancellationToken
         );
-        var lines = text.Split('\n').Where(line => line.Length > 0 && line[0] != '#');
+        // The default target is the first stage. The one after it needs the CUDA package.
+        Assert.EndsWith("\nFROM cpu\n", text, StringComparison.Ordinal);
+        var lines = text.Split('\n')
+            .TakeWhile(line => line != "FROM cpu AS cuda")
+            .Where(line => line.Length > 0 && line[0] != '#');
         foreach (
             var step in string.Join('\n', lines)
                 .Replace("\\\n", "", StringComparison.Ordinal)
@@ -52,7 +56,7 @@ internal sealed partial class Containerfile
         {
             case "FROM":
                 // The machine is Debian's smallest system, as this image is.
-                Assert.Equal("debian:bookworm-slim", rest);
+                Assert.Equal("debian:bookworm-slim AS cpu", rest);
                 break;
             case "ARG":
                 _arguments.Add(rest.Split('=')[0], rest.Split('=')[1].Trim('"'));

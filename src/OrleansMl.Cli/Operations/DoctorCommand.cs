@@ -32,7 +32,11 @@ internal static class DoctorCommand
         return command.Runs(session =>
             RunAsync(
                 session,
-                SiloInvocation.Find(session.Get(config), session.Get(data), session.Environment.Variable),
+                SiloInvocation.Find(
+                    session.Get(config),
+                    session.Get(data),
+                    session.Environment.Variable
+                ),
                 session.Get(rest) ?? []
             )
         );
@@ -41,7 +45,10 @@ internal static class DoctorCommand
     private static async Task<int> RunAsync(CliSession session, SiloInvocation silo, string[] rest)
     {
         var program = SiloLocator.Find(AppContext.BaseDirectory, session.Environment.Variable);
-        var start = new ProcessStartInfo(program[0], [.. program.Skip(1), "--doctor", .. silo.Arguments, .. rest])
+        var start = new ProcessStartInfo(
+            program[0],
+            [.. program.Skip(1), "--doctor", .. silo.Arguments, .. rest]
+        )
         {
             WorkingDirectory = silo.WorkingDirectory,
             UseShellExecute = false,
@@ -63,23 +70,41 @@ internal static class DoctorCommand
         if (!output.StartsWith('['))
         {
             session.Note((await errors).TrimEnd());
-            session.Note($"error: the silo program exited with code {process.ExitCode} and ran no checks.");
+            session.Note(
+                $"error: the silo program exited with code {process.ExitCode} and ran no checks."
+            );
             return process.ExitCode == ExitCodes.BadInput ? ExitCodes.BadInput : ExitCodes.Failed;
         }
 
         var checks = JsonSerializer.Deserialize<Check[]>(output, ContractsJson.Options)!;
         var failed = checks.Count(check => !check.Passed);
         session.Result(
-            new { configuration = silo.Source, passed = failed == 0, checks },
+            new
+            {
+                configuration = silo.Source,
+                passed = failed == 0,
+                checks,
+            },
             () =>
             {
                 foreach (var check in checks)
-                    session.Line($"{(check.Passed ? "ok" : "FAILED"), -7} {check.Name, -15} {check.Detail}");
-                session.Line(failed == 0 ? $"All {checks.Length} checks passed." : $"{failed} of {checks.Length} checks failed.");
+                    session.Line(
+                        $"{(check.Passed ? "ok" : "FAILED"), -7} {check.Name, -15} {check.Detail}"
+                    );
+                session.Line(
+                    failed == 0
+                        ? $"All {checks.Length} checks passed."
+                        : $"{failed} of {checks.Length} checks failed."
+                );
             }
         );
         return failed == 0 ? ExitCodes.Done : ExitCodes.Failed;
     }
 
-    private sealed record Check(string Name, bool Passed, string Detail, double? ExamplesPerSecond = null);
+    private sealed record Check(
+        string Name,
+        bool Passed,
+        string Detail,
+        double? ExamplesPerSecond = null
+    );
 }

@@ -29,13 +29,18 @@ internal sealed record SiloInvocation(string Source, IReadOnlyList<string> Argum
             var serviceData = File.Exists(ServiceConfig)
                 ? SiloSettings.Read(ServiceConfig, variable).DataDirectory
                 : null;
-            var folder = Path.GetFullPath(data ?? (Directory.Exists(DefaultData) ? DefaultData : serviceData ?? DefaultData));
+            var folder = Path.GetFullPath(
+                data ?? (Directory.Exists(DefaultData) ? DefaultData : serviceData ?? DefaultData)
+            );
             if (OfRunningSilo(folder) is { } running)
                 return running;
 
             return Path.TrimEndingDirectorySeparator(folder) == serviceData
                 ? OfFile(ServiceConfig, null)
-                : new SiloInvocation($"the default configuration with data in {folder}", ["--data", folder]);
+                : new SiloInvocation(
+                    $"the default configuration with data in {folder}",
+                    ["--data", folder]
+                );
         }
         catch (UnauthorizedAccessException e)
         {
@@ -48,11 +53,17 @@ internal sealed record SiloInvocation(string Source, IReadOnlyList<string> Argum
 
     private static SiloInvocation OfFile(string config, string? data)
     {
-        string[] arguments = data is null ? ["--config", config] : ["--config", config, "--data", data];
+        string[] arguments = data is null
+            ? ["--config", config]
+            : ["--config", config, "--data", data];
         return config == ServiceConfig && File.Exists(ServiceEnvironment)
             ? new SiloInvocation($"{config} with {ServiceEnvironment}", arguments)
             {
-                Variables = [.. Assignments(File.ReadAllLines(ServiceEnvironment)).Select(pair => (pair.Name, pair.Value.Trim().Trim('"', '\'')))],
+                Variables =
+                [
+                    .. Assignments(File.ReadAllLines(ServiceEnvironment))
+                        .Select(pair => (pair.Name, pair.Value.Trim().Trim('"', '\''))),
+                ],
             }
             : new SiloInvocation(config, arguments);
     }
@@ -71,14 +82,18 @@ internal sealed record SiloInvocation(string Source, IReadOnlyList<string> Argum
         var arguments = Read("cmdline")
             .SkipWhile(argument => !argument.Contains("OrleansMl.Silo", StringComparison.Ordinal))
             .Skip(1);
-        return new SiloInvocation($"the configuration of the running silo {record.Name} (process {process.Id})", [.. arguments])
+        return new SiloInvocation(
+            $"the configuration of the running silo {record.Name} (process {process.Id})",
+            [.. arguments]
+        )
         {
             WorkingDirectory = $"/proc/{process.Id}/cwd",
             Variables = [.. Assignments(Read("environ"))],
         };
 
         // Each entry ends with a zero byte.
-        string[] Read(string file) => File.ReadAllText($"/proc/{process.Id}/{file}").Split('\0')[..^1];
+        string[] Read(string file) =>
+            File.ReadAllText($"/proc/{process.Id}/{file}").Split('\0')[..^1];
     }
 
     private static IEnumerable<(string Name, string Value)> Assignments(string[] lines) =>

@@ -39,7 +39,10 @@ internal static class DeviceErrors
                 $"Training does not fit in the memory of '{device}', even with gradient accumulation. Use a smaller model, input size or trainer.batch_size, a GPU with more memory, or compute.accelerator: cpu. {FirstLine(error)}",
                 error
             )
-            : new DeviceFailureException($"The device '{device}' failed: {FirstLine(error)}", error);
+            : new DeviceFailureException(
+                $"The device '{device}' failed: {FirstLine(error)}",
+                error
+            );
 
     /// <summary>Returns an error's message without the native stack trace that follows it.</summary>
     public static string FirstLine(Exception error) => error.Message.Trim().Split('\n')[0].Trim();

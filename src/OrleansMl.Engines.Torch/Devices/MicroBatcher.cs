@@ -56,7 +56,9 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
             var parts = Split(batch, _inferenceLimit);
             try
             {
-                return Keep(ForwardWithoutGradients(parts, (part, _) => Observe(part, forward(part))));
+                return Keep(
+                    ForwardWithoutGradients(parts, (part, _) => Observe(part, forward(part)))
+                );
             }
             catch (Exception e) when (DeviceErrors.IsOutOfMemory(e) && SizeOf(parts[^1]) > 1)
             {
@@ -85,7 +87,8 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
             var parts = Split(batch, TrainingLimit ?? long.MaxValue);
             try
             {
-                var (loss, outputs) = parts.Length == 1 ? BackwardFrom(Trunk(batch, 0)) : Accumulate(parts);
+                var (loss, outputs) =
+                    parts.Length == 1 ? BackwardFrom(Trunk(batch, 0)) : Accumulate(parts);
                 return (loss.detach().MoveToOuterDisposeScope(), Keep(outputs));
             }
             catch (Exception e) when (DeviceErrors.IsOutOfMemory(e) && SizeOf(parts[^1]) > minimum)
@@ -160,7 +163,11 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
 
         return parts.Length == 1
             ? outputs[0]
-            : [.. outputs[0].Select((_, head) => torch.cat([.. outputs.Select(part => part[head])], 0))];
+            :
+            [
+                .. outputs[0]
+                    .Select((_, head) => torch.cat([.. outputs.Select(part => part[head])], 0)),
+            ];
     }
 
     /// <summary>Splits a batch's features into parts of nearly equal size. No part is larger than the last.</summary>

@@ -30,7 +30,10 @@ internal sealed class FittedNetwork(TrainingAttempt training, double epochs) : I
             var batch = Enumerable
                 .Range(start, Math.Min(BatchRows, first + rows - start))
                 .ToArray();
-            var outputs = training.Batcher.Infer(assembler.Assemble(batch).To(training.Device), network.Answer);
+            var outputs = training.Batcher.Infer(
+                assembler.Assemble(batch).To(training.Device),
+                network.Answer
+            );
             for (var i = 0; i < heads.Count; i++)
             {
                 var answer = HeadPrediction.Of(heads[i], outputs[i]);

@@ -108,7 +108,9 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
         return $"version {version}, serving on cuda:{options.DeviceId}";
     }
 
-    private async Task<IReadOnlyList<DoctorCheck>> CheckTrainingAsync(CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<DoctorCheck>> CheckTrainingAsync(
+        CancellationToken cancellationToken
+    )
     {
         await using var trainings = new TestTrainings(configuration, scratch);
         var timeout = TimeSpan.FromSeconds(configuration.Workers.StartTimeoutSeconds);
@@ -127,7 +129,12 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
         {
             var check = device.StartsWith("cpu:", StringComparison.Ordinal)
                 ? await cpu
-                : await GuardAsync(device, token => trainings.CheckGpuAsync(device, token), timeout, cancellationToken);
+                : await GuardAsync(
+                    device,
+                    token => trainings.CheckGpuAsync(device, token),
+                    timeout,
+                    cancellationToken
+                );
             return check with { Name = $"slot {device}" };
         }
     }
@@ -141,7 +148,10 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
     )
     {
         using var deadline = new CancellationTokenSource(timeout, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(
+            deadline.Token,
+            cancellationToken
+        );
         try
         {
             return await check(stop.Token) with { Name = name };

@@ -45,7 +45,10 @@ internal static class StandaloneWorker
         }
         catch (Exception e) when (e is InvalidOperationException or IOException)
         {
-            throw new InvalidOperationException($"{e.Message} {string.Join(' ', process.LogTail)}", e);
+            throw new InvalidOperationException(
+                $"{e.Message} {string.Join(' ', process.LogTail)}",
+                e
+            );
         }
         finally
         {

@@ -36,7 +36,14 @@ internal static class TestDatasets
             .Range(0, Rows)
             .Select(row => Noise(row) % 900)
             .Select(x => $"{x},class-{x / 300}\n");
-        return [Write(folder, "table.csv", System.Text.Encoding.UTF8.GetBytes($"x,label\n{string.Concat(rows)}"))];
+        return
+        [
+            Write(
+                folder,
+                "table.csv",
+                System.Text.Encoding.UTF8.GetBytes($"x,label\n{string.Concat(rows)}")
+            ),
+        ];
     }
 
     private static long Noise(long index) => index * index % 1_000_003 * 7_919 % 1_000_003;

@@ -179,7 +179,9 @@ internal sealed class TestTrainings : IAsyncDisposable
                 $"The test model reached an accuracy of {accuracy:F2} on '{device}', expected at least {MinimumAccuracy}."
             );
 
-        var sample = GoldenSample.Parse(await File.ReadAllBytesAsync(outcome.GoldenPath, cancellationToken));
+        var sample = GoldenSample.Parse(
+            await File.ReadAllBytesAsync(outcome.GoldenPath, cancellationToken)
+        );
         using var session = _services
             .GetRequiredService<IInferenceEngine>()
             .Load(outcome.OnnxPath, outcome.Signature!);
@@ -191,5 +193,9 @@ internal sealed class TestTrainings : IAsyncDisposable
         );
     }
 
-    private sealed record TestModel(float[] Probabilities, double ExportDifference, double ExamplesPerSecond);
+    private sealed record TestModel(
+        float[] Probabilities,
+        double ExportDifference,
+        double ExamplesPerSecond
+    );
 }

@@ -47,8 +47,7 @@ internal static class Examples
         double Age(int row) => 20 + (row * 7919 % 60);
         string City(int row) => cities[row * 31 % 3];
         bool Member(int row) => row * 17 % 5 < 2;
-        return rows
-            .Number("age", row => row % 11 == 0 ? double.NaN : Age(row))
+        return rows.Number("age", row => row % 11 == 0 ? double.NaN : Age(row))
             .Text("city", row => row % 13 == 0 ? null : City(row))
             .Boolean("member", row => row % 17 == 0 ? null : Member(row))
             .Vector("taste", 3, row => [row % 7, row % 3, -(row % 2)])

@@ -34,7 +34,12 @@ public sealed class DevicePlacementTests : IDisposable
     // This device repeats the projection head's forward pass on each read, which moves the head's running statistics.
     [Fact]
     public void Contrastive_training_on_another_device_gives_the_weights_of_the_cpu() =>
-        TrainingPaths.AssertSameArrays(_paths.Train("contrastive"), _paths.Train("contrastive", StrictDevice.Options), "weight", "bias");
+        TrainingPaths.AssertSameArrays(
+            _paths.Train("contrastive"),
+            _paths.Train("contrastive", StrictDevice.Options),
+            "weight",
+            "bias"
+        );
 
     // Like a GPU, this device draws other dropout masks than the CPU.
     [Fact]
@@ -45,7 +50,10 @@ public sealed class DevicePlacementTests : IDisposable
     public void Gradient_accumulation_on_another_device_matches_the_cpu()
     {
         var strict = StrictDevice.Options;
-        var small = strict with { AfterForward = strict.AfterForward + MicroBatchTests.FitsOnly(10) };
+        var small = strict with
+        {
+            AfterForward = strict.AfterForward + MicroBatchTests.FitsOnly(10),
+        };
         TrainingPaths.AssertSame(_paths.Train("cnn"), _paths.Train("cnn", small));
     }
 

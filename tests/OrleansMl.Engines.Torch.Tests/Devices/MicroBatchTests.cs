@@ -63,7 +63,10 @@ public sealed class MicroBatchTests : IDisposable
     [Fact]
     public void Batch_normalization_gets_a_warning_and_a_minimum_size()
     {
-        var split = _paths.Train("batch-norm", new TorchTrainingOptions { AfterForward = FitsOnly(10) });
+        var split = _paths.Train(
+            "batch-norm",
+            new TorchTrainingOptions { AfterForward = FitsOnly(10) }
+        );
         Assert.Contains(split.Notes, note => note.Contains("statistics of each micro-batch"));
 
         var error = Assert.Throws<DeviceOutOfMemoryException>(() =>
@@ -98,7 +101,11 @@ public sealed class MicroBatchTests : IDisposable
 
         foreach (var (first, second) in expected.All.Zip(actual.All))
             Assert.True(
-                (first.Tensor.grad ?? first.Tensor).allclose(second.Tensor.grad ?? second.Tensor, 1e-4, 1e-4),
+                (first.Tensor.grad ?? first.Tensor).allclose(
+                    second.Tensor.grad ?? second.Tensor,
+                    1e-4,
+                    1e-4
+                ),
                 first.Spec.Name
             );
 
@@ -113,7 +120,11 @@ public sealed class MicroBatchTests : IDisposable
     public void Native_errors_are_classified_by_their_cause(string message, Type expected) =>
         Assert.Throws(
             expected,
-            () => _paths.Train("table", new TorchTrainingOptions { AfterForward = _ => Raise(message) })
+            () =>
+                _paths.Train(
+                    "table",
+                    new TorchTrainingOptions { AfterForward = _ => Raise(message) }
+                )
         );
 
 #pragma warning disable CA2201 // TorchSharp reports every native error with this reserved type.

@@ -20,7 +20,13 @@ internal static class StrictDevice
 
     private delegate nint GetReference();
 
-    private delegate void SyncLiveTensors(nint executor, nint device, nint names, nint count, byte wait);
+    private delegate void SyncLiveTensors(
+        nint executor,
+        nint device,
+        nint names,
+        nint count,
+        byte wait
+    );
 
     /// <summary>Engine options that train on this device, whatever the job names.</summary>
     public static TorchTrainingOptions Options =>
@@ -28,7 +34,10 @@ internal static class StrictDevice
 
     public static torch.Device Open()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "The backend is found by its symbols on Linux.");
+        Assert.SkipUnless(
+            OperatingSystem.IsLinux(),
+            "The backend is found by its symbols on Linux."
+        );
         return Device.Value;
     }
 

@@ -52,7 +52,12 @@ internal sealed class TrainingPaths : IDisposable
             {{Steps}}optimizer: { type: adamw, weight_decay: 0.1 }, gradient_clipping: { value: 0.1 } }
             """,
         ["batch-norm"] =
-            Inputs + Bought + "combiner: { hidden: [4], normalization: batch }\n" + Steps + Sgd + " }",
+            Inputs
+            + Bought
+            + "combiner: { hidden: [4], normalization: batch }\n"
+            + Steps
+            + Sgd
+            + " }",
         ["dropout"] =
             Inputs + Bought + "combiner: { hidden: [8], dropout: 0.5 }\n" + Steps + Sgd + " }",
         ["cnn"] = Image("cnn, channels: [4], hidden: [], batch_norm: false") + Label + Small,
@@ -70,15 +75,18 @@ internal sealed class TrainingPaths : IDisposable
               - { combiner: { hidden: [4] }, {{Steps}}{{Sgd}} } }
             """,
         ["resumed"] = Inputs + Bought + Small + "checkpoints: { every_steps: 1 }",
-        ["fine-tuning"] =
-            $$"""
+        ["fine-tuning"] = $$"""
             {{Inputs}}{{Outputs}}{{Steps}}{{Sgd}} }
             start_from: { model: before@1, rates: { inputs: 0 } }
             rows: new
             distillation: 1
             consolidation: 10
             """,
-        ["online"] = Inputs + Bought + Small.Replace("epochs: 1, ", "") + "online: { topic: t, events: 40, window: 200 }",
+        ["online"] =
+            Inputs
+            + Bought
+            + Small.Replace("epochs: 1, ", "")
+            + "online: { topic: t, events: 40, window: 200 }",
         ["leader"] = Inputs + Bought + Small + "workers: { count: 2, steps: 1 }",
         ["follower"] = Inputs + Bought + Small + "workers: { count: 2, encoding: float32 }",
     };
@@ -88,7 +96,11 @@ internal sealed class TrainingPaths : IDisposable
     public void Dispose() => _bench.Dispose();
 
     /// <summary>Asserts that the arrays of the given kinds are the same, up to rounding.</summary>
-    public static void AssertSameArrays(TrainingOutcome expected, TrainingOutcome actual, params string[] kinds)
+    public static void AssertSameArrays(
+        TrainingOutcome expected,
+        TrainingOutcome actual,
+        params string[] kinds
+    )
     {
         var others = SafetensorsFile.Read(actual.WeightsPath);
         var arrays = SafetensorsFile
@@ -100,7 +112,9 @@ internal sealed class TrainingPaths : IDisposable
         foreach (var array in arrays)
         {
             var values = others.Get(array.Name).AsSingles().ToArray();
-            var difference = values.Zip(array.AsSingles().ToArray(), (a, b) => Math.Abs(a - b)).Max();
+            var difference = values
+                .Zip(array.AsSingles().ToArray(), (a, b) => Math.Abs(a - b))
+                .Max();
             Assert.True(difference < 2e-5, $"{array.Name} differs by {difference}.");
         }
     }
@@ -113,7 +127,9 @@ internal sealed class TrainingPaths : IDisposable
         foreach (var (first, second) in expected.Evaluations.Zip(actual.Evaluations))
         {
             Assert.Equal(first.Examples, second.Examples);
-            foreach (var (metric, value) in first.Metrics.Where(pair => pair.Key is "loss" or "accuracy"))
+            foreach (
+                var (metric, value) in first.Metrics.Where(pair => pair.Key is "loss" or "accuracy")
+            )
                 Assert.Equal(value, second.Metrics[metric], 1e-4);
         }
     }
@@ -130,7 +146,10 @@ internal sealed class TrainingPaths : IDisposable
             var earlier = Examples.Customers(MemoryDataset.OfVersions(10));
             var config = $"model: m\ndataset: memory\n{Inputs}{Outputs}{Small}";
             using var observer = new RecordingObserver();
-            job = job with { Start = TrainingBench.StartOf(_bench.Train(earlier, config, observer), earlier) };
+            job = job with
+            {
+                Start = TrainingBench.StartOf(_bench.Train(earlier, config, observer), earlier),
+            };
         }
         if (path is "resumed")
             job = job with { ResumeFrom = Run(Job(Configs[path]), null).Checkpoint };
@@ -144,9 +163,13 @@ internal sealed class TrainingPaths : IDisposable
         }
         return Run(job, options).Outcome;
 
-        AttemptInput Job(string config) => _bench.Job(dataset, $"model: m\ndataset: memory\n{config}");
+        AttemptInput Job(string config) =>
+            _bench.Job(dataset, $"model: m\ndataset: memory\n{config}");
 
-        (TrainingOutcome Outcome, string? Checkpoint) Run(AttemptInput input, TorchTrainingOptions? with)
+        (TrainingOutcome Outcome, string? Checkpoint) Run(
+            AttemptInput input,
+            TorchTrainingOptions? with
+        )
         {
             using var observer = new RecordingObserver();
             var engine = new TorchTrainingEngine(dataset, TimeProvider.System, with);
@@ -190,7 +213,16 @@ internal sealed class TrainingPaths : IDisposable
                 [
                     .. Enumerable
                         .Range(0, most)
-                        .Select(i => JsonSerializer.Serialize(new { age = 20 + i, city = "Rom", bought = i % 3 == 0 })),
+                        .Select(i =>
+                            JsonSerializer.Serialize(
+                                new
+                                {
+                                    age = 20 + i,
+                                    city = "Rom",
+                                    bought = i % 3 == 0,
+                                }
+                            )
+                        ),
                 ],
                 $"{most}",
                 0

@@ -32,7 +32,8 @@ public sealed class NodeDoctorTests : IDisposable
         {
             await connection.OpenAsync(TestContext.Current.CancellationToken);
             await using var command = connection.CreateCommand();
-            command.CommandText = "PRAGMA journal_mode = WAL; CREATE TABLE oml_migration AS SELECT 9999 AS version";
+            command.CommandText =
+                "PRAGMA journal_mode = WAL; CREATE TABLE oml_migration AS SELECT 9999 AS version";
             await command.ExecuteNonQueryAsync(TestContext.Current.CancellationToken);
         }
         var before = await File.ReadAllBytesAsync(database, TestContext.Current.CancellationToken);
@@ -42,12 +43,17 @@ public sealed class NodeDoctorTests : IDisposable
             $"--Workers:Path={Data}/worker"
         );
 
-        var failed = checks.Where(check => !check.Passed).ToDictionary(check => check.Name, check => check.Detail);
+        var failed = checks
+            .Where(check => !check.Passed)
+            .ToDictionary(check => check.Name, check => check.Detail);
         Assert.Contains("schema version 9999", failed["database"]);
         Assert.Contains("Cannot write", failed["artifact store"]);
         Assert.Contains("Workers:Path", failed["slot cpu:0"]);
         Assert.Equal([database], Directory.GetFileSystemEntries(Data));
-        Assert.Equal(before, await File.ReadAllBytesAsync(database, TestContext.Current.CancellationToken));
+        Assert.Equal(
+            before,
+            await File.ReadAllBytesAsync(database, TestContext.Current.CancellationToken)
+        );
     }
 
     private Task<IReadOnlyList<DoctorCheck>> CheckAsync(params string[] arguments)

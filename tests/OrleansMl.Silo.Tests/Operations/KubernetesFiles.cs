@@ -14,6 +14,7 @@ internal static class KubernetesFiles
     {
         ["kustomize.config.k8s.io/v1alpha1/Component"] = typeof(Dictionary<object, object>),
         ["cert-manager.io/v1/Certificate"] = typeof(Dictionary<object, object>),
+        ["keda.sh/v1alpha1/ScaledObject"] = typeof(Dictionary<object, object>),
         ["cert-manager.io/v1/Issuer"] = typeof(Dictionary<object, object>),
     };
 

@@ -89,6 +89,7 @@ public sealed class KubernetesTests : IDisposable
     [InlineData("kubernetes")]
     [InlineData("kubernetes-trial")]
     [InlineData("kubernetes-tls")]
+    [InlineData("kubernetes-gpu")]
     public async Task Each_folder_is_built_and_its_pods_meet_the_restricted_security_standard(
         string folder
     )
@@ -149,6 +150,39 @@ public sealed class KubernetesTests : IDisposable
     }
 
     [Fact]
+    public async Task Gpu_silos_only_train_inherit_mutual_tls_and_are_protected_by_the_network_policy()
+    {
+        var path = Path.GetRelativePath(_folder, KubernetesFiles.Folder);
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "kustomization.yaml"),
+            $"resources: [{path}/kubernetes]\ncomponents: [{path}/kubernetes-parts/mutual-tls, {path}/kubernetes-parts/gpu]\n",
+            TestContext.Current.CancellationToken
+        );
+        var objects = await KubernetesFiles.BuildAsync(_folder);
+        var silo = Configure(objects, "orleansml-gpu");
+        var labels = Silos(objects, "orleansml-gpu").Spec.Template.Metadata.Labels;
+        var name = labels["app.kubernetes.io/name"];
+
+        Assert.Equal(["train"], silo.Silo.Roles);
+        Assert.Equal(["cuda:0"], silo.Silo.Slots);
+        Assert.True(silo.Security.ClusterTls.IsConfigured());
+        Assert.Equal(silo.Silo.ClusterId, labels["orleans/clusterId"]);
+
+        var policy = Single<V1NetworkPolicy>(objects).Spec;
+        Assert.Contains(name, policy.PodSelector.MatchExpressions.Single().Values);
+        Assert.Contains(
+            policy
+                .Ingress.Single(rule => rule.Ports.Any(port => port.Port.Value == "11111"))
+                .FromProperty,
+            peer => peer.PodSelector.MatchLabels.Values.Contains(name)
+        );
+        var clients = objects
+            .OfType<V1Service>()
+            .Single(service => service.Metadata.Name == "orleansml");
+        Assert.DoesNotContain(name, clients.Spec.Selector.Values);
+    }
+
+    [Fact]
     public void Certificates_have_the_roles_and_uses_that_silos_ask_for()
     {
         var certificates = KubernetesFiles
@@ -171,26 +205,25 @@ public sealed class KubernetesTests : IDisposable
         }
     }
 
-    private static V1StatefulSet Silos(IReadOnlyList<object> objects) =>
-        objects.OfType<V1StatefulSet>().Single(set => set.Metadata.Name == "orleansml");
+    private static V1StatefulSet Silos(IReadOnlyList<object> objects, string name = "orleansml") =>
+        objects.OfType<V1StatefulSet>().Single(set => set.Metadata.Name == name);
 
     private static T Single<T>(IReadOnlyList<object> objects) => Assert.Single(objects.OfType<T>());
 
     private static int PortOf(string url) =>
         new Uri(url.Replace("+", "0.0.0.0", StringComparison.Ordinal)).Port;
 
-    private SiloConfiguration Configure(IReadOnlyList<object> objects)
+    private SiloConfiguration Configure(IReadOnlyList<object> objects, string name = "orleansml")
     {
         var file = Path.Combine(_folder, "silo.json");
         File.WriteAllText(file, Single<V1ConfigMap>(objects).Data["silo.json"]);
+        var container = Silos(objects, name).Spec.Template.Spec.Containers.Single();
         return SiloConfiguration.Load(
-            SiloCommandLine.Parse(["--config", file]),
-            Silos(objects)
-                .Spec.Template.Spec.Containers.Single()
-                .Env.ToDictionary(
-                    variable => variable.Name,
-                    variable => (string?)(variable.Value ?? PodValue(variable.Name))
-                )
+            SiloCommandLine.Parse([.. container.Args, "--config", file]),
+            container.Env.ToDictionary(
+                variable => variable.Name,
+                variable => (string?)(variable.Value ?? PodValue(variable.Name))
+            )
         );
     }
 
