@@ -117,7 +117,15 @@ internal sealed class OmlProgram(CliEnvironment environment)
                     UpgradeCommand.Build(),
                 ]
             ),
-            new("Security", [KeyCommand.Build(), TokenCommand.Build(), AuditCommand.Build()]),
+            new(
+                "Security",
+                [
+                    ProjectCommand.Build(),
+                    KeyCommand.Build(),
+                    TokenCommand.Build(),
+                    AuditCommand.Build(),
+                ]
+            ),
             new("Shell", [CompletionCommand.Build()]),
         ];
 }

@@ -42,6 +42,9 @@ public interface IOrleansMlClient
     /// <inheritdoc cref="OrleansMlClient.Keys"/>
     IKeysClient Keys { get; }
 
+    /// <inheritdoc cref="OrleansMlClient.Projects"/>
+    IProjectsClient Projects { get; }
+
     /// <inheritdoc cref="OrleansMlClient.Tokens"/>
     ITokensClient Tokens { get; }
 

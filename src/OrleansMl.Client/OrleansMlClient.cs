@@ -54,6 +54,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         Runs = new RunsClient(_transport);
         Models = new ModelsClient(_transport);
         Keys = new KeysClient(_transport);
+        Projects = new ProjectsClient(_transport);
         Tokens = new TokensClient(_transport);
         Pipelines = new PipelinesClient(_transport);
         Repository = new RepositoryClient(_transport);
@@ -88,6 +89,9 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
 
     /// <summary>API keys and the audit log.</summary>
     public KeysClient Keys { get; }
+
+    /// <summary>Projects, their quotas and shares.</summary>
+    public ProjectsClient Projects { get; }
 
     /// <summary>Tokens with which an Orleans client calls grains.</summary>
     public TokensClient Tokens { get; }
@@ -189,6 +193,8 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     IRepositoryClient IOrleansMlClient.Repository => Repository;
 
     IKeysClient IOrleansMlClient.Keys => Keys;
+
+    IProjectsClient IOrleansMlClient.Projects => Projects;
 
     ITokensClient IOrleansMlClient.Tokens => Tokens;
 

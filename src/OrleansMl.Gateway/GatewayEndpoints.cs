@@ -9,6 +9,7 @@ using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Lineage;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Projects;
 using OrleansMl.Gateway.Scoring;
 using OrleansMl.Gateway.Scoring.Schedules;
 using OrleansMl.Gateway.Serving;
@@ -58,6 +59,7 @@ public static class GatewayEndpoints
         RepositoryEndpoints.Map(app);
         GrpcEndpoints.Map(app);
         KeyEndpoints.Map(app);
+        ProjectEndpoints.Map(app);
         LimitEndpoints.Map(app);
         ClusterTokenEndpoints.Map(app);
         AuditEndpoints.Map(app);

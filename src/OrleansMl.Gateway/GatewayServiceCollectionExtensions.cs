@@ -14,6 +14,7 @@ using OrleansMl.Gateway.Federated;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Projects;
 using OrleansMl.Gateway.Serving;
 using OrleansMl.Gateway.Serving.Files;
 using OrleansMl.Gateway.Serving.Grpc;
@@ -73,6 +74,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<KeyRingRefresh>();
         services.AddHostedService(provider => provider.GetRequiredService<KeyRingRefresh>());
         AddLimits(services);
+        services.AddSingleton<ProjectContents>();
         services.AddSingleton<ClusterStatusReader>();
         services.AddSingleton<EventStreams>();
         services.AddSingleton<Spool>();

@@ -54,7 +54,8 @@ internal static class HealthEndpoints
                 "/health",
                 (SiloCondition condition) => Results.Json(new { problems = condition.Problems })
             )
-            .Needs(Permission.Read, ModelScope.All);
+            .Needs(Permission.Read, ModelScope.All)
+            .FiltersByProject();
     }
 
     // Open to all, so it names the checks and keeps to itself what they found, which names hosts and folders.

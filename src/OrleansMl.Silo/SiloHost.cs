@@ -11,6 +11,7 @@ using OrleansMl.Core.Work;
 using OrleansMl.Data;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Gateway;
+using OrleansMl.Gateway.Projects;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Grains;
 using OrleansMl.Grains.Schedules;
@@ -227,8 +228,13 @@ internal static class SiloHost
         app.MapArtifactPeers();
         app.MapSiloHealth();
         if (configuration.Telemetry.Prometheus)
-            app.MapPrometheusScrapingEndpoint("/metrics").Needs(Permission.Read, ModelScope.All);
+            app.MapPrometheusScrapingEndpoint("/metrics")
+                .Needs(Permission.Read, ModelScope.All)
+                .FiltersByProject()
+                .Add(ProjectMetrics.Filter);
         if (configuration.Silo.Dashboard)
-            app.MapOrleansDashboard("/dashboard").Needs(Permission.Operate, ModelScope.All);
+            app.MapOrleansDashboard("/dashboard")
+                .Needs(Permission.Operate, ModelScope.All)
+                .ClusterWide();
     }
 }

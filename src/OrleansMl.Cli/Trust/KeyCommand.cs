@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Diagnostics;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Cli.Trust;
 
@@ -29,22 +31,51 @@ internal static class KeyCommand
             "NAME",
             "The key's name, shown in histories and the audit log."
         );
-        var roles = command.Option<AccessRole[]>("--role", "A role; repeat it for several.");
+        var roles = command.Option<string[]>(
+            "--role ROLE",
+            "reader, predictor, trainer, operator or admin; PROJECT:ROLE for a role in a project. Repeat it for several."
+        );
         roles.Required = true;
+        roles.CompletionSources.Add("reader", "predictor", "trainer", "operator", "admin");
+        roles.Validators.Add(result =>
+        {
+            if (
+                result.Tokens.FirstOrDefault(token =>
+                    !RoleText.TryParse(token.Value, out _, out _)
+                ) is
+                { } invalid
+            )
+                result.AddError($"--role: expected {RoleText.Expected}, got '{invalid.Value}'.");
+        });
         var models = command.Option<string[]>(
             "--model PATTERN",
             "A model that the key may access; '*' is a wildcard. Default: all."
         );
         var days = command.Option<double?>("--days", "Days until it expires. Default: never.");
-        command.Examples("oml key create ci --role trainer --role operator");
+        command.Examples(
+            "oml key create ci --role trainer --role operator",
+            "oml key create shop.ci --role shop:trainer"
+        );
         return command.Runs(async session =>
         {
             var patterns = session.Get(models) ?? [];
+            var granted = session.Get(roles).Select(ParseRole).Distinct().ToList();
+            var byProject = granted
+                .Where(each => each.Project is not null)
+                .GroupBy(each => each.Project!, each => each.Role)
+                .ToDictionary(
+                    project => project.Key,
+                    IReadOnlyList<AccessRole> (project) => [.. project]
+                );
             var answer = await session.Client.Keys.CreateAsync(
                 new ApiKeyRequest
                 {
                     Name = session.Get(name),
-                    Roles = session.Get(roles),
+                    Roles =
+                    [
+                        .. granted.Where(each => each.Project is null).Select(each => each.Role),
+                    ],
+                    ProjectRoles = byProject.Count > 0 ? byProject : null,
                     Models = patterns.Length == 0 ? null : patterns,
                     ExpiresAt = session.Get(days) is { } valid
                         ? session.Environment.TimeProvider.GetUtcNow().AddDays(valid)
@@ -138,6 +169,10 @@ internal static class KeyCommand
             );
     }
 
-    private static string Roles(ApiKeySnapshot key) =>
-        string.Join(", ", key.Roles).ToLowerInvariant();
+    private static string Roles(ApiKeySnapshot key) => string.Join(", ", RoleText.Of(key));
+
+    private static (string? Project, AccessRole Role) ParseRole(string text) =>
+        RoleText.TryParse(text, out var project, out var role)
+            ? (project, role)
+            : throw new UnreachableException("The option's validator rejects invalid roles.");
 }

@@ -27,6 +27,10 @@ internal static class TokenCommand
             "--model PATTERN",
             "A model that the token may access; '*' is a wildcard. Default: all models the caller may access."
         );
+        var project = command.Option<string?>(
+            "--project NAME",
+            "The only project in which the token is valid. Default: all of the caller's projects."
+        );
         var minutes = command.Option<double?>(
             "--minutes",
             "Token lifetime in minutes. Default: the cluster's ClusterTokens:LifetimeSeconds."
@@ -41,6 +45,7 @@ internal static class TokenCommand
                 {
                     Roles = asked.Length == 0 ? null : asked,
                     Models = patterns.Length == 0 ? null : patterns,
+                    Project = session.Get(project),
                     LifetimeSeconds = session.Get(minutes) * 60,
                 },
                 session.Stopping
@@ -49,9 +54,12 @@ internal static class TokenCommand
                 answer,
                 () =>
                 {
+                    var byProject = answer.Projects?.Select(each =>
+                        $"; in {each.Key}: {each.Value}"
+                    );
                     session.Line(answer.Token);
                     session.Note(
-                        $"token for {answer.Subject}: permissions {answer.Permissions}; models {string.Join(", ", answer.Models)}; expires {TextFormat.Time(answer.ExpiresAt)}"
+                        $"token for {answer.Subject}: permissions {answer.Permissions}{string.Concat(byProject ?? [])}; models {string.Join(", ", answer.Models)}; expires {TextFormat.Time(answer.ExpiresAt)}"
                     );
                 }
             );

@@ -67,6 +67,7 @@ public static class OrleansMlClientServiceCollectionExtensions
         AddPart(client => client.Topics);
         AddPart(client => client.Repository);
         AddPart(client => client.Keys);
+        AddPart(client => client.Projects);
         AddPart(client => client.Tokens);
         AddPart(client => client.Jobs);
         AddPart(client => client.Flows);

@@ -22,7 +22,7 @@ internal sealed class OverviewReader(
         IReadOnlyList<TrainingRunSummary> Runs
     )> ReadAsync(Caller viewer, CancellationToken cancellationToken)
     {
-        var status = cluster.ReadAsync(cancellationToken);
+        var status = cluster.ReadAsync(viewer.Grant, cancellationToken);
         var recent = runs.ListAsync(viewer, Recent, cancellationToken);
         var models = activity.ReadAsync(viewer, cancellationToken);
         await Task.WhenAll(status, recent, models);

@@ -35,6 +35,7 @@ public interface IFeatureViewGrain : IGrainWithStringKey
     [AlwaysInterleave]
     [Alias("Read")]
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.None)]
+    [GrainResource(AccessTarget.Checked)]
     Task<FeatureResponse> ReadAsync(FeatureRequest request, CancellationToken cancellationToken);
 
     /// <summary>Deletes the view; does nothing if it does not exist.</summary>

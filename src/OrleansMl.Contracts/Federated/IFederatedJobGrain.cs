@@ -17,18 +17,18 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     Task<FederatedJobSnapshot> SubmitAsync(FederatedSpec spec, CancellationToken cancellationToken);
 
     /// <summary>Returns the job, or null if it does not exist.</summary>
-    [ClientAccess(Permission.Read)]
+    [ClientAccess(Permission.Read, ClientScope.Checked)]
     [Alias("Get")]
     Task<FederatedJobSnapshot?> GetAsync(CancellationToken cancellationToken);
 
     /// <summary>Waits up to about 15 seconds for a revision other than the one seen and returns the job; null if it does not exist.</summary>
     [AlwaysInterleave]
-    [ClientAccess(Permission.Read)]
+    [ClientAccess(Permission.Read, ClientScope.Checked)]
     [Alias("Wait")]
     Task<FederatedJobSnapshot?> WaitAsync(long seen, CancellationToken cancellationToken);
 
     /// <summary>Returns finished rounds in order, starting at a round number; at most <paramref name="limit"/>, 1 to 1,000.</summary>
-    [ClientAccess(Permission.Read)]
+    [ClientAccess(Permission.Read, ClientScope.Checked)]
     [Alias("GetHistory")]
     Task<IReadOnlyList<RoundRecord>> GetHistoryAsync(
         int fromRound,
@@ -39,20 +39,35 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     /// <summary>Pauses the job after the open round ends.</summary>
     /// <exception cref="NotFoundException">No such job.</exception>
     /// <exception cref="ConflictException">The job has ended.</exception>
-    [ClientAccess(Permission.Train, Action = "federated.pause", Kind = "federated-job")]
+    [ClientAccess(
+        Permission.Train,
+        ClientScope.Checked,
+        Action = "federated.pause",
+        Kind = "federated-job"
+    )]
     [Alias("Pause")]
     Task<FederatedJobSnapshot> PauseAsync(CancellationToken cancellationToken);
 
     /// <summary>Resumes a paused, failed or cancelled job from its latest weights.</summary>
     /// <exception cref="NotFoundException">No such job.</exception>
     /// <exception cref="ConflictException">The job has succeeded.</exception>
-    [ClientAccess(Permission.Train, Action = "federated.resume", Kind = "federated-job")]
+    [ClientAccess(
+        Permission.Train,
+        ClientScope.Checked,
+        Action = "federated.resume",
+        Kind = "federated-job"
+    )]
     [Alias("Resume")]
     Task<FederatedJobSnapshot> ResumeAsync(CancellationToken cancellationToken);
 
     /// <summary>Cancels the job, discards the open round and registers the latest weights as a version. Has no effect on a job that has ended.</summary>
     /// <exception cref="NotFoundException">No such job.</exception>
-    [ClientAccess(Permission.Train, Action = "federated.cancel", Kind = "federated-job")]
+    [ClientAccess(
+        Permission.Train,
+        ClientScope.Checked,
+        Action = "federated.cancel",
+        Kind = "federated-job"
+    )]
     [Alias("Cancel")]
     Task<FederatedJobSnapshot> CancelAsync(CancellationToken cancellationToken);
 

@@ -16,12 +16,12 @@ public interface IModelGrain : IGrainWithStringKey
     );
 
     /// <summary>Returns the model, or null if it does not exist.</summary>
-    [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Key)]
+    [ClientAccess(Permission.Read, ClientScope.Key)]
     [Alias("Get")]
     Task<ModelSnapshot?> GetAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns a version by number, or null if it does not exist.</summary>
-    [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Key)]
+    [ClientAccess(Permission.Read, ClientScope.Key)]
     [Alias("GetVersion")]
     Task<ModelVersionSnapshot?> GetVersionAsync(int version, CancellationToken cancellationToken);
 

@@ -13,7 +13,7 @@ public interface IModelVersionGrain : IGrainWithStringKey
     Task CreateAsync(ModelVersionSnapshot version, CancellationToken cancellationToken);
 
     /// <summary>Returns the record, or null if it does not exist.</summary>
-    [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Key)]
+    [ClientAccess(Permission.Read, ClientScope.Key)]
     [Alias("Get")]
     Task<ModelVersionSnapshot?> GetAsync(CancellationToken cancellationToken);
 }

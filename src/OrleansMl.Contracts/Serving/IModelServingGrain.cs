@@ -9,7 +9,7 @@ namespace OrleansMl.Contracts.Serving;
 public interface IModelServingGrain : IGrainWithStringKey
 {
     /// <summary>Returns the policy, or the default policy if none was set.</summary>
-    [ClientAccess(Permission.Read, ClientScope.Key)]
+    [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
     [Alias("Get")]
     Task<ServingPolicySnapshot> GetAsync(CancellationToken cancellationToken);
 

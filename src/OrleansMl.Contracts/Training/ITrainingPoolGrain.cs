@@ -27,6 +27,7 @@ public interface ITrainingPoolGrain : IGrainWithStringKey
 
     /// <summary>Returns the run's position in the queue, where 1 is next; null if it is not queued.</summary>
     [ClientAccess(Permission.Read)]
+    [GrainResource(AccessTarget.Checked)]
     [Alias("GetPosition")]
     Task<int?> GetPositionAsync(TrainingRunId run, CancellationToken cancellationToken);
 
@@ -35,7 +36,7 @@ public interface ITrainingPoolGrain : IGrainWithStringKey
     Task ReportSlotsAsync(SiloSlotsReport report, CancellationToken cancellationToken);
 
     /// <summary>Returns the slots and the queue.</summary>
-    [ClientAccess(Permission.Read)]
+    [ClientAccess(Permission.Read, ClientScope.None)]
     [Alias("Get")]
     Task<TrainingPoolSnapshot> GetAsync(CancellationToken cancellationToken);
 }

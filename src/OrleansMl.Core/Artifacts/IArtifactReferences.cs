@@ -36,4 +36,10 @@ public interface IArtifactReferences
         string ownerPrefix,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Lists the owners that reference an artifact.</summary>
+    Task<IReadOnlyList<string>> FindOwnersAsync(
+        ArtifactId artifact,
+        CancellationToken cancellationToken
+    );
 }

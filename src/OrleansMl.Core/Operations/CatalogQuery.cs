@@ -1,3 +1,5 @@
+using OrleansMl.Core.Trust;
+
 namespace OrleansMl.Core.Operations;
 
 /// <summary>A page of the catalogue, newest first.</summary>
@@ -12,4 +14,8 @@ public sealed record CatalogQuery(
     string? KeyPrefix = null,
     int Offset = 0,
     int Limit = 100
-);
+)
+{
+    /// <summary>Only keys that this filter includes; null means all.</summary>
+    public NameFilter? Names { get; init; }
+}

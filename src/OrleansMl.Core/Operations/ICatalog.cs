@@ -1,3 +1,5 @@
+using OrleansMl.Core.Trust;
+
 namespace OrleansMl.Core.Operations;
 
 /// <summary>An index over grains, kept by them: each writes its own row after its state, and again when it wakes. The grain's state is the truth.</summary>
@@ -18,6 +20,13 @@ public interface ICatalog
     /// <summary>How many rows of a kind there are, by status.</summary>
     Task<IReadOnlyDictionary<string, long>> CountAsync(
         string kind,
+        CancellationToken cancellationToken
+    ) => CountAsync(kind, names: null, cancellationToken);
+
+    /// <summary>Counts the rows of a kind whose keys a filter includes, by status. A null filter includes all.</summary>
+    Task<IReadOnlyDictionary<string, long>> CountAsync(
+        string kind,
+        NameFilter? names,
         CancellationToken cancellationToken
     );
 }

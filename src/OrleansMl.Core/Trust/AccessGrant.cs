@@ -73,6 +73,13 @@ public sealed class AccessGrant
         return new AccessGrant(name, unqualified, models, projects);
     }
 
+    /// <summary>Creates the grant of a stored key.</summary>
+    public static AccessGrant Of(ApiKeySnapshot key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        return FromRoles(key.Name, RoleText.Of(key), new ModelPatterns(key.Models));
+    }
+
     /// <summary>Returns the caller's permissions in a project.</summary>
     public Permission In(string project) =>
         Everywhere

@@ -82,6 +82,28 @@ public sealed class AccessPolicy(IProjects projects)
             : $"'{caller.Name}' is not allowed to use model '{model}', only {caller.Models}. Ask an administrator for a key with access to that model.";
     }
 
+    /// <summary>Returns the reason why a caller's roles do not cover a project, or null if they do.</summary>
+    public static string? ProjectDenial(AccessGrant caller, Permission any, string project)
+    {
+        ArgumentNullException.ThrowIfNull(caller);
+        return caller.Has(any, project)
+            ? null
+            : $"'{caller.Name}' is not allowed to perform this operation in project '{project}'. It requires one of the roles {RolePermissions.RolesWith(any)} in that project.";
+    }
+
+    /// <summary>Checks whether a caller administers every project in which a key has a role.</summary>
+    public static bool MayManage(AccessGrant caller, AccessGrant key)
+    {
+        ArgumentNullException.ThrowIfNull(caller);
+        ArgumentNullException.ThrowIfNull(key);
+        return caller.HasEverywhere(Permission.Administer)
+            || (
+                key.Everywhere == Permission.None
+                && key.ProjectsWith(RolePermissions.All)
+                    .All(project => caller.Has(Permission.Administer, project))
+            );
+    }
+
     /// <summary>Returns the names for which a caller has one of the permissions; null if that is every name.</summary>
     /// <param name="caller">The caller.</param>
     /// <param name="any">The permissions.</param>

@@ -18,4 +18,11 @@ public sealed record AuditQuery(
     DateTimeOffset? To = null,
     long? Before = null,
     int Limit = 100
-);
+)
+{
+    /// <summary>Only records about resources with the prefix of one of these projects, or about one of <see cref="AlsoSubjects"/>.</summary>
+    public IReadOnlyCollection<string>? Projects { get; init; }
+
+    /// <summary>The subjects that are included in addition to those of <see cref="Projects"/>.</summary>
+    public IReadOnlyCollection<string> AlsoSubjects { get; init; } = [];
+}

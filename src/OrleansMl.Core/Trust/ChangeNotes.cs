@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Core.Trust;
@@ -49,6 +50,10 @@ public sealed class ChangeNotes
         if (call._policy.Denial(call._grant, rule.Any, kind, name, rule.OwnerOnly) is { } denial)
             throw new AccessRefusedException(denial);
     }
+
+    /// <summary>Removes the tasks that the calling client may not see. Does nothing if the caller is a silo.</summary>
+    public static TrainingPoolSnapshot Filter(TrainingPoolSnapshot pool) =>
+        Current.Value is { } call ? call._policy.Filter(pool, call._grant) : pool;
 
     /// <summary>Whether a client's call is carried out.</summary>
     public static bool IsClients => Current.Value is not null;

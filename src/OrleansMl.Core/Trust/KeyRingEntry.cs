@@ -12,7 +12,7 @@ public sealed class KeyRingEntry
         Key = key;
         Digest = digest;
         Until = until;
-        Grant = AccessGrant.FromRoles(key.Name, RoleText.Of(key), new ModelPatterns(key.Models));
+        Grant = AccessGrant.Of(key);
     }
 
     /// <summary>The key.</summary>

@@ -5,6 +5,16 @@ namespace OrleansMl.Core.Trust;
 /// <summary>Describes the kinds of resource.</summary>
 public static class ResourceKinds
 {
+    /// <summary>The kinds that can be shared, by their names in commands and routes.</summary>
+    public static IReadOnlyDictionary<string, ResourceKind> Shareable { get; } =
+        new Dictionary<string, ResourceKind>
+        {
+            ["dataset"] = ResourceKind.Dataset,
+            ["feature-view"] = ResourceKind.FeatureView,
+            ["model"] = ResourceKind.Model,
+            ["topic"] = ResourceKind.Topic,
+        };
+
     /// <summary>Returns the kind's name for messages.</summary>
     public static string Noun(this ResourceKind kind) =>
         kind switch
@@ -13,12 +23,4 @@ public static class ResourceKinds
             ResourceKind.FederatedJob => "federated job",
             _ => kind.ToString().ToLowerInvariant(),
         };
-
-    /// <summary>Checks whether resources of this kind can be shared with another project.</summary>
-    public static bool CanBeShared(this ResourceKind kind) =>
-        kind
-            is ResourceKind.Dataset
-                or ResourceKind.FeatureView
-                or ResourceKind.Model
-                or ResourceKind.Topic;
 }

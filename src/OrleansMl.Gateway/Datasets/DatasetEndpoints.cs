@@ -29,7 +29,8 @@ internal static class DatasetEndpoints
         var datasets = routes
             .MapGroup("/api/v1/datasets")
             .InArea("Datasets")
-            .Needs(Permission.Read);
+            .Needs(Permission.Read)
+            .On(ResourceKind.Dataset, "name");
         datasets
             .MapPost("/{name}/import", ImportAsync)
             .Needs(Permission.Train)
@@ -46,7 +47,11 @@ internal static class DatasetEndpoints
             .WithName("importDatasetPath")
             .Accepts<ImportPathRequest>("application/json")
             .Produces<DatasetManifest>(StatusCodes.Status201Created);
-        datasets.MapGet("/", ListAsync).WithSummary("List datasets, newest first").TakesPage();
+        datasets
+            .MapGet("/", ListAsync)
+            .FiltersByProject()
+            .WithSummary("List datasets, newest first")
+            .TakesPage();
         datasets.MapGet("/{name}", GetAsync).WithSummary("Show a dataset");
         datasets
             .MapGet("/{name}/versions/{version}", FindAsync)
@@ -142,7 +147,12 @@ internal static class DatasetEndpoints
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>
-        CatalogPages.ReadAsync(catalog, CatalogKinds.Dataset, context);
+        CatalogPages.ReadAsync(
+            catalog,
+            CatalogKinds.Dataset,
+            Caller.Visible(context, ResourceKind.Dataset),
+            context
+        );
 
     private static async Task<DatasetSnapshot> GetAsync(string name, HttpContext context)
     {

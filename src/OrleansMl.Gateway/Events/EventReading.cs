@@ -1,10 +1,12 @@
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving;
+using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Events;
 
@@ -64,6 +66,9 @@ internal sealed class EventReading(
                     read => read.Events.Count > 0,
                     stop
                 );
+
+                // The stream ends when the topic is no longer shared with the caller.
+                Caller.Require(context, ResourceKind.Topic, topic);
                 if (events.Count == 0)
                     await stream.WriteHeartbeatAsync(stop);
                 var passed = at.Next.ToArray();

@@ -19,7 +19,9 @@ internal static class GroupEndpoints
         var topic = routes
             .MapGroup("/api/v1/topics/{topic}")
             .InArea("Events")
-            .Needs(Permission.Read, ModelScope.All);
+            .Needs(Permission.Read, ModelScope.All)
+            .On(ResourceKind.Topic, "topic")
+            .OwnerOnly();
         topic
             .MapGet(
                 "/groups",

@@ -21,14 +21,9 @@ internal static class TopicEndpoints
         var topics = routes
             .MapGroup("/api/v1/topics")
             .InArea("Events")
-            .Needs(Permission.Read, ModelScope.All);
-        topics
-            .MapGet(
-                "",
-                async (IEventLog log, HttpContext context) =>
-                    new TopicList { Topics = await log.ListTopicsAsync(context.RequestAborted) }
-            )
-            .WithSummary("List topics");
+            .Needs(Permission.Read, ModelScope.All)
+            .On(ResourceKind.Topic, "topic");
+        topics.MapGet("", ListAsync).FiltersByProject().WithSummary("List topics");
         topics
             .MapGet(
                 "/{topic}",
@@ -57,6 +52,7 @@ internal static class TopicEndpoints
         topics
             .MapPost("/{topic}/events", PublishAsync)
             .Needs(Permission.Predict, ModelScope.All)
+            .OwnerOnly()
             .WithSummary("Publish events atomically; they are durable when the response is sent")
             .WithName("publishEvents")
             .Accepts<PublishRequest>("application/json");
@@ -90,6 +86,16 @@ internal static class TopicEndpoints
             .TakesQuery("from", "earliest, latest, a time (ISO 8601) or positions; default latest.")
             .TakesHeader("Last-Event-ID", "The position from which an interrupted stream resumes.")
             .Produces<EventRecord>(StatusCodes.Status200OK, "text/event-stream");
+    }
+
+    private static async Task<TopicList> ListAsync(IEventLog log, HttpContext context)
+    {
+        var visible = Caller.Visible(context, ResourceKind.Topic);
+        var topics = await log.ListTopicsAsync(context.RequestAborted);
+        return new TopicList
+        {
+            Topics = [.. topics.Where(topic => visible?.Includes(topic.Name) != false)],
+        };
     }
 
     private static async Task<TopicSnapshot> PutAsync(

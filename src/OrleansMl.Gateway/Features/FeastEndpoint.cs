@@ -5,8 +5,10 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Serving.Routing;
 
@@ -28,6 +30,7 @@ internal static class FeastEndpoint
         var features = body.FeatureService is { Length: > 0 } service
             ? await FeaturesOfServiceAsync(service, context)
             : body.Features;
+        FeatureEndpoints.RequireViews(context, features);
         var reading = await store.FindAsync(features, context.RequestAborted);
         var keys = JoinKeys(body, reading.Keys);
 
@@ -156,7 +159,18 @@ internal static class FeastEndpoint
     {
         var parts = service.Split('@', 2);
         var name = QueryReading.Name(parts[0], "feature service");
-        if (await FindModelAsync(name, parts.ElementAtOrDefault(1), context) is { } model)
+        var mayReadModel = Caller
+            .Policy(context)
+            .Allows(
+                Caller.Of(context).Grant,
+                Permission.Read | Permission.Predict,
+                ResourceKind.Model,
+                name
+            );
+        if (
+            mayReadModel
+            && await FindModelAsync(name, parts.ElementAtOrDefault(1), context) is { } model
+        )
         {
             var signature = await context
                 .RequestServices.GetRequiredService<ModelSignatures>()
@@ -172,6 +186,7 @@ internal static class FeastEndpoint
                 return features;
         }
 
+        Caller.Require(context, ResourceKind.FeatureView, name);
         return
             await context.Grain<IFeatureViewGrain>(name).GetAsync(null, context.RequestAborted)
                 is null

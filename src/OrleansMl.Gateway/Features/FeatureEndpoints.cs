@@ -27,9 +27,11 @@ internal static class FeatureEndpoints
         var features = routes
             .MapGroup("/api/v1/features")
             .InArea("Features")
-            .Needs(Permission.Read | Permission.Predict);
+            .Needs(Permission.Read | Permission.Predict)
+            .On(ResourceKind.FeatureView, "view");
         features
             .MapGet("/", ListAsync)
+            .FiltersByProject()
             .WithSummary("List feature views, newest first")
             .TakesQuery(
                 "search",
@@ -58,6 +60,7 @@ internal static class FeatureEndpoints
             .WithSummary("Delete an unused feature view");
         features
             .MapPost("/read", ReadAsync)
+            .ChecksProject()
             .WithName("readFeatures")
             .WithSummary("Read the features of the given keys")
             .WithMetadata(ServedCall.Metadata)
@@ -67,6 +70,7 @@ internal static class FeatureEndpoints
             .MapPost("/get-online-features", FeastEndpoint.ReadAsync)
             .InArea("Features")
             .Needs(Permission.Read | Permission.Predict)
+            .ChecksProject()
             .WithName("getOnlineFeatures")
             .WithSummary("Read features with the request and response of Feast's feature server")
             .TakesBody(typeof(FeastBody));
@@ -74,12 +78,19 @@ internal static class FeatureEndpoints
 
     private static async Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context)
     {
+        var visible = Caller.Visible(context, ResourceKind.FeatureView);
         if (QueryReading.Text(context.Request, "search") is not { } search)
-            return await CatalogPages.ReadAsync(catalog, CatalogKinds.FeatureView, context);
+            return await CatalogPages.ReadAsync(
+                catalog,
+                CatalogKinds.FeatureView,
+                visible,
+                context
+            );
         var (offset, limit) = QueryReading.Page(context.Request);
         return await CatalogPages.SearchAsync(
             catalog,
             CatalogKinds.FeatureView,
+            visible,
             search,
             offset,
             limit,
@@ -117,6 +128,7 @@ internal static class FeatureEndpoints
     {
         var body = await RequestBodies.ReadJsonAsync<FeatureReadBody>(context);
         FeatureStore.RequireRows(body.Rows.Count);
+        RequireViews(context, body.Features);
         var reading = await store.FindAsync(body.Features, context.RequestAborted);
         var at = store.MomentOf(body.At);
         // Whole before it is sent: what can't be read is an error, and no half of an answer.
@@ -135,6 +147,13 @@ internal static class FeatureEndpoints
         context.Response.ContentType = "application/json";
         context.Response.ContentLength = json.Written.Length;
         await context.Response.BodyWriter.WriteAsync(json.Written, context.RequestAborted);
+    }
+
+    /// <summary>Checks that the caller may read the view of each requested feature.</summary>
+    internal static void RequireViews(HttpContext context, IReadOnlyList<string> features)
+    {
+        foreach (var view in FeatureStore.ViewsOf(features))
+            Caller.Require(context, ResourceKind.FeatureView, view);
     }
 
     private static Dictionary<string, string?> Texts(IReadOnlyDictionary<string, JsonElement> row)

@@ -3,8 +3,10 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 
@@ -16,6 +18,7 @@ internal sealed class DeviceOperations(
     DeviceRegistrar registrar,
     DeviceTokens tokens,
     BarredDevices barred,
+    IProjects projects,
     TimeProvider time
 )
 {
@@ -26,15 +29,12 @@ internal sealed class DeviceOperations(
 
     public async Task<DeviceDescription> ShowAsync(long number, HttpContext context)
     {
-        var device =
-            await registry.FindAsync(number, context.RequestAborted)
-            ?? throw new NotFoundException($"Device {number} was not found.");
-        var sets = await registry.ListLabelSetsAsync(context.RequestAborted);
-        return new DeviceDescription(
-            device,
-            sets.FirstOrDefault(set => set.Id == device.LabelSet)?.Labels
-                ?? new Dictionary<string, string>()
-        );
+        var any = RouteRule.Of(context.GetEndpoint()).Rule.Any;
+        var device = await registry.FindAsync(number, context.RequestAborted);
+        var labels = await registrar.LabelsOfAsync(device, context.RequestAborted);
+        if (device is null || !Caller.Of(context).Grant.Has(any, DeviceProjects.Of(labels)))
+            throw new NotFoundException($"Device {number} was not found.");
+        return new DeviceDescription(device, labels);
     }
 
     public async Task<DeviceDescription> ChangeAsync(
@@ -43,6 +43,7 @@ internal sealed class DeviceOperations(
         HttpContext context
     )
     {
+        await ShowAsync(number, context);
         await registry.SetStatusAsync(number, status, context.RequestAborted);
         barred.Forget();
         return await ShowAsync(number, context);
@@ -57,7 +58,7 @@ internal sealed class DeviceOperations(
                 $"expiresInSeconds: expected {MinEnrolmentSeconds} to {MaxEnrolmentSeconds}, got {seconds}."
             );
         var claims = new EnrolmentClaims(
-            DeviceLabels.Check(ask.Labels ?? new Dictionary<string, string>()),
+            LabelsFor(ask.Project, ask.Labels, context),
             DateTimeOffset.FromUnixTimeSeconds(
                 time.GetUtcNow().AddSeconds(seconds).ToUnixTimeSeconds()
             )
@@ -78,7 +79,7 @@ internal sealed class DeviceOperations(
         var ask = await RequestBodies.ReadJsonAsync<DevicesRequest>(context);
         if (ask.Count is < 1 or > MostAtOnce)
             throw RequestException.Invalid($"count: expected 1 to {MostAtOnce}, got {ask.Count}.");
-        var labels = DeviceLabels.Check(ask.Labels ?? new Dictionary<string, string>());
+        var labels = LabelsFor(ask.Project, ask.Labels, context);
         var secrets = Enumerable
             .Range(0, ask.Count)
             .Select(_ =>
@@ -105,5 +106,23 @@ internal sealed class DeviceOperations(
                     new NewDevice(device.Number, secret, registrar.Issue(device).Token)
             ),
         ]);
+    }
+
+    private IReadOnlyDictionary<string, string> LabelsFor(
+        string? project,
+        IReadOnlyDictionary<string, string>? labels,
+        HttpContext context
+    )
+    {
+        labels ??= new Dictionary<string, string>();
+        project ??= labels.GetValueOrDefault(DeviceProjects.Label);
+        project ??= Caller.Of(context).Grant.ProjectsWith(Permission.Operate).ToList() is [var only]
+            ? only
+            : ProjectSnapshot.DefaultName;
+
+        Caller.RequireProject(context, project);
+        return projects.Exists(project)
+            ? DeviceProjects.With(labels, project)
+            : throw ProjectChanges.NotFound(project);
     }
 }

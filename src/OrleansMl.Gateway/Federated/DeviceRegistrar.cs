@@ -1,8 +1,10 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 
@@ -15,6 +17,7 @@ internal sealed class DeviceRegistrar(
     IEnumerable<IDeviceAttestation> attestations,
     DeviceTokens tokens,
     Authenticator authenticator,
+    IProjects projects,
     TimeProvider time,
     IOptions<DeviceOptions> options,
     IOptions<GatewayOptions> gateway
@@ -40,6 +43,10 @@ internal sealed class DeviceRegistrar(
         var enrolment = await RequireAsync(context, secret);
         if (enrolment is not null)
             labels = Merge(labels, enrolment.Labels);
+        labels = DeviceProjects.With(
+            labels,
+            await ProjectOfAsync(secret, labels, enrolment, context.RequestAborted)
+        );
         foreach (var attestation in attestations)
             await attestation.CheckAsync(ask with { Labels = labels }, context.RequestAborted);
         var device = await registry.RegisterAsync(secret, labels, context.RequestAborted);
@@ -61,6 +68,41 @@ internal sealed class DeviceRegistrar(
             Token = tokens.Issue(new DeviceClaims(device.Number, device.LabelSet, expires)),
             ExpiresAt = expires,
         };
+    }
+
+    /// <summary>Returns the labels of a registered device; none for null.</summary>
+    public async Task<IReadOnlyDictionary<string, string>> LabelsOfAsync(
+        DeviceRow? device,
+        CancellationToken cancellationToken
+    )
+    {
+        var sets = device is null ? [] : await registry.ListLabelSetsAsync(cancellationToken);
+        return sets.FirstOrDefault(set => set.Id == device!.LabelSet)?.Labels
+            ?? new Dictionary<string, string>();
+    }
+
+    // The enrolment token decides, and a device that renews its token without one stays in its project.
+    // Only on a silo without credentials can a device choose its project.
+    private async Task<string> ProjectOfAsync(
+        ReadOnlyMemory<byte> secret,
+        IReadOnlyDictionary<string, string> labels,
+        EnrolmentClaims? enrolment,
+        CancellationToken cancellationToken
+    )
+    {
+        if (enrolment is not null)
+            return DeviceProjects.Of(enrolment.Labels);
+        if (!authenticator.IsRequired && labels.TryGetValue(DeviceProjects.Label, out var chosen))
+            return chosen;
+        if (projects is { IsCurrent: true, Any: false })
+            return ProjectSnapshot.DefaultName;
+
+        foreach (var devices in known)
+        {
+            if (await devices.FindAsync(secret, cancellationToken) is { } device)
+                return DeviceProjects.Of(await LabelsOfAsync(device, cancellationToken));
+        }
+        return ProjectSnapshot.DefaultName;
     }
 
     private async Task<EnrolmentClaims?> RequireAsync(

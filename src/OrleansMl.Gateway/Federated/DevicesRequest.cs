@@ -8,4 +8,7 @@ internal sealed record DevicesRequest
 
     /// <summary>The labels of all of them.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
+
+    /// <summary>The project whose jobs the devices take part in. Default: the caller's only project, or else the default project.</summary>
+    public string? Project { get; init; }
 }

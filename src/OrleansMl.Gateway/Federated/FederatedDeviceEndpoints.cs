@@ -18,7 +18,8 @@ internal static class FederatedDeviceEndpoints
         var federated = routes
             .MapGroup("/api/v1/federated")
             .InArea("Federated devices")
-            .Needs(Permission.Operate, ModelScope.All);
+            .Needs(Permission.Operate, ModelScope.All)
+            .ChecksProject();
         federated
             .MapGet(
                 "/devices/{number:long}",

@@ -28,9 +28,11 @@ internal static class FederatedJobEndpoints
         var jobs = routes
             .MapGroup("/api/v1/federated/jobs")
             .InArea("Federated jobs")
-            .Needs(Permission.Read, ModelScope.Checked);
+            .Needs(Permission.Read, ModelScope.Checked)
+            .On(ResourceKind.FederatedJob, "job");
         jobs.MapPost("/", SubmitAsync)
             .Needs(Permission.Train, ModelScope.Checked)
+            .ChecksProject()
             .Audited("federated.submit", Kind)
             .WithSummary("Submit a federated job")
             .Accepts<string>("application/json", DocumentText.Types)
@@ -50,11 +52,13 @@ internal static class FederatedJobEndpoints
             .MapPost("/api/v1/federated/check", CheckAsync)
             .InArea("Federated jobs")
             .Needs(Permission.Read, ModelScope.Checked)
+            .ChecksProject()
             .WithSummary("Preview a federated job's definition without changing anything")
             .WithName("checkFederatedJob")
             .Accepts<string>("application/json", DocumentText.Types);
         jobs.MapGet("/", ListAsync)
             .Needs(Permission.Read, ModelScope.All)
+            .FiltersByProject()
             .WithSummary("List federated jobs, newest first")
             .TakesPage()
             .TakesQuery("status", "Only jobs in this phase.", isList: true);
@@ -211,7 +215,12 @@ internal static class FederatedJobEndpoints
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>
-        CatalogPages.ReadAsync<FederatedJobPhase>(catalog, CatalogKinds.FederatedJob, context);
+        CatalogPages.ReadAsync<FederatedJobPhase>(
+            catalog,
+            CatalogKinds.FederatedJob,
+            Caller.Visible(context, ResourceKind.FederatedJob),
+            context
+        );
 
     private static async Task<FederatedJobSnapshot> GetAsync(string job, HttpContext context)
     {

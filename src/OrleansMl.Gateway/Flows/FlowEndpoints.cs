@@ -30,8 +30,13 @@ internal static class FlowEndpoints
         var flows = routes
             .MapGroup("/api/v1/flows")
             .InArea("Flows")
-            .Needs(Permission.Read, ModelScope.All);
-        flows.MapGet("/", ListAsync).WithSummary("List flows, newest first").TakesPage();
+            .Needs(Permission.Read, ModelScope.All)
+            .On(ResourceKind.Flow, "flow");
+        flows
+            .MapGet("/", ListAsync)
+            .FiltersByProject()
+            .WithSummary("List flows, newest first")
+            .TakesPage();
         flows
             .MapPut("/{flow}", SetAsync)
             .Needs(Permission.Operate, ModelScope.All)
@@ -45,6 +50,7 @@ internal static class FlowEndpoints
             .Accepts<string>("application/json", DocumentText.Types);
         flows
             .MapPost("/check", CheckAsync)
+            .FiltersByProject()
             .WithSummary("Validate a flow and show what it would do and when")
             .Accepts<string>("application/json", DocumentText.Types);
         flows
@@ -91,7 +97,12 @@ internal static class FlowEndpoints
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>
-        CatalogPages.ReadAsync(catalog, CatalogKinds.Flow, context);
+        CatalogPages.ReadAsync(
+            catalog,
+            CatalogKinds.Flow,
+            Caller.Visible(context, ResourceKind.Flow),
+            context
+        );
 
     private static async Task<FlowSnapshot> SetAsync(string flow, HttpContext context) =>
         await Grain(flow, context)

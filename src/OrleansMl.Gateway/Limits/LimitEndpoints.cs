@@ -23,6 +23,7 @@ internal static class LimitEndpoints
         routes
             .MapPut("/api/v1/keys/{id}/limits", SetAsync)
             .Needs(Permission.Administer, ModelScope.All)
+            .ClusterWide()
             .Audited("key.limit", "key", "id")
             .InArea("Trust")
             .WithSummary("Replace a key's cluster-wide rate limits and quotas")
@@ -30,6 +31,7 @@ internal static class LimitEndpoints
         routes
             .MapGet("/api/v1/keys/{id}/usage", OfKeyAsync)
             .Needs(Permission.Administer, ModelScope.All)
+            .ChecksProject()
             .InArea("Trust")
             .WithSummary(
                 "Show a key's usage today and this month, its limits and its remaining quota"
@@ -37,11 +39,13 @@ internal static class LimitEndpoints
         routes
             .MapGet("/api/v1/usage", (Delegate)OfCallerAsync)
             .Needs(Permission.Read | Permission.Predict)
+            .FiltersByProject()
             .InArea("Trust")
             .WithSummary("Show the usage, limits and remaining quota of the caller's key");
         routes
             .MapGet("/api/v1/models/{model}/usage", OfModelAsync)
             .Needs(Permission.Read, ModelScope.Route)
+            .OwnerOnly()
             .InArea("Models")
             .WithSummary(
                 "Show a model's usage across all callers, if its serving policy sets limits"
@@ -83,10 +87,7 @@ internal static class LimitEndpoints
     )
     {
         QueryReading.Name(id, "key");
-        var ring = await KeyEndpoints.Ring(context).GetAsync(context.RequestAborted);
-        var key =
-            ring.Keys.FirstOrDefault(known => known.Key.Id == id)?.Key
-            ?? throw new NotFoundException($"API key with ID '{id}' was not found.");
+        var key = await KeyEndpoints.FindAsync(id, context);
         return await UsageAsync(
             id,
             $"key/{id}",

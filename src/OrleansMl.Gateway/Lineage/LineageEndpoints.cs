@@ -21,7 +21,8 @@ internal static class LineageEndpoints
         var lineage = routes
             .MapGroup("/api/v1/lineage")
             .InArea("Lineage")
-            .Needs(Permission.Read, ModelScope.All);
+            .Needs(Permission.Read, ModelScope.All)
+            .ChecksProject();
         lineage
             .MapGet("/{kind}/{name}", GetAsync)
             .WithSummary(

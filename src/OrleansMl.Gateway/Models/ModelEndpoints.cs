@@ -33,6 +33,7 @@ internal static class ModelEndpoints
         models
             .MapGet("/", ListAsync)
             .Needs(Permission.Read, ModelScope.All)
+            .FiltersByProject()
             .WithSummary("List models, newest first")
             .TakesPage();
         models
@@ -110,13 +111,19 @@ internal static class ModelEndpoints
         routes
             .MapMethods("/api/v1/artifacts/{id}", ["GET", "HEAD"], DownloadArtifactAsync)
             .Needs(Permission.Read, ModelScope.All)
+            .FiltersByProject()
             .InArea("Models")
             .WithSummary("Download an artifact by its SHA-256")
             .Produces<Stream>(StatusCodes.Status200OK, OnnxType);
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>
-        CatalogPages.ReadAsync(catalog, CatalogKinds.Model, context);
+        CatalogPages.ReadAsync(
+            catalog,
+            CatalogKinds.Model,
+            Caller.Visible(context, ResourceKind.Model),
+            context
+        );
 
     private static async Task<CatalogPage> ListVersionsAsync(
         string model,
@@ -128,6 +135,7 @@ internal static class ModelEndpoints
         var page = await CatalogPages.ReadAsync(
             catalog,
             CatalogKinds.ModelVersion,
+            names: null,
             context,
             keyPrefix: $"{model}@"
         );
@@ -345,16 +353,20 @@ internal static class ModelEndpoints
         );
     }
 
-    private static Task<IResult> DownloadArtifactAsync(
+    private static async Task<IResult> DownloadArtifactAsync(
         string id,
         ILocalArtifacts artifacts,
         HttpContext context
-    ) =>
-        ArtifactId.TryParse(id, provider: null, out var artifact)
-            ? ArtifactDownload.SendAsync(artifact, fileName: null, artifacts, context)
-            : throw RequestException.Invalid(
+    )
+    {
+        if (!ArtifactId.TryParse(id, provider: null, out var artifact))
+            throw RequestException.Invalid(
                 $"'{id}' is not an artifact id: expected 64 lower-case hexadecimal digits."
             );
+
+        await ArtifactAccess.RequireAsync(artifact, context);
+        return await ArtifactDownload.SendAsync(artifact, fileName: null, artifacts, context);
+    }
 
     private static async Task<ModelSnapshot> FindAsync(string model, HttpContext context)
     {

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Gateway.Operations;
 
@@ -12,6 +13,7 @@ internal static class CatalogPages
     public static Task<CatalogPage> ReadAsync<TPhase>(
         ICatalog catalog,
         string kind,
+        NameFilter? names,
         HttpContext context
     )
         where TPhase : struct, Enum
@@ -24,13 +26,14 @@ internal static class CatalogPages
                 .SelectMany(text => text.Split(','))
                 .Select(Phase<TPhase>),
         ];
-        return ReadAsync(catalog, kind, context, phases);
+        return ReadAsync(catalog, kind, names, context, phases);
     }
 
     /// <summary>The page that a request asks for.</summary>
     public static async Task<CatalogPage> ReadAsync(
         ICatalog catalog,
         string kind,
+        NameFilter? names,
         HttpContext context,
         string[]? statuses = null,
         string? keyPrefix = null
@@ -39,7 +42,7 @@ internal static class CatalogPages
         var (offset, limit) = QueryReading.Page(context.Request);
         // One row more than asked tells whether there is a next page.
         var entries = await catalog.ListAsync(
-            new CatalogQuery(kind, statuses ?? [], keyPrefix, offset, limit + 1),
+            new CatalogQuery(kind, statuses ?? [], keyPrefix, offset, limit + 1) { Names = names },
             context.RequestAborted
         );
         return new CatalogPage
@@ -55,6 +58,7 @@ internal static class CatalogPages
     public static async Task<CatalogPage> SearchAsync(
         ICatalog catalog,
         string kind,
+        NameFilter? names,
         string words,
         int offset,
         int limit,
@@ -66,7 +70,10 @@ internal static class CatalogPages
         for (var from = 0; found.Count <= offset + limit; from += QueryReading.MaxPage)
         {
             var rows = await catalog.ListAsync(
-                new CatalogQuery(kind, [], Offset: from, Limit: QueryReading.MaxPage),
+                new CatalogQuery(kind, [], Offset: from, Limit: QueryReading.MaxPage)
+                {
+                    Names = names,
+                },
                 cancellationToken
             );
             found.AddRange(

@@ -7,7 +7,9 @@ using Orleans.Runtime.MembershipService.SiloMetadata;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Gateway.Operations;
 
@@ -18,6 +20,7 @@ namespace OrleansMl.Gateway.Operations;
 internal sealed class ClusterStatusReader(
     IGrainFactory grains,
     ICatalog catalog,
+    AccessPolicy policy,
     IClusterMembershipService membership,
     ISiloMetadataCache metadata,
     IMembershipTable table,
@@ -39,8 +42,12 @@ internal sealed class ClusterStatusReader(
             ?.InformationalVersion.Split('+')[0]
         ?? "0";
 
+    /// <summary>Reads the status, with only the counts and tasks of the caller's projects.</summary>
     /// <exception cref="UnavailableException">The database or the pool gives no answer.</exception>
-    public async Task<ClusterStatus> ReadAsync(CancellationToken cancellationToken)
+    public async Task<ClusterStatus> ReadAsync(
+        AccessGrant caller,
+        CancellationToken cancellationToken
+    )
     {
         using var patience = new CancellationTokenSource(Patience, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(
@@ -49,7 +56,7 @@ internal sealed class ClusterStatusReader(
         );
         try
         {
-            return await AskAsync(either.Token).WaitAsync(either.Token);
+            return await QueryAsync(caller, either.Token).WaitAsync(either.Token);
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -60,15 +67,18 @@ internal sealed class ClusterStatusReader(
         }
     }
 
-    private async Task<ClusterStatus> AskAsync(CancellationToken cancellationToken)
+    private async Task<ClusterStatus> QueryAsync(
+        AccessGrant caller,
+        CancellationToken cancellationToken
+    )
     {
         var pool = grains
             .GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key)
             .GetAsync(cancellationToken);
-        var runs = catalog.CountAsync(CatalogKinds.TrainingRun, cancellationToken);
-        var datasets = catalog.CountAsync(CatalogKinds.Dataset, cancellationToken);
-        var models = catalog.CountAsync(CatalogKinds.Model, cancellationToken);
-        var versions = catalog.CountAsync(CatalogKinds.ModelVersion, cancellationToken);
+        var runs = CountAsync(CatalogKinds.TrainingRun, ResourceKind.Task);
+        var datasets = CountAsync(CatalogKinds.Dataset, ResourceKind.Dataset);
+        var models = CountAsync(CatalogKinds.Model, ResourceKind.Model);
+        var versions = CountAsync(CatalogKinds.ModelVersion, ResourceKind.Model);
         var silos = ReadSilosAsync(cancellationToken);
         var upgrading = upgrade.IsOpenAsync(cancellationToken);
         await Task.WhenAll(pool, runs, datasets, models, versions, silos, upgrading);
@@ -78,7 +88,7 @@ internal sealed class ClusterStatusReader(
             Version = Version,
             Silos = await silos,
             Upgrading = await upgrading,
-            Pool = await pool,
+            Pool = policy.Filter(await pool, caller),
             Runs = (await runs).ToDictionary(
                 count => CatalogPages.Status(count.Key),
                 count => count.Value
@@ -87,6 +97,13 @@ internal sealed class ClusterStatusReader(
             Models = (await models).Values.Sum(),
             ModelVersions = (await versions).Values.Sum(),
         };
+
+        Task<IReadOnlyDictionary<string, long>> CountAsync(string rows, ResourceKind kind) =>
+            catalog.CountAsync(
+                rows,
+                policy.Visible(caller, Permission.Read, kind),
+                cancellationToken
+            );
     }
 
     /// <summary>The gateways that take calls now, from the membership that this silo knows: it asks nobody.</summary>

@@ -29,9 +29,11 @@ internal static class JobEndpoints
         var jobs = routes
             .MapGroup("/api/v1/jobs")
             .InArea("Jobs")
-            .Needs(Permission.Predict | Permission.Read, ModelScope.Checked);
+            .Needs(Permission.Predict | Permission.Read, ModelScope.Checked)
+            .On(ResourceKind.Task, "id");
         jobs.MapPost("/", SubmitAsync)
             .Needs(Permission.Train, ModelScope.Checked)
+            .ChecksProject()
             .Audited("job.submit", "job")
             .WithSummary("Score the rows of a dataset version with a model, in the background")
             .TakesQuery(
@@ -42,6 +44,7 @@ internal static class JobEndpoints
             .Produces<InferenceJobSnapshot>(StatusCodes.Status202Accepted);
         jobs.MapGet("/", ListAsync)
             .Needs(Permission.Read, ModelScope.All)
+            .FiltersByProject()
             .WithSummary("List jobs, newest first")
             .TakesPage()
             .TakesQuery("status", "Only jobs in this phase.", isList: true);
@@ -148,7 +151,12 @@ internal static class JobEndpoints
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>
-        CatalogPages.ReadAsync<InferenceJobPhase>(catalog, CatalogKinds.InferenceJob, context);
+        CatalogPages.ReadAsync<InferenceJobPhase>(
+            catalog,
+            CatalogKinds.InferenceJob,
+            Caller.Visible(context, ResourceKind.Task),
+            context
+        );
 
     private static async Task<InferenceJobSnapshot> GetAsync(string id, HttpContext context)
     {

@@ -44,6 +44,7 @@ internal static class InferenceEndpoints
                     }
             )
             .Needs(Permission.Predict | Permission.Read)
+            .FiltersByProject()
             .WithName("getServerMetadata")
             .WithSummary("Get the server's metadata");
         v2.MapGet("/health/live", () => Results.Json(new { live = true }))

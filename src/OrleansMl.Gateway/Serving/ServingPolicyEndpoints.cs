@@ -22,7 +22,8 @@ internal static class ServingPolicyEndpoints
         var models = routes
             .MapGroup("/api/v1/models")
             .InArea("Serving")
-            .Needs(Permission.Read, ModelScope.Route);
+            .Needs(Permission.Read, ModelScope.Route)
+            .OwnerOnly();
         models.MapGet("/{model}/serving", GetAsync).WithSummary("Get the model's serving policy");
         models
             .MapPut("/{model}/serving", SetAsync)

@@ -20,7 +20,8 @@ internal static class TrafficEndpoints
         var models = routes
             .MapGroup("/api/v1/models")
             .InArea("Traffic")
-            .Needs(Permission.Read, ModelScope.Route);
+            .Needs(Permission.Read, ModelScope.Route)
+            .OwnerOnly();
         models
             .MapGet("/{model}/traffic", GetAsync)
             .WithSummary(

@@ -16,7 +16,8 @@ internal static class WatchEndpoints
         var models = routes
             .MapGroup("/api/v1/models")
             .InArea("Watching")
-            .Needs(Permission.Read, ModelScope.Route);
+            .Needs(Permission.Read, ModelScope.Route)
+            .OwnerOnly();
         models
             .MapGet("/{model}/watch", GetAsync)
             .WithSummary(

@@ -38,9 +38,11 @@ internal static class RunEndpoints
         var runs = routes
             .MapGroup("/api/v1/runs")
             .InArea("Runs")
-            .Needs(Permission.Read, ModelScope.Checked);
+            .Needs(Permission.Read, ModelScope.Checked)
+            .On(ResourceKind.Task, "id");
         runs.MapPost("/", SubmitAsync)
             .Needs(Permission.Train, ModelScope.Checked)
+            .ChecksProject()
             .Audited("run.submit", "run")
             .WithSummary("Submit a training run")
             .TakesQuery(
@@ -56,19 +58,23 @@ internal static class RunEndpoints
             .Accepts<string>("application/json", DocumentText.AllTypes)
             .Produces<TrainingRunSnapshot>(StatusCodes.Status202Accepted);
         runs.MapPost("/check", CheckAsync)
+            .ChecksProject()
             .WithSummary("Preview a training configuration without training")
             .Accepts<string>("application/json", DocumentText.AllTypes);
         runs.MapPost("/template", (Delegate)TemplateAsync)
             .Needs(Permission.Read)
+            .ChecksProject()
             .WithSummary("Generate a training configuration for a dataset and its targets")
             .Accepts<RunTemplateRequest>("application/json")
             .Produces<string>(StatusCodes.Status200OK, DocumentText.AllTypes[0]);
         runs.MapGet("/", ListAsync)
             .Needs(Permission.Read, ModelScope.All)
+            .FiltersByProject()
             .WithSummary("List runs, newest first")
             .TakesPage()
             .TakesQuery("status", "Only runs in this phase.", isList: true);
         runs.MapGet("/compare", (Delegate)CompareAsync)
+            .ChecksProject()
             .WithSummary("Compare runs on the same split of the same dataset version")
             .WithName("compareRuns")
             .TakesQuery("ids", "The runs, 2 to 50.", isList: true, isRequired: true)
@@ -142,6 +148,7 @@ internal static class RunEndpoints
     private static async Task<IResult> TemplateAsync(HttpContext context)
     {
         var ask = await RequestBodies.ReadJsonAsync<RunTemplateRequest>(context);
+        Caller.Require(context, ResourceKind.Dataset, ask.Dataset ?? "");
         return Results.Text(
             await RunTemplates.WriteAsync(context.Grains, ask, context.RequestAborted),
             DocumentText.AllTypes[0],
@@ -192,7 +199,12 @@ internal static class RunEndpoints
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>
-        CatalogPages.ReadAsync<TrainingRunPhase>(catalog, CatalogKinds.TrainingRun, context);
+        CatalogPages.ReadAsync<TrainingRunPhase>(
+            catalog,
+            CatalogKinds.TrainingRun,
+            Caller.Visible(context, ResourceKind.Task),
+            context
+        );
 
     private static async Task<IReadOnlyList<MetricPoint>> MetricsAsync(
         string id,
@@ -256,6 +268,9 @@ internal static class RunEndpoints
             throw RequestException.Invalid(
                 $"split: expected one of {string.Join(", ", Splits)}, got '{split}'."
             );
+        foreach (var id in ids)
+            Caller.Require(context, ResourceKind.Task, id);
+
         var runs = await Task.WhenAll(ids.Select(id => FindAsync(id, context)));
         return RunComparer.Compare(runs, split);
     }

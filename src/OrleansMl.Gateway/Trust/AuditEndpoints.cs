@@ -16,6 +16,7 @@ internal static class AuditEndpoints
         routes
             .MapGet("/api/v1/audit", ListAsync)
             .Needs(Permission.Administer, ModelScope.All)
+            .FiltersByProject()
             .InArea("Trust")
             .WithSummary(
                 "List audit records, newest first; filters: actor, action, subject, request, from, to"
@@ -38,23 +39,55 @@ internal static class AuditEndpoints
         var request = context.Request;
         var limit = QueryReading.Integer(request, "limit", 100, 1, QueryReading.MaxPage);
         // One record more than asked tells whether there is a next page.
+        var query = new AuditQuery(
+            QueryReading.Text(request, "actor"),
+            QueryReading.Text(request, "action"),
+            QueryReading.Text(request, "subject"),
+            QueryReading.Text(request, "request"),
+            Time(request, "from"),
+            Time(request, "to"),
+            Before(request),
+            limit + 1
+        );
         var found = await log.ListAsync(
-            new AuditQuery(
-                QueryReading.Text(request, "actor"),
-                QueryReading.Text(request, "action"),
-                QueryReading.Text(request, "subject"),
-                QueryReading.Text(request, "request"),
-                Time(request, "from"),
-                Time(request, "to"),
-                Before(request),
-                limit + 1
-            ),
+            await RestrictAsync(query, context),
             context.RequestAborted
         );
         return new AuditPage
         {
             Items = [.. found.Take(limit)],
             Next = found.Count > limit ? found[limit - 1].Id : null,
+        };
+    }
+
+    // A project's administrator sees the records about its resources, its keys and the project itself.
+    private static async Task<AuditQuery> RestrictAsync(AuditQuery query, HttpContext context)
+    {
+        var caller = Caller.Of(context).Grant;
+        if (caller.HasEverywhere(Permission.Administer))
+            return query;
+
+        // Subjects without a prefix include the cluster's own, so the default project has no log of its own.
+        List<string> projects =
+        [
+            .. caller
+                .ProjectsWith(Permission.Administer)
+                .Intersect(Caller.Visible(context, kind: null, Permission.Administer)!.Prefixed),
+        ];
+        if (projects.Count == 0)
+            throw RequestException.InsufficientScope(
+                $"'{caller.Name}' is not allowed to read the audit log. It requires a cluster administrator, or the admin role in a project other than 'default'."
+            );
+
+        var keys = await KeyEndpoints.ListAsync(context);
+        return query with
+        {
+            Projects = projects,
+            AlsoSubjects =
+            [
+                .. projects.Select(project => $"project/{project}"),
+                .. keys.Select(key => $"key/{key.Id}"),
+            ],
         };
     }
 

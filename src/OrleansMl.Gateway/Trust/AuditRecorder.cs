@@ -10,7 +10,11 @@ namespace OrleansMl.Gateway.Trust;
 /// Records a call before its endpoint runs, and how it ended. The first record is durable before anything changes: when it
 /// can't be written, the call is refused with 503. When the second can't, the change stands and the log keeps "asked".
 /// </summary>
-internal sealed partial class AuditRecorder(IAuditLog log, ILogger<AuditRecorder> logger)
+internal sealed partial class AuditRecorder(
+    IAuditLog log,
+    IProjects projects,
+    ILogger<AuditRecorder> logger
+)
 {
     public async Task RunAsync(
         HttpContext context,
@@ -20,13 +24,10 @@ internal sealed partial class AuditRecorder(IAuditLog log, ILogger<AuditRecorder
         RequestDelegate next
     )
     {
-        var name = action.Value is null
-            ? null
-            : context.Request.RouteValues[action.Value]?.ToString();
         var entry = new AuditEntry(
             caller.Id,
             action.Action!,
-            name is null ? action.Kind : $"{action.Kind}/{name}",
+            SubjectOf(action, context),
             AuditOutcome.Asked,
             $"{context.Request.Method} {context.Request.Path}",
             context.Connection.RemoteIpAddress?.ToString() ?? "",
@@ -63,6 +64,18 @@ internal sealed partial class AuditRecorder(IAuditLog log, ILogger<AuditRecorder
                 : AuditOutcome.Failed,
             trail.Detail.Length > 0 ? trail.Detail : $"{status}"
         );
+    }
+
+    private string SubjectOf(AuditedAction action, HttpContext context)
+    {
+        if (action.Value is null || context.Request.RouteValues[action.Value] is not { } name)
+            return action.Kind;
+
+        // A consumer group's name has no project prefix, so its topic is added to file the record under the right project.
+        var resource = RouteRule.Of(context.GetEndpoint()).NameIn(context);
+        return resource.Length == 0 || projects.OwnerOf(resource) == projects.OwnerOf($"{name}")
+            ? $"{action.Kind}/{name}"
+            : $"{action.Kind}/{resource}/{name}";
     }
 
     private Task FinishAsync(AuditEntry entry, ErrorResult answer) =>

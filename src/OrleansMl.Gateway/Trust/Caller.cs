@@ -50,6 +50,29 @@ internal sealed class Caller(AccessGrant grant, string? keyId = null)
             throw RequestException.InsufficientScope(denial);
     }
 
+    /// <summary>Applies the endpoint's rule to the model that a gRPC message names, as if the route had named it. Does not allocate.</summary>
+    /// <exception cref="RequestException">The caller's roles or patterns do not cover the model: 403.</exception>
+    public static void RequireRuleFor(HttpContext context, AccessPolicy policy, string model)
+    {
+        var rule = RouteRule.Of(context.GetEndpoint()).Rule with
+        {
+            Target = AccessTarget.Resource,
+            Kind = ResourceKind.Model,
+            Models = ClientScope.Key,
+        };
+        if (policy.Denial(Of(context).Grant, rule, model) is { } denial)
+            throw RequestException.InsufficientScope(denial);
+    }
+
+    /// <summary>Requires the route's permission in a project.</summary>
+    /// <exception cref="RequestException">The caller has no such role in the project: 403.</exception>
+    public static void RequireProject(HttpContext context, string project)
+    {
+        var any = RouteRule.Of(context.GetEndpoint()).Rule.Any;
+        if (AccessPolicy.ProjectDenial(Of(context).Grant, any, project) is { } denial)
+            throw RequestException.InsufficientScope(denial);
+    }
+
     /// <summary>Requires the route's permission for a resource that the body or query names.</summary>
     /// <exception cref="RequestException">The caller's roles do not cover the resource: 403.</exception>
     public static void Require(HttpContext context, ResourceKind kind, string name)

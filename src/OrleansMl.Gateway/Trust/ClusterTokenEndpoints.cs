@@ -20,6 +20,7 @@ internal static class ClusterTokenEndpoints
         tokens
             .MapPost("/", IssueAsync)
             .Needs(RolePermissions.All)
+            .FiltersByProject()
             .NotAudited()
             .WithSummary("Issue a token with which an Orleans client calls grains")
             .Accepts<ClusterTokenRequest>("application/json")
@@ -27,6 +28,7 @@ internal static class ClusterTokenEndpoints
         tokens
             .MapPost("/key/rotate", RotateAsync)
             .Needs(Permission.Administer)
+            .ClusterWide()
             .Audited("cluster.key.rotate", "cluster-key")
             .WithSummary("Replace the key that signs tokens of Orleans clients")
             .TakesNoBody();
@@ -36,6 +38,7 @@ internal static class ClusterTokenEndpoints
         ClusterTokens tokens,
         ClusterKeyRing keys,
         ClusterKeyRotation rotation,
+        IProjects projects,
         IOptions<ClusterTokenOptions> options,
         IOptions<ClusterOptions> cluster,
         HttpContext context
@@ -51,6 +54,7 @@ internal static class ClusterTokenEndpoints
             throw RequestException.Invalid(
                 $"lifetimeSeconds: expected {ClusterTokens.MinLifetimeSeconds} to {options.Value.LifetimeSeconds}, got {lifetime}."
             );
+        var grant = TokenGrants.Narrow(caller.Grant, request, projects);
         if (!keys.IsLoaded)
             await rotation.RefreshAsync(context.RequestAborted);
         var (token, claims) = tokens.Issue(
@@ -61,7 +65,8 @@ internal static class ClusterTokenEndpoints
                 Subject = caller.Id,
                 ApiKey = caller.KeyId,
                 ApiKeyDigest = caller.KeyDigest,
-                Permissions = Permissions(request.Roles, caller),
+                Permissions = grant.Unqualified,
+                Projects = grant.Projects.Count > 0 ? grant.Projects : null,
                 Models = Models(request.Models, caller),
                 IssuedMs = 0,
                 ExpiresMs = 0,
@@ -76,6 +81,10 @@ internal static class ClusterTokenEndpoints
                 Token = token,
                 Subject = claims.Subject,
                 Permissions = claims.Permissions.ToString().ToLowerInvariant(),
+                Projects = claims.Projects?.ToDictionary(
+                    project => project.Key,
+                    project => project.Value.ToString().ToLowerInvariant()
+                ),
                 Models = claims.Models,
                 ExpiresAt = DateTimeOffset.FromUnixTimeMilliseconds(claims.ExpiresMs),
                 ExpiresInSeconds = (claims.ExpiresMs - claims.IssuedMs) / 1000.0,
@@ -96,22 +105,6 @@ internal static class ClusterTokenEndpoints
             $"cluster-key/{made.Id}"
         );
         return made;
-    }
-
-    private static Permission Permissions(IReadOnlyList<AccessRole>? roles, Caller caller)
-    {
-        if (roles is null)
-            return caller.Permissions;
-        if (roles.Count == 0 || !roles.All(Enum.IsDefined))
-            throw RequestException.Invalid(
-                $"roles: expected one or more of {string.Join(", ", Enum.GetNames<AccessRole>()).ToLowerInvariant()}, got '{string.Join(", ", roles)}'."
-            );
-        var asked = RolePermissions.Of(roles);
-        return (asked & ~caller.Permissions) == Permission.None
-            ? asked
-            : throw RequestException.InsufficientScope(
-                $"'{caller.Id}' has the permissions [{caller.Permissions.ToString().ToLowerInvariant()}] and cannot request a token with the permissions [{asked.ToString().ToLowerInvariant()}]."
-            );
     }
 
     private static IReadOnlyList<string> Models(IReadOnlyList<string>? models, Caller caller)

@@ -1,10 +1,14 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Gateway.Trust;
 
@@ -19,8 +23,10 @@ internal static class KeyEndpoints
         var keys = routes
             .MapGroup("/api/v1/keys")
             .InArea("Trust")
-            .Needs(Permission.Administer, ModelScope.All);
+            .Needs(Permission.Administer, ModelScope.All)
+            .ChecksProject();
         keys.MapGet("/", (Delegate)ListAsync)
+            .FiltersByProject()
             .WithSummary("List API keys, oldest first, without their secrets");
         keys.MapPost("/", CreateAsync)
             .Audited("key.create", "key")
@@ -37,18 +43,63 @@ internal static class KeyEndpoints
             .TakesCommandId();
     }
 
-    private static async Task<IReadOnlyList<ApiKeySnapshot>> ListAsync(HttpContext context)
+    /// <summary>Lists the keys that the caller may manage.</summary>
+    public static async Task<IReadOnlyList<ApiKeySnapshot>> ListAsync(HttpContext context)
     {
+        var caller = Caller.Of(context).Grant;
         var ring = await Ring(context).GetAsync(context.RequestAborted);
-        return ring.Keys.Select(key => key.Key).ToList();
+        return
+        [
+            .. ring
+                .Keys.Select(key => key.Key)
+                .Where(key => AccessPolicy.MayManage(caller, AccessGrant.Of(key))),
+        ];
+    }
+
+    /// <summary>Finds a key that the caller may manage.</summary>
+    /// <exception cref="NotFoundException">There is no such key, or it has a role outside the caller's projects.</exception>
+    public static async Task<ApiKeySnapshot> FindAsync(string id, HttpContext context) =>
+        (await ListAsync(context)).FirstOrDefault(key => key.Id == id)
+        ?? throw new NotFoundException($"API key '{id}' was not found.");
+
+    private static void RequireMayCreate(ApiKeyRequest request, HttpContext context)
+    {
+        var caller = Caller.Of(context).Grant;
+        if (caller.HasEverywhere(Permission.Administer))
+            return;
+
+        if (request.Roles?.Contains(AccessRole.Admin) == true || request.Limits is not null)
+            throw RequestException.InsufficientScope(
+                $"'{caller.Name}' is not allowed to create a cluster administrator's key or to set a key's limits. For a project's administrator, use the role PROJECT:admin."
+            );
+        if (request.Roles is { Count: > 0 })
+            Caller.RequireProject(context, ProjectSnapshot.DefaultName);
+        foreach (var project in request.ProjectRoles?.Keys ?? [])
+            Caller.RequireProject(context, project);
+
+        // Names are unique in the cluster and identify callers in the audit log, so each project has its own.
+        var projects = context.RequestServices.GetRequiredService<IProjects>();
+        if (!caller.Has(Permission.Administer, projects.OwnerOf(request.Name)))
+            throw RequestException.InsufficientScope(
+                $"'{caller.Name}' is not allowed to create a key named '{request.Name}'. The name must belong to a project that it administers: use '{projects.Qualify(caller.ProjectsWith(Permission.Administer).First(), request.Name)}'."
+            );
     }
 
     private static async Task<IResult> CreateAsync(
         IOptions<KeyRingOptions> ring,
+        IClusterUpgrade upgrade,
         HttpContext context
     )
     {
         var request = await RequestBodies.ReadJsonAsync<ApiKeyRequest>(context);
+        RequireMayCreate(request, context);
+        if (request.ProjectRoles is { Count: > 0 })
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Roles in projects",
+                context.RequestAborted
+            );
+
         var id = ApiKeyText.NewId();
         var secret = ApiKeyText.NewKey(id);
         var made = await Ring(context)
@@ -60,6 +111,7 @@ internal static class KeyEndpoints
                     Digest = ApiKeyText.Digest(secret),
                     Name = request.Name,
                     Roles = request.Roles ?? [],
+                    ProjectRoles = request.ProjectRoles,
                     Models = request.Models ?? ["*"],
                     ExpiresAt = request.ExpiresAt,
                     Limits = request.Limits,
@@ -69,7 +121,7 @@ internal static class KeyEndpoints
             );
         AuditTrail.Note(
             context,
-            $"'{made.Key.Name}', roles {string.Join(' ', made.Key.Roles).ToLowerInvariant()}, models {string.Join(' ', made.Key.Models)}, expires {made.Key.ExpiresAt?.ToString("O") ?? "never"}",
+            $"'{made.Key.Name}', roles {string.Join(' ', RoleText.Of(made.Key))}, models {string.Join(' ', made.Key.Models)}, expires {made.Key.ExpiresAt?.ToString("O") ?? "never"}",
             $"key/{made.Key.Id}"
         );
         context.Response.Headers.CacheControl = "no-store";
@@ -89,6 +141,8 @@ internal static class KeyEndpoints
             throw RequestException.Invalid(
                 $"graceSeconds: expected 0 to {MaxGraceSeconds}, got {grace}."
             );
+        await FindAsync(id, context);
+
         var secret = ApiKeyText.NewKey(id);
         var rotated = await Ring(context)
             .RotateAsync(
@@ -114,6 +168,8 @@ internal static class KeyEndpoints
     )
     {
         QueryReading.Name(id, "key");
+        await FindAsync(id, context);
+
         var revoked = await Ring(context)
             .RevokeAsync(
                 new ApiKeyChange

@@ -28,8 +28,10 @@ internal static class WorkEndpoints
             .MapGroup("/api/v1/work")
             .InArea("Work")
             // Documents and results are the kinds' own, and may tell of any model.
-            .Needs(Permission.Read, ModelScope.All);
+            .Needs(Permission.Read, ModelScope.All)
+            .On(ResourceKind.Task, "name");
         work.MapGet("/", ListAsync)
+            .FiltersByProject()
             .WithSummary("List tasks, newest first")
             .WithName("listWork")
             .TakesPage()
@@ -37,6 +39,7 @@ internal static class WorkEndpoints
         // Named as below: to OpenAPI one path can't have two names for its parameter.
         work.MapPost("/{name}", SubmitAsync)
             .Needs(Permission.Train, ModelScope.All)
+            .ChecksProject()
             .Audited("work.submit", "work")
             .WithSummary("Submit a task of the named kind with its definition")
             .WithName("submitWork")
@@ -99,7 +102,12 @@ internal static class WorkEndpoints
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>
-        CatalogPages.ReadAsync<WorkPhase>(catalog, CatalogKinds.Work, context);
+        CatalogPages.ReadAsync<WorkPhase>(
+            catalog,
+            CatalogKinds.Work,
+            Caller.Visible(context, ResourceKind.Task),
+            context
+        );
 
     private static async Task<IResult> SubmitAsync(
         string name,

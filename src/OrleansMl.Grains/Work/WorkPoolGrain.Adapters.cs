@@ -1,4 +1,6 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Work;
@@ -37,23 +39,28 @@ internal sealed partial class WorkPoolGrain
             cancellationToken
         );
 
-    public Task<int?> GetPositionAsync(TrainingRunId run, CancellationToken cancellationToken) =>
-        GetPositionAsync(WorkKey.Of(run), cancellationToken);
+    public Task<int?> GetPositionAsync(TrainingRunId run, CancellationToken cancellationToken)
+    {
+        ChangeNotes.Require(ResourceKind.Task, run.Value);
+        return GetPositionAsync(WorkKey.Of(run), cancellationToken);
+    }
 
     public Task<TrainingPoolSnapshot> GetAsync(CancellationToken cancellationToken) =>
         Task.FromResult(
-            new TrainingPoolSnapshot
-            {
-                Slots = [.. _leasing.Slots(time.GetUtcNow()).Select(ToReleasedSlot)],
-                Queue =
-                [
-                    .. _leasing
-                        .Queue.Select(waiting => ToRunId(waiting.Work))
-                        .OfType<TrainingRunId>(),
-                ],
-                QueueLimit = _options.QueueLimit,
-                WorkSlots = _leasing.WorkSlots(time.GetUtcNow()),
-            }
+            ChangeNotes.Filter(
+                new TrainingPoolSnapshot
+                {
+                    Slots = [.. _leasing.Slots(time.GetUtcNow()).Select(ToReleasedSlot)],
+                    Queue =
+                    [
+                        .. _leasing
+                            .Queue.Select(waiting => ToRunId(waiting.Work))
+                            .OfType<TrainingRunId>(),
+                    ],
+                    QueueLimit = _options.QueueLimit,
+                    WorkSlots = _leasing.WorkSlots(time.GetUtcNow()),
+                }
+            )
         );
 
     /// <summary>Moves the holder's key into the field that the released snapshot has for its type.</summary>

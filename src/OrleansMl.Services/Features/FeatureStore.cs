@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
@@ -51,6 +52,9 @@ public sealed partial class FeatureStore(
     )
     {
         ArgumentNullException.ThrowIfNull(request);
+        foreach (var view in ViewsOf(request.Features))
+            ChangeNotes.Require(ResourceKind.FeatureView, view);
+
         var reading = await FindAsync(request.Features, cancellationToken);
         RequireRows(request.Rows.Count);
         var at = MomentOf(request.At);
@@ -68,6 +72,16 @@ public sealed partial class FeatureStore(
             Rows = rows,
         };
     }
+
+    /// <summary>Returns the views that features such as <c>carriers</c> and <c>carriers:late_share</c> belong to.</summary>
+    /// <exception cref="InvalidInputException">The list or one of its entries is null.</exception>
+    public static IEnumerable<string> ViewsOf(IReadOnlyList<string?>? features) =>
+        (features ?? [null]).Select(feature =>
+            feature?.Split(':')[0]
+            ?? throw new InvalidInputException(
+                "features: expected a list of strings such as 'carriers:late_share', got null."
+            )
+        );
 
     /// <summary>Finds features to read, all of one snapshot.</summary>
     /// <param name="features">Such as <c>carriers</c> and <c>carriers:late_share</c>.</param>
@@ -194,7 +208,7 @@ public sealed partial class FeatureStore(
                 served.Add(new ServedView(view, null) { Error = error.Message });
             }
         }
-        return new ServedFeatures(snapshot.Number, served);
+        return new ServedFeatures(snapshot.Number, served, projects);
     }
 
     private async Task<ServedView> LoadAsync(

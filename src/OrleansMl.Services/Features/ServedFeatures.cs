@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Trust;
 
@@ -12,12 +13,13 @@ internal sealed class ServedFeatures
     private const int MostReadings = 1_000;
     private const int MostLetters = 16_384;
 
+    private readonly IProjects _projects;
     private readonly Dictionary<string, ServedView> _views = [];
     private readonly ConcurrentDictionary<string, FeatureReading> _readings = [];
 
-    public ServedFeatures(long number, IReadOnlyList<ServedView> views)
+    public ServedFeatures(long number, IReadOnlyList<ServedView> views, IProjects projects)
     {
-        (Number, Views) = (number, views);
+        (Number, Views, _projects) = (number, views, projects);
         foreach (var view in views.OrderBy(view => view.Published.Version))
         {
             _views[view.Published.Id] = view;
@@ -36,9 +38,7 @@ internal sealed class ServedFeatures
     /// <exception cref="NotFoundException">There is none.</exception>
     public ServedView Find(string view) =>
         _views.GetValueOrDefault(view)
-        ?? throw new NotFoundException(
-            $"Feature view '{view}' was not found{NearestName.Hint(view, [.. Views.Select(v => v.Published.Name).Distinct()])}"
-        );
+        ?? throw new NotFoundException($"Feature view '{view}' was not found{Suggestion(view)}");
 
     /// <summary>Gets the reading of such asks ready.</summary>
     /// <exception cref="InvalidInputException">A view has no such feature, or nothing is asked for.</exception>
@@ -117,5 +117,22 @@ internal sealed class ServedFeatures
             parts.Add((current!, places.SequenceEqual(current!.All) ? current.All : [.. places]));
             places.Clear();
         }
+    }
+
+    // Suggests only views of the same project, and none for a shared name, whose reader may belong to another project.
+    private string Suggestion(string view)
+    {
+        var owner = _projects.OwnerOf(view);
+        var isShared = _projects.Names.Any(project =>
+            project != owner && _projects.MayRead(project, ResourceKind.FeatureView, view)
+        );
+        List<string> names =
+        [
+            .. Views
+                .Select(other => other.Published.Name)
+                .Where(name => _projects.OwnerOf(name) == owner)
+                .Distinct(),
+        ];
+        return isShared || names.Count == 0 ? "." : NearestName.Hint(view, names);
     }
 }

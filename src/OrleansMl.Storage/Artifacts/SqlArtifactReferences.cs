@@ -78,6 +78,18 @@ internal sealed class SqlArtifactReferences(Database database) : IArtifactRefere
             ("last", $"{ownerPrefix}~")
         );
 
+    public async Task<IReadOnlyList<string>> FindOwnersAsync(
+        ArtifactId artifact,
+        CancellationToken cancellationToken
+    ) =>
+        await database.QueryAsync(
+            "read artifact references",
+            "SELECT owner FROM oml_artifact_reference WHERE artifact = @artifact",
+            row => row.GetString(0),
+            cancellationToken,
+            ("artifact", artifact.Hex)
+        );
+
     private Task<int> ForEachBatchAsync(
         string what,
         string sql,

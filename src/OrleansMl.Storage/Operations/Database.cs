@@ -29,6 +29,13 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     /// <summary>A condition: the column's value is in a JSON array of texts that the parameter holds.</summary>
     public abstract string InJsonArray(string column, string parameter);
 
+    /// <summary>An expression: the 1-based position of a character's first occurrence in a string, or 0.</summary>
+    public abstract string Position(string text, char character);
+
+    /// <summary>An expression: a string up to and including the first occurrence of a character; empty if there is none.</summary>
+    public string Through(string text, char character) =>
+        $"substr({text}, 1, {Position(text, character)})";
+
     /// <summary>A SELECT of one row for each text in the parameter's JSON array: an expression, and the text.</summary>
     public abstract string SelectFromJsonArray(string expression, string parameter);
 

@@ -73,6 +73,9 @@ internal sealed class PostgreSqlDatabase : Database
 
     public override string Location { get; }
 
+    public override string Position(string text, char character) =>
+        $"strpos({text}, '{character}')";
+
     public override string InJsonArray(string column, string parameter) =>
         $"{column} IN (SELECT json_array_elements_text({parameter}::json))";
 

@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -63,6 +65,7 @@ internal sealed class SqlCatalog(Database database) : ICatalog
             parameters.Add(("statuses", JsonSerializer.Serialize(query.Statuses)));
         }
         DatabaseText.AddPrefix(sql, parameters, "key", query.KeyPrefix);
+        AddNames(sql, parameters, query.Names);
         sql.Append(" ORDER BY created_ticks DESC, key DESC LIMIT @limit OFFSET @offset");
         parameters.Add(("limit", query.Limit));
         parameters.Add(("offset", query.Offset));
@@ -84,16 +87,46 @@ internal sealed class SqlCatalog(Database database) : ICatalog
 
     public async Task<IReadOnlyDictionary<string, long>> CountAsync(
         string kind,
+        NameFilter? names,
         CancellationToken cancellationToken
     )
     {
+        var sql = new StringBuilder(
+            "SELECT status, count(*) FROM oml_catalogue WHERE kind = @kind"
+        );
+        var parameters = new List<(string, object?)> { ("kind", kind) };
+        AddNames(sql, parameters, names);
+
         var rows = await database.QueryAsync(
             "count catalogue entries",
-            "SELECT status, count(*) FROM oml_catalogue WHERE kind = @kind GROUP BY status",
+            $"{sql} GROUP BY status",
             row => (Status: row.GetString(0), Count: row.GetInt64(1)),
             cancellationToken,
-            ("kind", kind)
+            [.. parameters]
         );
         return rows.ToDictionary(row => row.Status, row => row.Count);
+    }
+
+    private void AddNames(StringBuilder sql, List<(string, object?)> parameters, NameFilter? names)
+    {
+        if (names is null)
+            return;
+
+        var prefix = database.Through("key", '.');
+        sql.Append(" AND (")
+            .Append(database.InJsonArray(prefix, "@own"))
+            .Append(" OR ")
+            .Append(database.InJsonArray(database.Through("key || '@'", '@'), "@shared"));
+        var own = names.Projects.Intersect(names.Prefixed);
+        parameters.Add(("own", DatabaseText.Json(own.Select(project => $"{project}."))));
+        parameters.Add(("shared", DatabaseText.Json(names.Shared.Select(name => $"{name}@"))));
+
+        if (names.Projects.Contains(ProjectSnapshot.DefaultName))
+        {
+            sql.Append(" OR NOT ").Append(database.InJsonArray(prefix, "@prefixed"));
+            var prefixed = names.Prefixed.Select(project => $"{project}.");
+            parameters.Add(("prefixed", DatabaseText.Json(prefixed)));
+        }
+        sql.Append(')');
     }
 }

@@ -33,6 +33,8 @@ internal sealed class SqliteDatabase : Database
 
     public override string Location { get; }
 
+    public override string Position(string text, char character) => $"instr({text}, '{character}')";
+
     public override string InJsonArray(string column, string parameter) =>
         $"{column} IN (SELECT value FROM json_each({parameter}))";
 

@@ -55,6 +55,14 @@ internal sealed class SqlAuditLog(Database database, TimeProvider time) : IAudit
         Add(query.From?.UtcTicks, "at_ticks >= @from", "from");
         Add(query.To?.UtcTicks, "at_ticks < @to", "to");
         Add(query.Before, "id < @before", "before");
+        if (query.Projects is { } projects)
+        {
+            var name = $"substr(subject, {database.Position("subject", '/')} + 1)";
+            var inProject = database.InJsonArray(database.Through(name, '.'), "@projects");
+            sql.Append($" AND ({inProject} OR {database.InJsonArray("subject", "@subjects")})");
+            parameters.Add(("projects", DatabaseText.Json(projects.Select(each => $"{each}."))));
+            parameters.Add(("subjects", DatabaseText.Json(query.AlsoSubjects)));
+        }
         sql.Append(" ORDER BY id DESC LIMIT @limit");
         parameters.Add(("limit", query.Limit));
         return await database.QueryAsync(

@@ -123,6 +123,7 @@ public sealed class ListingTests
 
         public Task<IReadOnlyDictionary<string, long>> CountAsync(
             string kind,
+            NameFilter? names,
             CancellationToken cancellationToken
         ) => throw new NotSupportedException();
     }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
@@ -207,7 +208,10 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
         );
         Assert.Contains(
             "all models",
-            await RefusedAsync(token, () => cluster.Pool.GetAsync(Cancel)),
+            await RefusedAsync(
+                token,
+                () => cluster.Grains.GetGrain<IFlowGrain>("f").GetAsync(Cancel)
+            ),
             StringComparison.Ordinal
         );
     }

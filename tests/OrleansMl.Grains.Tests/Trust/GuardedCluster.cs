@@ -20,10 +20,10 @@ internal static class GuardedCluster
         new("gateway,serve,train", ["cpu:0"]),
     ];
 
-    public static Task<GrainCluster> StartAsync(double rotationDays = 30)
+    public static async Task<GrainCluster> StartAsync(double rotationDays = 30)
     {
         MemoryClusterKeys? keys = null;
-        return GrainCluster.StartAsync(
+        var cluster = await GrainCluster.StartAsync(
             services =>
             {
                 services.AddSingleton<IClusterKeys>(provider =>
@@ -41,6 +41,15 @@ internal static class GuardedCluster
             },
             TwoSilos
         );
+
+        // These silos have no gateway, which would load the keys and projects.
+        for (var silo = 0; silo < TwoSilos.Length; silo++)
+            Of<KeyRing>(cluster, silo)
+                .Apply(
+                    new ApiKeyRing { Revision = 0, Keys = [] },
+                    Of<TimeProvider>(cluster, silo).GetTimestamp()
+                );
+        return cluster;
     }
 
     public static T Of<T>(GrainCluster cluster, int silo = 0)

@@ -123,6 +123,11 @@ public sealed class ArtifactCollectorTests(PostgresServer postgres)
     private class InterruptedReferences(IArtifactReferences inner, Func<Task> after)
         : IArtifactReferences
     {
+        public Task<IReadOnlyList<string>> FindOwnersAsync(
+            ArtifactId artifact,
+            CancellationToken cancellationToken
+        ) => throw new NotSupportedException();
+
         public Task AddAsync(
             string owner,
             IReadOnlyCollection<ArtifactId> artifacts,

@@ -60,6 +60,17 @@ public sealed class MemoryArtifactReferences(FaultPlan faults) : IArtifactRefere
             ]);
     }
 
+    public Task<IReadOnlyList<string>> FindOwnersAsync(
+        ArtifactId artifact,
+        CancellationToken cancellationToken
+    )
+    {
+        lock (_gate)
+            return Task.FromResult<IReadOnlyList<string>>([
+                .. _owners.Keys.Where(owner => _owners[owner].Contains(artifact)),
+            ]);
+    }
+
     private Task Apply(string name, Action<HashSet<ArtifactId>> change, string owner) =>
         faults.ApplyAsync(
             name,

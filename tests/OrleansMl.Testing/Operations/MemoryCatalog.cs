@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Testing.Operations;
 
@@ -50,6 +51,7 @@ public sealed class MemoryCatalog(FaultPlan faults) : ICatalog
                     row.Kind == query.Kind
                     && (query.Statuses.Count == 0 || query.Statuses.Contains(row.Status))
                     && row.Key.StartsWith(query.KeyPrefix ?? "", StringComparison.Ordinal)
+                    && query.Names?.Includes(row.Key) != false
                 )
                 .OrderByDescending(row => row.CreatedAt)
                 .ThenByDescending(row => row.Key, StringComparer.Ordinal)
@@ -60,12 +62,13 @@ public sealed class MemoryCatalog(FaultPlan faults) : ICatalog
 
     public async Task<IReadOnlyDictionary<string, long>> CountAsync(
         string kind,
+        NameFilter? names,
         CancellationToken cancellationToken
     )
     {
         await WaitAsync();
         return _rows
-            .Values.Where(row => row.Kind == kind)
+            .Values.Where(row => row.Kind == kind && names?.Includes(row.Key) != false)
             .GroupBy(row => row.Status)
             .ToDictionary(group => group.Key, group => group.LongCount());
     }

@@ -73,7 +73,15 @@ public sealed class MemoryAuditLog(TimeProvider? time = null) : IAuditLog
                     && record.At >= (query.From ?? DateTimeOffset.MinValue)
                     && record.At < (query.To ?? DateTimeOffset.MaxValue)
                     && record.Id < (query.Before ?? long.MaxValue)
+                    && IsInProjects(record.Subject, query)
                 )
                 .Take(query.Limit),
         ]);
+
+    private static bool IsInProjects(string subject, AuditQuery query) =>
+        query.Projects is null
+        || query.AlsoSubjects.Contains(subject)
+        || query.Projects.Any(project =>
+            subject.Split('/', 2)[^1].StartsWith($"{project}.", StringComparison.Ordinal)
+        );
 }

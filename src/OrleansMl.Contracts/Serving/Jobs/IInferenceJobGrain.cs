@@ -21,19 +21,19 @@ public interface IInferenceJobGrain : IGrainWithStringKey
     );
 
     /// <summary>Returns the job, or null if it does not exist.</summary>
-    [ClientAccess(Permission.Read)]
+    [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Checked)]
     [Alias("Get")]
     Task<InferenceJobSnapshot?> GetAsync(CancellationToken cancellationToken);
 
     /// <summary>Waits up to about 15 seconds for a revision other than the one seen and returns the job; null if it does not exist.</summary>
     [AlwaysInterleave]
-    [ClientAccess(Permission.Read)]
+    [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Checked)]
     [Alias("Wait")]
     Task<InferenceJobSnapshot?> WaitAsync(long seen, CancellationToken cancellationToken);
 
     /// <summary>Requests cancellation. Has no effect on a job that has ended.</summary>
     /// <exception cref="NotFoundException">No such job.</exception>
-    [ClientAccess(Permission.Train, Action = "job.cancel", Kind = "job")]
+    [ClientAccess(Permission.Train, ClientScope.Checked, Action = "job.cancel", Kind = "job")]
     [Alias("Cancel")]
     Task<InferenceJobSnapshot> CancelAsync(CancellationToken cancellationToken);
 

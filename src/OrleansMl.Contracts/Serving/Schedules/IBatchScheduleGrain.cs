@@ -23,7 +23,7 @@ public interface IBatchScheduleGrain : IGrainWithStringKey
     );
 
     /// <summary>Returns the schedule, or null if it does not exist.</summary>
-    [ClientAccess(Permission.Read)]
+    [ClientAccess(Permission.Read, ClientScope.Checked)]
     [Alias("Get")]
     Task<BatchScheduleSnapshot?> GetAsync(CancellationToken cancellationToken);
 

@@ -30,10 +30,12 @@ internal static class ScheduleEndpoints
         var schedules = routes
             .MapGroup("/api/v1/schedules")
             .InArea("Schedules")
-            .Needs(Permission.Read, ModelScope.Checked);
+            .Needs(Permission.Read, ModelScope.Checked)
+            .On(ResourceKind.Schedule, "schedule");
         schedules
             .MapGet("/", ListAsync)
             .Needs(Permission.Read, ModelScope.All)
+            .FiltersByProject()
             .WithSummary("List schedules, newest first")
             .TakesPage();
         schedules
@@ -51,6 +53,7 @@ internal static class ScheduleEndpoints
             .Accepts<string>("application/json", DocumentText.Types);
         schedules
             .MapPost("/validate", ValidateAsync)
+            .ChecksProject()
             .WithSummary("Validate a schedule and show when it would fire; ?count= is 1 to 100")
             .TakesQuery("count", "Number of firings, 1 to 100.", JsonSchemaType.Integer)
             .Accepts<string>("application/json", DocumentText.Types);
@@ -96,7 +99,12 @@ internal static class ScheduleEndpoints
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>
-        CatalogPages.ReadAsync(catalog, CatalogKinds.BatchSchedule, context);
+        CatalogPages.ReadAsync(
+            catalog,
+            CatalogKinds.BatchSchedule,
+            Caller.Visible(context, ResourceKind.Schedule),
+            context
+        );
 
     private static async Task<BatchScheduleSnapshot> SetAsync(
         string schedule,
@@ -132,6 +140,9 @@ internal static class ScheduleEndpoints
     )
     {
         var spec = await ReadAsync(context);
+        Caller.Require(context, ResourceKind.Model, spec.Batch.Model);
+        Caller.Require(context, ResourceKind.Dataset, spec.Batch.Dataset);
+
         var now = time.GetUtcNow();
         // The silos' own smallest gap is checked when it is set.
         var problems = ScheduleChecks.Problems(

@@ -39,7 +39,10 @@ internal static class GrpcEndpoints
     {
         routes.MapGrpcService<InferenceGrpcService>().Add(Declare);
         routes.MapGrpcService<GrpcHealthService>().IsOpen();
-        routes.MapGrpcReflectionService().Needs(Permission.Predict | Permission.Read);
+        routes
+            .MapGrpcReflectionService()
+            .Needs(Permission.Predict | Permission.Read)
+            .FiltersByProject();
         routes
             .MapGet($"/proto/{ProtoFile}", Proto)
             .WithTags("Open Inference Protocol v2")
@@ -53,6 +56,8 @@ internal static class GrpcEndpoints
     {
         if (endpoint.Metadata.OfType<GrpcMethodMetadata>().FirstOrDefault() is not { } grpc)
             return;
+        // A method names its model in the message, unless its own metadata says otherwise.
+        endpoint.Metadata.Add(new RouteResource(AccessTarget.Checked));
         foreach (var declared in Of(grpc.Method.Name))
             endpoint.Metadata.Add(declared);
         if (endpoint.RequestDelegate is { } call)
@@ -74,9 +79,16 @@ internal static class GrpcEndpoints
             [
                 new AccessRequirement(Permission.None, ModelScope.None),
             ],
-            nameof(InferenceGrpcService.ServerMetadata) =>
+            nameof(InferenceGrpcService.ServerMetadata)
+            or nameof(InferenceGrpcService.RepositoryIndex) =>
             [
                 new AccessRequirement(see, ModelScope.None),
+                new RouteResource(AccessTarget.Filtered),
+            ],
+            nameof(InferenceGrpcService.ModelStatistics) =>
+            [
+                new AccessRequirement(see, ModelScope.Checked),
+                OwnerOnlyRoute.Metadata,
             ],
             nameof(InferenceGrpcService.ModelInfer) =>
             [
@@ -97,7 +109,13 @@ internal static class GrpcEndpoints
                 new AccessRequirement(Permission.Operate, ModelScope.Checked),
                 new AuditedAction("model.unload", "model", null),
             ],
-            _ => [new AccessRequirement(see, ModelScope.Checked)],
+            nameof(InferenceGrpcService.ModelReady)
+            or nameof(InferenceGrpcService.ModelMetadata)
+            or nameof(InferenceGrpcService.ModelConfig) =>
+            [
+                new AccessRequirement(see, ModelScope.Checked),
+            ],
+            _ => [],
         };
     }
 

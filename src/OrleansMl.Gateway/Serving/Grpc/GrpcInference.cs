@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Serving.Grpc.Protocol;
 using OrleansMl.Gateway.Trust;
@@ -10,6 +11,7 @@ namespace OrleansMl.Gateway.Serving.Grpc;
 /// <summary>From a message to a message: read, route, run, write.</summary>
 internal sealed class GrpcInference(
     InferenceService service,
+    AccessPolicy policy,
     RequestLimits limits,
     TimeProvider time
 )
@@ -25,7 +27,7 @@ internal sealed class GrpcInference(
     )
     {
         var context = call.GetHttpContext();
-        Caller.RequireModel(context, message.ModelName);
+        Caller.RequireRuleFor(context, policy, message.ModelName);
         var memory = new TensorMemory();
         ParsedInferenceRequest parsed;
         InferenceResponse response;

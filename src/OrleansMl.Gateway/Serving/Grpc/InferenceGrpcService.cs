@@ -217,7 +217,7 @@ internal sealed class InferenceGrpcService(
     private static HttpContext Permit(ServerCallContext context, string model)
     {
         var http = context.GetHttpContext();
-        Caller.RequireModel(http, model);
+        Caller.RequireRuleFor(http, Caller.Policy(http), model);
         return http;
     }
 

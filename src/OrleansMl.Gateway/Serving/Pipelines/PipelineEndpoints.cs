@@ -23,8 +23,13 @@ internal static class PipelineEndpoints
         var pipelines = routes
             .MapGroup("/api/v1/pipelines")
             .InArea("Pipelines")
-            .Needs(Permission.Read, ModelScope.All);
-        pipelines.MapGet("/", ListAsync).WithSummary("List pipelines, newest first").TakesPage();
+            .Needs(Permission.Read, ModelScope.All)
+            .On(ResourceKind.Model, "pipeline");
+        pipelines
+            .MapGet("/", ListAsync)
+            .FiltersByProject()
+            .WithSummary("List pipelines, newest first")
+            .TakesPage();
         pipelines
             .MapPut("/{pipeline}", SaveAsync)
             .Needs(Permission.Operate, ModelScope.All)
@@ -40,6 +45,7 @@ internal static class PipelineEndpoints
             .Produces<ModelVersionSnapshot>(StatusCodes.Status201Created);
         pipelines
             .MapPost("/validate", ValidateAsync)
+            .ChecksProject()
             .WithSummary("Validate a pipeline against its models and show its inputs and outputs")
             .Accepts<string>("application/json", DocumentText.AllTypes);
         pipelines
@@ -49,7 +55,13 @@ internal static class PipelineEndpoints
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>
-        CatalogPages.ReadAsync(catalog, CatalogKinds.Model, context, [CatalogKinds.PipelineStatus]);
+        CatalogPages.ReadAsync(
+            catalog,
+            CatalogKinds.Model,
+            Caller.Visible(context, ResourceKind.Model),
+            context,
+            [CatalogKinds.PipelineStatus]
+        );
 
     private static async Task<IResult> SaveAsync(
         string pipeline,

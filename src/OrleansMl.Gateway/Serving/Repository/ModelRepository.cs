@@ -2,8 +2,10 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Residency;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Serving.Routing;
 
@@ -12,6 +14,7 @@ namespace OrleansMl.Gateway.Serving.Repository;
 /// <summary>The protocol's model repository: the registry, and what serving silos have loaded of it.</summary>
 internal sealed class ModelRepository(
     ICatalog catalog,
+    AccessPolicy policy,
     ModelRoutes routes,
     IModelResidency residency,
     IOptions<GatewayOptions> options
@@ -89,11 +92,19 @@ internal sealed class ModelRepository(
     )
     {
         var limit = options.Value.MaxRepositoryIndex;
+        var visible = policy.Visible(
+            caller.Grant,
+            Permission.Read | Permission.Predict,
+            ResourceKind.Model
+        );
         var versions = new List<ModelVersionId>();
         for (var offset = 0; ; offset += Page)
         {
             var page = await catalog.ListAsync(
-                new CatalogQuery(CatalogKinds.ModelVersion, [], KeyPrefix: null, offset, Page),
+                new CatalogQuery(CatalogKinds.ModelVersion, [], KeyPrefix: null, offset, Page)
+                {
+                    Names = visible,
+                },
                 cancellationToken
             );
             versions.AddRange(

@@ -23,6 +23,7 @@ internal static class RepositoryEndpoints
             .Needs(Permission.Predict | Permission.Read, ModelScope.Route);
         v2.MapPost("/repository/index", IndexAsync)
             .Needs(Permission.Predict | Permission.Read)
+            .FiltersByProject()
             .WithSummary(
                 "List all versions with their states; {\"ready\":true} lists those that are ready"
             )
@@ -63,6 +64,7 @@ internal static class RepositoryEndpoints
                     StatisticsAsync("", "", description, context)
             )
             .Needs(Permission.Predict | Permission.Read)
+            .FiltersByProject()
             .WithName("listStatistics")
             .WithSummary(
                 "Get statistics for every version that received requests since the silos started"
@@ -73,10 +75,12 @@ internal static class RepositoryEndpoints
                 (string model, ServingDescription description, HttpContext context) =>
                     StatisticsAsync(model, "", description, context)
             )
+            .OwnerOnly()
             .WithName("listModelStatistics")
             .WithSummary("Get statistics for a model's versions")
             .Produces<JsonElement>();
         v2.MapGet("/models/{model}/versions/{version}/stats", StatisticsAsync)
+            .OwnerOnly()
             .WithName("getModelVersionStatistics")
             .WithSummary("Get statistics for a version")
             .Produces<JsonElement>();

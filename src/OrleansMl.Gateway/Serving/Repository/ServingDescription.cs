@@ -1,7 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Statistics;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Serving.Routing;
 
@@ -11,6 +13,7 @@ namespace OrleansMl.Gateway.Serving.Repository;
 internal sealed class ServingDescription(
     ModelRoutes routes,
     IModelSource source,
+    AccessPolicy policy,
     IServingStatistics statistics
 )
 {
@@ -39,12 +42,21 @@ internal sealed class ServingDescription(
     )
     {
         if (model.Length == 0)
+        {
+            // Shared models are left out, because their statistics include other projects' requests.
+            var own = policy.Visible(
+                caller.Grant,
+                Permission.Read | Permission.Predict,
+                kind: null
+            );
             return
             [
                 .. (await statistics.ListAsync(model: null, cancellationToken)).Where(of =>
-                    caller.Models.Permit(of.Version.Name)
+                    caller.Models.Permit(of.Version.Name) && own?.Includes(of.Version.Name) != false
                 ),
             ];
+        }
+
         var snapshot = await routes.GetAsync(model, cancellationToken);
         var version = ModelRoutes.Resolve(snapshot.Model, reference);
         if (reference.Length > 0)

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Federated.Starting;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -159,10 +160,19 @@ internal sealed partial class FederatedJobGrain
     private static bool IsBetweenRounds(FederatedJobState state) =>
         state.Round is null || RoundTransitions.IsOver(state.RoundPhase);
 
-    private FederatedJobState RequireState() =>
-        _state.Current.Spec is null
+    private FederatedJobState RequireState()
+    {
+        RequireCaller();
+        return _state.Current.Spec is null
             ? throw new NotFoundException($"Federated job '{Job}' was not found.")
             : _state.Current;
+    }
+
+    private void RequireCaller()
+    {
+        if (_state.Current.Spec is { } spec)
+            ChangeNotes.RequireModel(spec.Model.RegisterAs);
+    }
 
     /// <summary>Identifies the cleanup that the state requires. A new job yields the default value and needs none.</summary>
     private static (int Round, bool Ended) CleanupTarget(FederatedJobState state) =>

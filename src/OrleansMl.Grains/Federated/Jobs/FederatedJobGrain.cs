@@ -9,6 +9,7 @@ using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Rounds;
@@ -69,6 +70,7 @@ internal sealed partial class FederatedJobGrain
         ISecureMessages messages,
         IRoundHistory history,
         IDeviceRegistry devices,
+        IProjects projects,
         IRoundWork work,
         RunSubmission runs,
         IClusterMembershipService membership,
@@ -86,7 +88,7 @@ internal sealed partial class FederatedJobGrain
         _references = references;
         _work = work;
         _runs = runs;
-        _draws = new CohortDraws(devices);
+        _draws = new CohortDraws(devices, projects);
         _cleanup = new RoundCleanup(history, ledger, messages, references);
         _offers = new OfferPublisher(
             GrainFactory.GetGrain<IFederatedDirectoryGrain>(IFederatedDirectoryGrain.Key),
@@ -173,14 +175,18 @@ internal sealed partial class FederatedJobGrain
         return CreateSnapshot();
     }
 
-    public Task<FederatedJobSnapshot?> GetAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(_state.Current.Spec is null ? null : CreateSnapshot());
+    public Task<FederatedJobSnapshot?> GetAsync(CancellationToken cancellationToken)
+    {
+        RequireCaller();
+        return Task.FromResult(_state.Current.Spec is null ? null : CreateSnapshot());
+    }
 
     public async Task<FederatedJobSnapshot?> WaitAsync(
         long seen,
         CancellationToken cancellationToken
     )
     {
+        RequireCaller();
         var state = _state.Current;
         if (
             state.Spec is not null
@@ -202,6 +208,7 @@ internal sealed partial class FederatedJobGrain
         CancellationToken cancellationToken
     )
     {
+        RequireCaller();
         if (limit is < 1 or > 1_000)
             throw new InvalidInputException($"limit: expected 1 to 1,000, got {limit}.");
 

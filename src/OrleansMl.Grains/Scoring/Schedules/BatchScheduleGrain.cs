@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
 using OrleansMl.Core.Scoring.Schedules;
+using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Flows;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Services.Flows;
@@ -54,8 +55,13 @@ internal sealed class BatchScheduleGrain(
         return Snapshot();
     }
 
-    public Task<BatchScheduleSnapshot?> GetAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(Exists ? Snapshot() : null);
+    public Task<BatchScheduleSnapshot?> GetAsync(CancellationToken cancellationToken)
+    {
+        var schedule = Exists ? Snapshot() : null;
+        if (schedule is not null)
+            ChangeNotes.RequireModel(schedule.Spec.Batch.Model);
+        return Task.FromResult(schedule);
+    }
 
     public async Task<BatchScheduleSnapshot> PauseAsync(
         bool paused,

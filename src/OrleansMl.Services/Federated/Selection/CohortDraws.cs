@@ -1,12 +1,14 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Core.Trust;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Services.Federated.Selection;
 
 /// <summary>Finds out who may take part in a round.</summary>
-internal sealed class CohortDraws(IDeviceRegistry devices)
+internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
 {
     /// <summary>Draws a round's cohort. The same registry and seed give the same one.</summary>
     /// <param name="job">The job's ask.</param>
@@ -21,7 +23,14 @@ internal sealed class CohortDraws(IDeviceRegistry devices)
     )
     {
         var spec = job.Cohort;
-        var sets = spec.Labels.Count == 0 ? null : await FindSetsAsync(spec, cancellationToken);
+        var sets =
+            spec.Labels.Count == 0 && !projects.Any
+                ? null
+                : await FindSetsAsync(spec, projects.OwnerOf(job.Name), cancellationToken);
+        // No device could join a round that opened now, so the job waits for the project's first devices.
+        if (projects.Any && sets is [])
+            return new(sets, [], 0);
+
         var population = await devices.CountAsync(sets, cancellationToken);
         if (spec.Selection is CohortSelection.Arrival)
             return new(sets, null, population);
@@ -65,12 +74,14 @@ internal sealed class CohortDraws(IDeviceRegistry devices)
 
     private async Task<IReadOnlyList<int>> FindSetsAsync(
         CohortSpec spec,
+        string project,
         CancellationToken cancellationToken
     ) =>
         [
             .. (await devices.ListLabelSetsAsync(cancellationToken))
                 .Where(set =>
-                    spec.Labels.All(wanted =>
+                    DeviceProjects.Of(set.Labels) == project
+                    && spec.Labels.All(wanted =>
                         set.Labels.TryGetValue(wanted.Key, out var value)
                         && wanted.Value.Contains(value)
                     )

@@ -1,0 +1,26 @@
+using OrleansMl.Contracts.Trust;
+
+namespace OrleansMl.Core.Federated.Devices;
+
+/// <summary>A device belongs to the project that a reserved label names, or to the default project. It takes part only in that project's jobs.</summary>
+public static class DeviceProjects
+{
+    /// <summary>The reserved label.</summary>
+    public const string Label = "oml.project";
+
+    /// <summary>Returns the project of a device with these labels.</summary>
+    public static string Of(IReadOnlyDictionary<string, string> labels) =>
+        labels.GetValueOrDefault(Label, ProjectSnapshot.DefaultName);
+
+    /// <summary>Returns the labels with the reserved label set to a project.</summary>
+    public static IReadOnlyDictionary<string, string> With(
+        IReadOnlyDictionary<string, string> labels,
+        string project
+    )
+    {
+        var changed = new Dictionary<string, string>(labels) { [Label] = project };
+        if (project == ProjectSnapshot.DefaultName)
+            changed.Remove(Label);
+        return DeviceLabels.Check(changed);
+    }
+}

@@ -1,0 +1,67 @@
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
+
+namespace OrleansMl.Gateway.Projects;
+
+/// <summary>Finds the resources that a change to a project would affect.</summary>
+internal sealed class ProjectContents(ICatalog catalog, IEventLog events)
+{
+    private static readonly (string Rows, ResourceKind Kind)[] Catalogued =
+    [
+        (CatalogKinds.Dataset, ResourceKind.Dataset),
+        (CatalogKinds.FeatureView, ResourceKind.FeatureView),
+        (CatalogKinds.Model, ResourceKind.Model),
+        (CatalogKinds.Flow, ResourceKind.Flow),
+        (CatalogKinds.BatchSchedule, ResourceKind.Schedule),
+        (CatalogKinds.FederatedJob, ResourceKind.FederatedJob),
+        (CatalogKinds.TrainingRun, ResourceKind.Task),
+        (CatalogKinds.InferenceJob, ResourceKind.Task),
+        (CatalogKinds.Work, ResourceKind.Task),
+    ];
+
+    /// <summary>Describes one resource whose name has a project's prefix; null if there is none.</summary>
+    public async Task<string?> FindPrefixedAsync(
+        string project,
+        CancellationToken cancellationToken
+    )
+    {
+        var prefix = $"{project}.";
+        foreach (var (rows, kind) in Catalogued)
+        {
+            var query = new CatalogQuery(rows, [], prefix, Limit: 1);
+            if (await catalog.ListAsync(query, cancellationToken) is [var entry])
+                return $"{kind.Noun()} '{entry.Key}'";
+        }
+
+        var topics = await events.ListTopicsAsync(cancellationToken);
+        return topics
+            .Where(topic => topic.Name.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(topic => $"topic '{topic.Name}'")
+            .FirstOrDefault();
+    }
+
+    /// <summary>Checks whether a resource exists.</summary>
+    public async Task<bool> ExistsAsync(
+        ResourceKind kind,
+        string name,
+        CancellationToken cancellationToken
+    )
+    {
+        if (kind == ResourceKind.Topic)
+            return (await events.ListTopicsAsync(cancellationToken)).Any(each => each.Name == name);
+
+        var only = NameFilter.OwnedBy(ProjectTable.Empty) with
+        {
+            Shared = new HashSet<string> { name },
+        };
+        foreach (var (rows, _) in Catalogued.Where(each => each.Kind == kind))
+        {
+            var query = new CatalogQuery(rows, [], name, Limit: 1) { Names = only };
+            if (await catalog.ListAsync(query, cancellationToken) is [_])
+                return true;
+        }
+        return false;
+    }
+}
