@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
+using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Onnx.Serving;
 using OrleansMl.Silo.Operations;
 using OrleansMl.Storage;
@@ -86,27 +86,10 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
             );
     }
 
-    private string CheckOnnxRuntime()
-    {
-        var options = configuration.Fill(ConfigurationSections.Onnx, new OnnxEngineOptions());
-        var version = OrtEnv.Instance().GetVersionString();
-        if (options.ExecutionProvider != "cuda")
-            return $"version {version}, serving on the CPU";
-
-        using var session = new Microsoft.ML.OnnxRuntime.SessionOptions();
-        try
-        {
-            session.AppendExecutionProvider_CUDA(options.DeviceId);
-        }
-        catch (EntryPointNotFoundException e)
-        {
-            throw new InvalidOperationException(
-                "Onnx:ExecutionProvider is cuda, but this build's ONNX Runtime has no CUDA support. Build with -p:Accelerator=cuda, or set it to cpu.",
-                e
-            );
-        }
-        return $"version {version}, serving on cuda:{options.DeviceId}";
-    }
+    private string CheckOnnxRuntime() =>
+        OnnxDiagnostics.Check(
+            configuration.Fill(ConfigurationSections.Onnx, new OnnxEngineOptions())
+        );
 
     private async Task<IReadOnlyList<DoctorCheck>> CheckTrainingAsync(
         CancellationToken cancellationToken

@@ -108,7 +108,7 @@ internal sealed class TestTrainings : IAsyncDisposable
         new(
             "",
             true,
-            $"{model.ExamplesPerSecond:N0} examples/s; predictions match the trained model within {model.ExportDifference:0.0e0}{comparison}"
+            $"{model.ExamplesPerSecond:N0} examples per second; predictions match the trained model within {model.ExportDifference:0.0e0}{comparison}"
         )
         {
             ExamplesPerSecond = Math.Round(model.ExamplesPerSecond),
