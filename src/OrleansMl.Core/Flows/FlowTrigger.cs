@@ -52,7 +52,7 @@ public sealed record FlowTrigger : IUsesResources
         if (Flow is { } flow)
             yield return ResourceUse.Read(ResourceKind.Flow, flow);
         if (Alert is { } model)
-            yield return ResourceUse.Read(ResourceKind.Model, model);
+            yield return new ResourceUse(ResourceKind.Model, model, ResourceAccess.ReadPrivate);
         if (Topic is { } topic)
             yield return ResourceUse.Read(ResourceKind.Topic, topic);
     }

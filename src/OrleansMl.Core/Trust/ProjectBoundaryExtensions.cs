@@ -11,9 +11,9 @@ public static class ProjectBoundaryExtensions
 {
     /// <summary>Returns whether a task or definition of a project may use a resource.</summary>
     public static bool Permits(this IProjects projects, string project, ResourceUse use) =>
-        use.IsWrite
-            ? projects.OwnerOf(use.Name) == project
-            : projects.MayRead(project, use.Kind, use.Name);
+        use.Access is ResourceAccess.Read
+            ? projects.MayRead(project, use.Kind, use.Name)
+            : projects.OwnerOf(use.Name) == project;
 
     /// <summary>Throws unless a task or definition may use the resources. Without projects, the uses are not enumerated.</summary>
     /// <param name="projects">The cluster's projects.</param>
@@ -71,6 +71,9 @@ public static class ProjectBoundaryExtensions
         var subject = $"'{user}' belongs to project '{project}'";
         if (use.IsWrite)
             return $"{subject} and cannot write {use}, which belongs to project '{owner}'. Write to '{projects.Move(use.Name, project)}' instead, or use the name '{projects.Move(user, owner)}' to work in project '{owner}'.";
+
+        if (use.Access is ResourceAccess.ReadPrivate)
+            return $"{subject} and cannot monitor {use}, which belongs to project '{owner}'. A share does not include monitoring or alerts.";
 
         return use.Kind is ResourceKind.Flow or ResourceKind.Task
             ? $"{subject} and cannot read {use}, which belongs to project '{owner}'. Flows and tasks cannot be shared; use a dataset or model that they produce."

@@ -6,6 +6,9 @@ public enum ResourceAccess
     /// <summary>Reads the resource, or calls the model.</summary>
     Read,
 
+    /// <summary>Reads what a share does not include, such as a model's alerts.</summary>
+    ReadPrivate,
+
     /// <summary>Changes the resource.</summary>
     Change,
 

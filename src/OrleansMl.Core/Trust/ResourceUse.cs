@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Trust;
 public readonly record struct ResourceUse(ResourceKind Kind, string Name, ResourceAccess Access)
 {
     /// <summary>Whether the resource is written.</summary>
-    public bool IsWrite => Access is not ResourceAccess.Read;
+    public bool IsWrite => Access is ResourceAccess.Change or ResourceAccess.Store;
 
     /// <summary>Creates a read of <c>name</c> or <c>name@version</c>.</summary>
     public static ResourceUse Read(ResourceKind kind, string reference) =>

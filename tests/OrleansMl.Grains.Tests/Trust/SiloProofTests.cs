@@ -6,7 +6,10 @@ using Orleans.Configuration;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
+using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Trust;
+using OrleansMl.Testing.Operations;
 using OrleansMl.Testing.Trust;
 
 namespace OrleansMl.Grains.Tests.Trust;
@@ -36,6 +39,11 @@ public sealed class SiloProofTests
                 new KeyRing(_time, Options.Create(new KeyRingOptions())),
                 _time,
                 _options
+            ),
+            new AccessPolicy(ProjectTable.Empty),
+            new ModelScopeGuard(
+                new Derivations(new MemoryCatalog(new FaultPlan())),
+                ProjectTable.Empty
             ),
             new MemoryAuditLog(),
             Options.Create(new ClusterOptions { ClusterId = "oml" }),

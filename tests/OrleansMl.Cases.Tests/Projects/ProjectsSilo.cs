@@ -1,0 +1,134 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+
+namespace OrleansMl.Cases.Tests.Projects;
+
+/// <summary>A silo with keys on and the projects <c>shop</c> and <c>lab</c>. The shop has a dataset, a feature view, a model and a topic.</summary>
+public sealed class ProjectsSilo : IAsyncLifetime
+{
+    /// <summary>The keys of a quick training configuration for <see cref="Parcels"/>.</summary>
+    public const string Trees =
+        "input_features: { except: [ordered] }, output_features: [{ name: late, type: binary }], model_type: trees, trees: { num_iterations: 5 }";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("oml-projects-").FullName;
+    private readonly HttpClient _http = new() { Timeout = TimeSpan.FromMinutes(5) };
+
+    /// <summary>The cluster administrator.</summary>
+    public ApiCaller Root { get; private set; } = null!;
+
+    /// <summary>An administrator of the project <c>shop</c>.</summary>
+    public ApiCaller Shop { get; private set; } = null!;
+
+    /// <summary>An administrator of the project <c>lab</c>.</summary>
+    public ApiCaller Lab { get; private set; } = null!;
+
+    /// <summary>The gateway's address.</summary>
+    public Uri Address => _http.BaseAddress!;
+
+    /// <summary>The port for Orleans clients.</summary>
+    public int OrleansPort { get; private set; }
+
+    /// <summary>The silo's import root.</summary>
+    public string Inbox => Path.Combine(_folder, "inbox");
+
+    /// <summary>A CSV file of parcels, in the shop's import folder.</summary>
+    public string Parcels => Path.Combine(Inbox, "shop", "parcels.csv");
+
+    /// <summary>A CSV file with a value for each carrier of <see cref="Parcels"/>.</summary>
+    public string Carriers => Path.Combine(Inbox, "carriers.csv");
+
+    /// <summary>Writes a file and returns its path.</summary>
+    public string Write(string name, string text)
+    {
+        var path = Path.Combine(_folder, name);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, text);
+        return path;
+    }
+
+    /// <summary>Creates a key with the options of <c>oml key create</c>.</summary>
+    public async Task<ApiCaller> CreateKeyAsync(string options)
+    {
+        var created = (await Root.OmlAsync($"key create {options} --json")).Done().Json;
+        return new ApiCaller(_http, created.GetProperty("secret").GetString()!);
+    }
+
+    /// <summary>Shares resources of the shop, such as <c>dataset shop.parcels</c>, with the lab, or revokes the shares.</summary>
+    public async Task ShareAsync(bool isShared, params string[] resources)
+    {
+        foreach (var resource in resources)
+            (
+                await Shop.OmlAsync(
+                    $"project {(isShared ? "share" : "unshare")} {resource} --with lab"
+                )
+            ).Done();
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask InitializeAsync()
+    {
+        var rows = Enumerable
+            .Range(0, 200)
+            .Select(i =>
+                $"2025-01-{1 + (i % 28):00},{"ABC"[i % 3]},{i * 37 % 101},{(i * 37 % 101 > 60 ? "yes" : "no")}\n"
+            );
+        Write("inbox/shop/parcels.csv", $"ordered,carrier,km,late\n{string.Concat(rows)}");
+        Write("inbox/carriers.csv", "carrier,rating\nA,1.5\nB,2.5\nC,3.5\n");
+        await StartAsync();
+
+        (await Root.OmlAsync("project create shop")).Done();
+        (await Root.OmlAsync("project create lab")).Done();
+        Shop = await CreateKeyAsync("shop --role shop:admin");
+        Lab = await CreateKeyAsync("lab --role lab:admin");
+
+        (await Shop.OmlAsync($"dataset import shop.parcels {Parcels}")).Done();
+        (await Shop.OmlAsync($"dataset import shop.carriers {Carriers}")).Done();
+        (await Shop.OmlAsync("topic create shop.events")).Done();
+        await Shop.SucceedAsync(
+            "PUT features/shop.ratings",
+            "{ dataset: shop.carriers, keys: [carrier] }"
+        );
+        var config = Write(
+            "late.yaml",
+            $"{{ model: shop.late, dataset: shop.parcels, features: [shop.ratings], {Trees} }}"
+        );
+        (await Shop.OmlAsync($"train {config} --run-id first --follow")).Done();
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        await CasesSilo.OmlAt(null, "down", "--data", Path.Combine(_folder, "data"));
+        _http.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private async Task StartAsync()
+    {
+        var data = Path.Combine(_folder, "data");
+        var up = await CasesSilo.OmlAt(
+            "http://127.0.0.1:0",
+            "up",
+            "--detach",
+            "--data",
+            data,
+            "--grpc-url",
+            "http://127.0.0.1:0",
+            "--json",
+            "--",
+            $"--Gateway:ImportRoots:0={Inbox}",
+            $"--Security:ApiKeys=root:{Convert.ToHexStringLower(SHA256.HashData("the key of the projects test"u8))}",
+            "--Silo:GatewayPort=0"
+        );
+        _http.BaseAddress = new Uri(up.Done().Json.GetProperty("url").GetString()!);
+        Root = new ApiCaller(_http, "the key of the projects test");
+
+        using var record = JsonDocument.Parse(
+            await File.ReadAllTextAsync(
+                Path.Combine(data, "silo.json"),
+                TestContext.Current.CancellationToken
+            )
+        );
+        OrleansPort = record.RootElement.GetProperty("gatewayPort").GetInt32();
+    }
+}
