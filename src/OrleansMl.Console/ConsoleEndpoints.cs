@@ -11,6 +11,7 @@ using OrleansMl.Console.Layout;
 using OrleansMl.Console.Lineage;
 using OrleansMl.Console.Models;
 using OrleansMl.Console.Operations;
+using OrleansMl.Console.Projects;
 using OrleansMl.Console.Search;
 using OrleansMl.Console.Training;
 using OrleansMl.Console.Trust;
@@ -38,8 +39,9 @@ public static class ConsoleEndpoints
             .WithMetadata(new ConsoleSessionReader(), new ConsoleErrorPage())
             .ExcludeFromDescription()
             .Needs(Permission.Read);
-        pages.MapGet("/", context => Page.WriteAsync<Overview>(context));
+        pages.MapGet("/", context => Page.WriteAsync<Overview>(context)).FiltersByProject();
         SignInEndpoints.Map(pages);
+        ProviderSignIn.Map(pages);
         FeaturePages.Map(pages);
         RunPages.Map(pages);
         ModelPages.Map(pages);
@@ -48,16 +50,19 @@ public static class ConsoleEndpoints
         FlowPages.Map(pages);
         SearchPages.Map(pages);
         LineagePages.Map(pages);
+        ProjectPages.Map(pages);
         ConsoleAssets.Map(pages);
         // Live parts of pages: their connection is authenticated as any request, and each part checks its viewer again.
-        pages.MapBlazorHub("/_blazor").Add(RefuseWhenStopping);
-        pages.MapGet(
-            "/{**path}",
-            Task (HttpContext context) =>
-                throw new Contracts.NotFoundException(
-                    $"Page {context.Request.Path} was not found in the console."
-                )
-        );
+        pages.MapBlazorHub("/_blazor").FiltersByProject().Add(RefuseWhenStopping);
+        pages
+            .MapGet(
+                "/{**path}",
+                Task (HttpContext context) =>
+                    throw new Contracts.NotFoundException(
+                        $"Page {context.Request.Path} was not found in the console."
+                    )
+            )
+            .FiltersByProject();
     }
 
     // A page whose connection a stopping silo has closed tries again at once. Were it taken, the page would look live while nothing

@@ -1,3 +1,4 @@
+using OrleansMl.Console.Trust;
 using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Console;
@@ -18,7 +19,7 @@ public sealed class ConsoleOptions
     public double SessionHours { get; set; } = 12;
 
     /// <summary>
-    /// Seconds between refreshes of a page's live metrics, and between checks that the viewer's key is still valid. A run's metric points
+    /// Seconds between refreshes of a page's live metrics, and between checks that the viewer's session is still valid. A run's metric points
     /// are pushed, but drawn no more often than this.
     /// </summary>
     /// <value>The default is 2; 0.1 to 60.</value>
@@ -41,4 +42,7 @@ public sealed class ConsoleOptions
     /// <value>The default is 600; 10 to 5,000.</value>
     [Range(10, 5_000)]
     public int MaxPoints { get; set; } = 600;
+
+    /// <summary>Sign-in through an OpenID Connect provider.</summary>
+    public SignInOptions SignIn { get; set; } = new();
 }

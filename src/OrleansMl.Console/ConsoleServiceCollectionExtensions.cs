@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Antiforgery;
+using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.AspNetCore.Components.Server;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
@@ -40,6 +41,7 @@ public static class ConsoleServiceCollectionExtensions
             )
         );
         AddTrust(services);
+        AddSignIn(services);
         services.AddSingleton<ConsoleAssets>();
         services.AddSingleton<LiveViewSlots>();
         services.AddSingleton<OverviewReader>();
@@ -59,10 +61,19 @@ public static class ConsoleServiceCollectionExtensions
         return services;
     }
 
+    private static void AddSignIn(IServiceCollection services)
+    {
+        services.AddSingleton<IValidateOptions<ConsoleOptions>, SignInOptionsCheck>();
+        services.AddSingleton<ConsoleSessions>();
+        services.AddSingleton<SessionLog>();
+        services.AddSingleton<IdentityProvider>();
+        services.ConfigureOptions<IdentityProviderSetup>();
+        services.ConfigureOptions<OpenIdConnectPostConfigureOptions>();
+    }
+
     // What pages and cookies carry is protected by keys that all silos of the cluster have: any of them takes what another gave.
     private static void AddTrust(IServiceCollection services)
     {
-        services.AddSingleton<ConsoleSessions>();
         services.AddSingleton<ClusterKeyRepository>();
         services.AddHostedService(provider => provider.GetRequiredService<ClusterKeyRepository>());
         services.AddDataProtection().SetApplicationName("OrleansMl");

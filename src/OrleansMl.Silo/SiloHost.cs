@@ -160,6 +160,8 @@ internal static class SiloHost
         services.AddWork<LineageWork>(LineageWork.Kind);
         services.AddHostedService<OldVersions>();
         services.AddHostedService<ClockJumps>();
+        services.AddSingleton(Options.Create(configuration.Audit));
+        services.AddHostedService<AuditRetention>();
         services.AddWork<ImportWork>(
             ImportWork.Kind,
             options =>
@@ -234,7 +236,7 @@ internal static class SiloHost
                 .Add(ProjectMetrics.Filter);
         if (configuration.Silo.Dashboard)
             app.MapOrleansDashboard("/dashboard")
-                .Needs(Permission.Operate, ModelScope.All)
+                .Needs(Permission.Administer, ModelScope.All)
                 .ClusterWide();
     }
 }

@@ -14,13 +14,13 @@ internal static class FeaturePages
     {
         pages
             .MapGet("/features", context => Page.WriteAsync<FeatureList>(context))
-            .Needs(Permission.Read);
+            .FiltersByProject();
         pages
             .MapGet(
                 "/features/{view}",
                 (string view, HttpContext context) =>
                     Page.WriteAsync<FeatureView>(context, new() { ["Name"] = view })
             )
-            .Needs(Permission.Read);
+            .On(ResourceKind.FeatureView, "view");
     }
 }

@@ -13,14 +13,15 @@ internal static class FederatedPages
 {
     public static void Map(RouteGroupBuilder pages)
     {
-        pages.MapGet("/federated", context => Page.WriteAsync<JobList>(context));
+        pages.MapGet("/federated", context => Page.WriteAsync<JobList>(context)).FiltersByProject();
         pages
             .MapGet(
                 "/federated/{job}",
                 (string job, HttpContext context) =>
                     Page.WriteAsync<JobView>(context, new() { ["Job"] = job })
             )
-            .Needs(Permission.Read, ModelScope.Checked);
+            .Needs(Permission.Read, ModelScope.Checked)
+            .On(ResourceKind.FederatedJob, "job");
         foreach (var command in Enum.GetValues<JobCommand>())
             MapCommand(pages, command);
     }
@@ -37,7 +38,8 @@ internal static class FederatedPages
                         new() { ["Job"] = job, ["Command"] = command }
                     )
             )
-            .Needs(Permission.Train, ModelScope.Checked);
+            .Needs(Permission.Train, ModelScope.Checked)
+            .On(ResourceKind.FederatedJob, "job");
         pages
             .MapPost(
                 $"/federated/{{job}}/{name}",
@@ -45,6 +47,7 @@ internal static class FederatedPages
                     ChangeAsync(job, command, jobs, context)
             )
             .Needs(Permission.Train, ModelScope.Checked)
+            .On(ResourceKind.FederatedJob, "job")
             .Audited($"federated.{name}", "federated-job", "job");
     }
 

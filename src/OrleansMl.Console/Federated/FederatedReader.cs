@@ -1,8 +1,11 @@
 using Microsoft.Extensions.Options;
 using Orleans;
+using OrleansMl.Console.Trust;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 
@@ -12,6 +15,7 @@ namespace OrleansMl.Console.Federated;
 internal sealed class FederatedReader(
     IGrainFactory grains,
     IDeviceRegistry devices,
+    AccessPolicy policy,
     IOptions<ConsoleOptions> options
 )
 {
@@ -20,7 +24,7 @@ internal sealed class FederatedReader(
 
     /// <summary>A job.</summary>
     /// <exception cref="NotFoundException">There is none of this name.</exception>
-    /// <exception cref="RequestException">The viewer may not see its model.</exception>
+    /// <exception cref="RequestException">The viewer may not see the job or its model.</exception>
     public async Task<FederatedJobSnapshot> FindAsync(
         Caller viewer,
         string name,
@@ -28,6 +32,7 @@ internal sealed class FederatedReader(
     )
     {
         QueryReading.Name(name, "federated job");
+        policy.RequireRead(viewer, ResourceKind.FederatedJob, name);
         var job =
             await grains.GetGrain<IFederatedJobGrain>(name).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Federated job '{name}' was not found.");
@@ -48,11 +53,16 @@ internal sealed class FederatedReader(
             .GetHistoryAsync(Math.Max(known + 1, job.Round - most + 1), most, cancellationToken);
     }
 
-    /// <summary>Devices that are quarantined or blocked, newest first, one more than a page names. They are the cluster's, not a job's: a viewer of some models sees none.</summary>
+    /// <summary>Checks whether a viewer may see devices, which belong to the cluster and not to a job or project.</summary>
+    public bool SeesDevices(Caller viewer) =>
+        viewer.Models.All && policy.CoversCluster(viewer.Grant, Permission.Read);
+
+    /// <summary>Devices that are quarantined or blocked, newest first, one more than a page names.</summary>
     public async Task<IReadOnlyList<long>> BarredAsync(
         Caller viewer,
         CancellationToken cancellationToken
-    ) => viewer.Models.All ? await devices.ListBarredAsync(MostBarred + 1, cancellationToken) : [];
+    ) =>
+        SeesDevices(viewer) ? await devices.ListBarredAsync(MostBarred + 1, cancellationToken) : [];
 
     /// <summary>Carries out a command.</summary>
     public Task<FederatedJobSnapshot> ChangeAsync(

@@ -16,14 +16,16 @@ internal static class FlowPages
     {
         pages
             .MapGet("/flows", context => Page.WriteAsync<FlowList>(context))
-            .Needs(Permission.Read, ModelScope.All);
+            .Needs(Permission.Read, ModelScope.All)
+            .FiltersByProject();
         pages
             .MapGet(
                 "/flows/{flow}",
                 (string flow, HttpContext context) =>
                     Page.WriteAsync<FlowView>(context, new() { [nameof(FlowView.Flow)] = flow })
             )
-            .Needs(Permission.Read, ModelScope.All);
+            .Needs(Permission.Read, ModelScope.All)
+            .On(ResourceKind.Flow, "flow");
         MapChange(
             pages,
             "run",
@@ -63,5 +65,6 @@ internal static class FlowPages
                 }
             )
             .Needs(permission, ModelScope.All)
+            .On(ResourceKind.Flow, "flow")
             .Audited($"flow.{name}", "flow", "flow");
 }

@@ -33,9 +33,17 @@ internal static class SignInEndpoints
         )
         && !asked.Contains("//", StringComparison.Ordinal)
         && !asked.Contains('\\', StringComparison.Ordinal)
-        && !asked.Any(char.IsControl)
+        && !asked.AsSpan().ContainsAnyExceptInRange('!', '~')
             ? asked
             : ConsoleEndpoints.Root;
+
+    /// <summary>Shows the sign-in page again, with the reason why an attempt failed.</summary>
+    public static Task RejectAsync(HttpContext context, string target, Exception error)
+    {
+        var response = ErrorResult.Of(error);
+        context.Response.StatusCode = response.Status;
+        return WriteAsync(context, target, response.Body.Error);
+    }
 
     private static Task ShowAsync(HttpContext context, ConsoleSessions sessions)
     {
@@ -58,7 +66,7 @@ internal static class SignInEndpoints
         HttpContext context,
         Authenticator authenticator,
         ConsoleSessions sessions,
-        IAuditLog audit
+        SessionLog log
     )
     {
         var form = await ConsoleForm.ReadAsync(context);
@@ -76,35 +84,26 @@ internal static class SignInEndpoints
                         : "The value is too long to be an API key."
                 );
             caller = authenticator.Find(digest);
-            if ((caller.Permissions & Permission.Read) == Permission.None)
+            if (!caller.Grant.Anywhere.HasFlag(Permission.Read))
                 throw RequestException.Forbidden(
                     $"The key of '{caller.Id}' lacks the read permission that the console requires. Request a key with a different role."
                 );
         }
-        catch (RequestException refusal)
+        catch (RequestException error)
         {
-            context.Response.StatusCode = refusal.Status;
-            await WriteAsync(context, target, refusal.Message);
+            await RejectAsync(context, target, error);
             return;
         }
-        await audit.RecordAsync(
-            new AuditEntry(
-                caller.Id,
-                "console.sign-in",
-                "console",
-                Origin: context.Connection.RemoteIpAddress?.ToString() ?? ""
-            ),
-            context.RequestAborted
-        );
+        await log.RecordSignInAsync(context, caller.Id);
         sessions.Begin(context, digest);
         Page.SeeOther(context, target);
     }
 
-    private static async Task SignOutAsync(HttpContext context)
+    private static async Task SignOutAsync(HttpContext context, ConsoleSessions sessions)
     {
         await ConsoleForm.ReadAsync(context);
-        ConsoleSessions.End(context);
-        Page.SeeOther(context, $"{ConsoleEndpoints.Root}/sign-in");
+        await sessions.SignOutAsync(context);
+        Page.SeeOther(context, $"{ConsoleEndpoints.Root}/sign-in?again=1");
     }
 
     private static Task WriteAsync(HttpContext context, string target, string? message) =>

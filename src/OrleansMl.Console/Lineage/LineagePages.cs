@@ -19,13 +19,16 @@ internal static class LineagePages
                 (string kind, string name, HttpContext context) =>
                     Page.WriteAsync<LineageView>(context, new() { ["Thing"] = $"{kind}/{name}" })
             )
-            .Needs(Permission.Read, ModelScope.All);
+            .Needs(Permission.Read, ModelScope.All)
+            .ChecksProject();
         // The API does not accept the console's session cookie.
         // A lambda, because ASP.NET Core's route analyzer crashes on a method group from another assembly.
-        pages.MapGet(
-            "/datasets/{name}/versions/{version}/export",
-            (string name, string version, HttpContext context) =>
-                DatasetDownloads.SendAsync(name, version, context)
-        );
+        pages
+            .MapGet(
+                "/datasets/{name}/versions/{version}/export",
+                (string name, string version, HttpContext context) =>
+                    DatasetDownloads.SendAsync(name, version, context)
+            )
+            .On(ResourceKind.Dataset, "name");
     }
 }

@@ -1,8 +1,10 @@
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Core.Serving.Statistics;
+using OrleansMl.Core.Trust;
 using OrleansMl.Core.Watching;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Serving.Routing;
@@ -14,6 +16,7 @@ internal sealed class ActivityReader(
     IServingStatistics statistics,
     IModelResidency residency,
     ICatalog catalog,
+    AccessPolicy policy,
     ModelRoutes routes,
     TimeProvider time
 )
@@ -31,9 +34,15 @@ internal sealed class ActivityReader(
     )
     {
         var all = await Share().WaitAsync(cancellationToken);
-        return viewer.Models.All
-            ? all
-            : [.. all.Where(activity => viewer.Models.Permit(activity.Model))];
+
+        // A shared model's traffic and alerts belong to its owner.
+        var owned = policy.Visible(viewer.Grant, Permission.Read, kind: null);
+        return
+        [
+            .. all.Where(activity =>
+                owned?.Includes(activity.Model) != false && viewer.Models.Permit(activity.Model)
+            ),
+        ];
     }
 
     private Task<IReadOnlyList<ModelActivity>> Share()

@@ -17,7 +17,7 @@ internal static class ModelPages
 {
     public static void Map(RouteGroupBuilder pages)
     {
-        pages.MapGet("/models", context => Page.WriteAsync<ModelList>(context));
+        pages.MapGet("/models", context => Page.WriteAsync<ModelList>(context)).FiltersByProject();
         pages
             .MapGet(
                 "/models/{model}",

@@ -1,13 +1,16 @@
 using Orleans;
 using OrleansMl.Console.Layout;
+using OrleansMl.Console.Trust;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Core.Serving.Statistics;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
@@ -20,6 +23,7 @@ namespace OrleansMl.Console.Models;
 internal sealed class ModelReader(
     IGrainFactory grains,
     ICatalog catalog,
+    AccessPolicy policy,
     IServingStatistics statistics,
     IModelResidency residency,
     ModelRoutes routes,
@@ -38,7 +42,10 @@ internal sealed class ModelReader(
     ) =>
         Listing<ModelSummary>.ReadAsync(
             catalog,
-            new CatalogQuery(CatalogKinds.Model, [], prefix, offset, size),
+            new CatalogQuery(CatalogKinds.Model, [], prefix, offset, size)
+            {
+                Names = policy.Visible(viewer.Grant, Permission.Read, ResourceKind.Model),
+            },
             viewer,
             model => model.Name,
             cancellationToken
@@ -70,8 +77,7 @@ internal sealed class ModelReader(
     )
     {
         QueryReading.Name(model, "model");
-        if (!viewer.Models.Permit(model))
-            throw viewer.DenyModel(model);
+        policy.RequireRead(viewer, ResourceKind.Model, model, ClientScope.Key);
         return await grains.GetGrain<IModelGrain>(model).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
     }
@@ -94,13 +100,14 @@ internal sealed class ModelReader(
     public Task<ModelHistory> ReadHistoryAsync(string model, CancellationToken cancellationToken) =>
         HistoryReading.ReadAsync(grains, model, HistoryReading.Usual, cancellationToken);
 
-    /// <summary>The model and what it does.</summary>
+    /// <summary>Returns a model with its traffic and alerts, which are not shared with other projects.</summary>
     public async Task<ModelMetricsSample> ReadAsync(
         Caller viewer,
         string name,
         CancellationToken cancellationToken
     )
     {
+        policy.RequireRead(viewer, ResourceKind.Model, name, ownerOnly: true);
         var model = await FindAsync(viewer, name, cancellationToken);
         var serving = await grains.GetGrain<IModelServingGrain>(name).GetAsync(cancellationToken);
         var counted = statistics.ListAsync(name, cancellationToken);

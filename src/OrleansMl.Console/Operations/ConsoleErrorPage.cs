@@ -14,7 +14,7 @@ internal sealed class ConsoleErrorPage : IErrorPage
             context.Response.Headers.RetryAfter = seconds.ToString();
         var isSession = ConsoleSessions.Of(context) is not null;
         if (answer.Status == StatusCodes.Status401Unauthorized && isSession)
-            ConsoleSessions.End(context);
+            ConsoleSessions.DeleteCookie(context);
         // Without keys the sign-in would lead back here.
         if (
             answer.Status == StatusCodes.Status401Unauthorized

@@ -150,7 +150,8 @@ public abstract partial class LiveView : ComponentBase, IDisposable
     }
 
     /// <summary>The viewer as of now.</summary>
-    private protected Caller Viewer() => Sessions.Viewer(Session);
+    private protected Task<Caller> ViewerAsync(CancellationToken cancellationToken) =>
+        Sessions.ViewerAsync(Session, cancellationToken);
 
     /// <summary>Shows what went wrong: refusals close the view, anything else leaves it behind.</summary>
     private protected void Fail(Exception error)
@@ -173,7 +174,7 @@ public abstract partial class LiveView : ComponentBase, IDisposable
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {
-        await ReadAsync(Viewer(), cancellationToken);
+        await ReadAsync(await ViewerAsync(cancellationToken), cancellationToken);
         MarkRead();
     }
 

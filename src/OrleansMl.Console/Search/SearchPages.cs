@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Console.Search;
 
@@ -21,32 +22,44 @@ internal static class SearchPages
     {
         pages
             .MapGet("/search", context => Page.WriteAsync<StartSearch>(context))
-            .Needs(Permission.Train, ModelScope.All);
+            .Needs(Permission.Train, ModelScope.All)
+            .FiltersByProject();
         pages
             .MapPost("/search", StartAsync)
             .Needs(Permission.Train, ModelScope.All)
+            .ChecksProject()
             .Audited("work.submit", "work");
     }
 
-    private static async Task StartAsync(IGrainFactory grains, HttpContext context)
+    private static async Task StartAsync(
+        IGrainFactory grains,
+        IEnumerable<WorkKind> kinds,
+        HttpContext context
+    )
     {
         var form = await ConsoleForm.ReadAsync(context);
+        var document = JsonSerializer.Serialize(
+            new
+            {
+                dataset = $"{form["dataset"]}".Trim(),
+                targets = new[] { $"{form["target"]}" },
+                budget = $"{form["budget"]}".Trim(),
+            }
+        );
+
         // A form that is sent twice is one search.
-        var id = $"{Kind}-{CommandIds.Take(form["commandId"])}";
+        var id = await Submissions.AuthorizeAsync(
+            context,
+            QueryReading.Name($"{Kind}-{CommandIds.Take(form["commandId"])}", "work"),
+            WorkKind.Find(kinds, Kind, fromOutside: true).GetUses(document, [])
+        );
         await grains
-            .GetGrain<IWorkGrain>(QueryReading.Name(id, "work"))
+            .GetGrain<IWorkGrain>(id)
             .SubmitAsync(
                 new WorkSpec
                 {
                     Kind = Kind,
-                    Document = JsonSerializer.Serialize(
-                        new
-                        {
-                            dataset = $"{form["dataset"]}".Trim(),
-                            targets = new[] { $"{form["target"]}" },
-                            budget = $"{form["budget"]}".Trim(),
-                        }
-                    ),
+                    Document = document,
                     SubmittedBy = Caller.Name(context),
                     Again = true,
                 },

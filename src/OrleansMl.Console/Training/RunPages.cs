@@ -13,19 +13,22 @@ internal static class RunPages
 {
     public static void Map(RouteGroupBuilder pages)
     {
-        pages.MapGet("/runs", context => Page.WriteAsync<RunList>(context));
+        pages.MapGet("/runs", context => Page.WriteAsync<RunList>(context)).FiltersByProject();
         pages
             .MapGet("/runs/{id}", (string id, HttpContext context) => Show<RunView>(id, context))
-            .Needs(Permission.Read, ModelScope.Checked);
+            .Needs(Permission.Read, ModelScope.Checked)
+            .On(ResourceKind.Task, "id");
         pages
             .MapGet(
                 "/runs/{id}/cancel",
                 (string id, HttpContext context) => Show<CancelRun>(id, context)
             )
-            .Needs(Permission.Train, ModelScope.Checked);
+            .Needs(Permission.Train, ModelScope.Checked)
+            .On(ResourceKind.Task, "id");
         pages
             .MapPost("/runs/{id}/cancel", CancelAsync)
             .Needs(Permission.Train, ModelScope.Checked)
+            .On(ResourceKind.Task, "id")
             .Audited("run.cancel", "run", "id");
     }
 

@@ -1,10 +1,13 @@
 using Microsoft.Extensions.Options;
 using Orleans;
 using OrleansMl.Console.Layout;
+using OrleansMl.Console.Trust;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 
@@ -14,6 +17,7 @@ namespace OrleansMl.Console.Training;
 internal sealed class RunReader(
     IGrainFactory grains,
     ICatalog catalog,
+    AccessPolicy policy,
     ITrainingMetricsStore metrics,
     IOptions<ConsoleOptions> options
 )
@@ -28,7 +32,10 @@ internal sealed class RunReader(
     ) =>
         Listing<TrainingRunSummary>.ReadAsync(
             catalog,
-            new CatalogQuery(CatalogKinds.TrainingRun, [], Limit: most),
+            new CatalogQuery(CatalogKinds.TrainingRun, [], Limit: most)
+            {
+                Names = policy.Visible(viewer.Grant, Permission.Read, ResourceKind.Task),
+            },
             viewer,
             run => run.Model,
             cancellationToken
@@ -36,7 +43,7 @@ internal sealed class RunReader(
 
     /// <summary>A run.</summary>
     /// <exception cref="NotFoundException">There is none of this id.</exception>
-    /// <exception cref="RequestException">The viewer may not see its model.</exception>
+    /// <exception cref="RequestException">The viewer may not see the run or its model.</exception>
     public async Task<TrainingRunSnapshot> FindAsync(
         Caller viewer,
         string id,
@@ -44,6 +51,7 @@ internal sealed class RunReader(
     )
     {
         QueryReading.Name(id, "training run");
+        policy.RequireRead(viewer, ResourceKind.Task, id);
         var run =
             await grains.GetGrain<ITrainingRunGrain>(id).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Training run '{id}' was not found.");

@@ -7,8 +7,8 @@ namespace OrleansMl.Console.Trust;
 /// <inheritdoc/>
 internal sealed class ConsoleSessionReader : ISessionReader
 {
-    public byte[]? Read(HttpContext context) =>
-        ConsoleSessions.Of(context) is { } session
-            ? context.RequestServices.GetRequiredService<ConsoleSessions>().Read(session)
-            : null;
+    public Task<Caller?> ReadAsync(HttpContext context) =>
+        context
+            .RequestServices.GetRequiredService<ConsoleSessions>()
+            .FindViewerAsync(ConsoleSessions.Of(context), context.RequestAborted);
 }

@@ -1,21 +1,25 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Security.Cryptography;
+using System.Text.Json;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Trust.Jwt;
 
 namespace OrleansMl.Console.Trust;
 
 /// <summary>
-/// Sessions of people who signed in with a key. A session is a text that the browser keeps: the key's SHA-256 and when the session ends,
-/// encrypted and signed. Nothing is stored here; the key is looked up anew each time, so that a session ends with its key.
+/// Creates and reads sessions. A session is an encrypted cookie with an expiry time and either a key's SHA-256 or an identity
+/// provider's claims. Permissions are resolved on every use, so that revoked keys and changed role mappings take effect.
 /// </summary>
 internal sealed class ConsoleSessions(
     IDataProtectionProvider protection,
     Authenticator authenticator,
+    IdentityProvider provider,
+    SessionLog log,
     TimeProvider time,
     IOptions<ConsoleOptions> options
 )
@@ -23,50 +27,140 @@ internal sealed class ConsoleSessions(
     /// <summary>The cookie's name.</summary>
     public const string Cookie = "oml-console";
 
+    private const string ProviderPrefix = "p.";
     private const int TimeBytes = sizeof(long);
-    private readonly IDataProtector _protector = protection.CreateProtector(
+
+    // Browsers silently drop a cookie whose name and value exceed 4,096 bytes.
+    private const int MaxLength = 4_000;
+
+    private readonly IDataProtector _keySessions = protection.CreateProtector(
         "OrleansMl.Console.Session.1"
     );
 
-    /// <summary>Whether people must sign in.</summary>
+    // Removing or replacing the provider ends its sessions.
+    private readonly IDataProtector _providerSessions = protection.CreateProtector(
+        "OrleansMl.Console.ProviderSession.1",
+        provider.Issuer?.Issuer ?? ""
+    );
+
+    /// <summary>Whether users must sign in.</summary>
     public bool IsRequired => authenticator.IsRequired;
 
-    /// <summary>The session of a request, as its text; null: none.</summary>
+    private TimeSpan Lifetime => TimeSpan.FromHours(options.Value.SessionHours);
+
+    /// <summary>Returns a request's session cookie, or null if it has none.</summary>
     public static string? Of(HttpContext context) =>
         context.Request.Cookies.TryGetValue(Cookie, out var text) && text.Length > 0 ? text : null;
 
-    /// <summary>Begins a session for the holder of a key.</summary>
-    /// <param name="context">The answer gets the cookie.</param>
-    /// <param name="digest">The key's SHA-256.</param>
-    public void Begin(HttpContext context, ReadOnlySpan<byte> digest)
-    {
-        var length = TimeSpan.FromHours(options.Value.SessionHours);
-        var plain = new byte[TimeBytes + digest.Length];
-        BinaryPrimitives.WriteInt64BigEndian(plain, (time.GetUtcNow() + length).UtcTicks);
-        digest.CopyTo(plain.AsSpan(TimeBytes));
+    /// <summary>Starts a session for the holder of the key with this SHA-256.</summary>
+    public void Begin(HttpContext context, ReadOnlySpan<byte> digest) =>
         context.Response.Cookies.Append(
             Cookie,
-            Base64Url.EncodeToString(_protector.Protect(plain)),
-            Settings(context, length)
+            Protect(_keySessions, digest),
+            Settings(context, Lifetime)
         );
+
+    /// <summary>Starts a session for a user of the identity provider.</summary>
+    /// <exception cref="RequestException">The claims do not fit in a cookie.</exception>
+    public void Begin(HttpContext context, TokenIdentity identity)
+    {
+        var claims = JsonSerializer.SerializeToUtf8Bytes(identity);
+        var session = ProviderPrefix + Protect(_providerSessions, claims);
+        if (session.Length > MaxLength)
+            throw RequestException.Invalid(
+                $"Your {identity.Groups.Count} groups and {identity.Models.Count} model patterns need a session cookie of {session.Length} bytes, but the maximum is {MaxLength}. Ask an administrator to grant your roles through fewer groups."
+            );
+
+        var settings = Settings(context, Lifetime);
+        settings.Secure |= options.Value.SignIn.RedirectsToHttps;
+        context.Response.Cookies.Append(Cookie, session, settings);
     }
 
-    /// <summary>Ends the browser's session.</summary>
-    public static void End(HttpContext context) =>
-        context.Response.Cookies.Delete(Cookie, Settings(context, length: null));
-
-    /// <summary>The key's SHA-256 that a session holds; null: it has ended, or is none of this cluster's.</summary>
-    public byte[]? Read(string? session)
+    /// <summary>Ends the request's session on all silos, including its open pages and any copy of its cookie.</summary>
+    public async Task SignOutAsync(HttpContext context)
     {
-        if (session is null)
+        if (Read(Of(context)) is { } session)
+            await log.RecordSignOutAsync(context, NameOf(session), session.Id);
+        DeleteCookie(context);
+    }
+
+    /// <summary>Removes the session from the browser.</summary>
+    public static void DeleteCookie(HttpContext context) =>
+        context.Response.Cookies.Delete(Cookie, Settings(context, lifetime: null));
+
+    /// <summary>Returns a session's user; null if the session has ended or is not valid in this cluster.</summary>
+    /// <exception cref="RequestException">The session's key is no longer valid: 401.</exception>
+    /// <exception cref="Contracts.UnavailableException">The keys or the sign-outs cannot be read.</exception>
+    public async Task<Caller?> FindViewerAsync(string? cookie, CancellationToken cancellationToken)
+    {
+        if (Read(cookie) is not { } session)
             return null;
+
+        var viewer = CallerOf(session);
+        return await log.IsSignedOutAsync(session.Id, cancellationToken) ? null : viewer;
+    }
+
+    /// <summary>Returns the current viewer of a live page, whose session may have ended since it connected.</summary>
+    /// <exception cref="RequestException">The session has ended: 401.</exception>
+    /// <exception cref="Contracts.UnavailableException">The keys or the sign-outs cannot be read.</exception>
+    public async Task<Caller> ViewerAsync(string? cookie, CancellationToken cancellationToken)
+    {
+        if (await FindViewerAsync(cookie, cancellationToken) is { } viewer)
+            return viewer;
+        return authenticator.IsRequired
+            ? throw RequestException.Unauthorized("The session has ended. Sign in again.")
+            : Caller.Local;
+    }
+
+    private Caller CallerOf(Session session) =>
+        session.IsFromProvider
+            ? provider.Issuer!.CallerOf(
+                JsonSerializer.Deserialize<TokenIdentity>(session.Content)!,
+                session.ExpiresAt
+            )
+            : authenticator.Find(session.Content);
+
+    private string NameOf(Session session)
+    {
         try
         {
-            var plain = _protector.Unprotect(Base64Url.DecodeFromChars(session));
-            return
-                plain.Length == TimeBytes + SHA256.HashSizeInBytes
-                && BinaryPrimitives.ReadInt64BigEndian(plain) > time.GetUtcNow().UtcTicks
-                ? plain[TimeBytes..]
+            return CallerOf(session).Id;
+        }
+        catch (RequestException)
+        {
+            return "expired or revoked key";
+        }
+    }
+
+    private string Protect(IDataProtector protector, ReadOnlySpan<byte> content)
+    {
+        var plain = new byte[TimeBytes + content.Length];
+        BinaryPrimitives.WriteInt64BigEndian(plain, (time.GetUtcNow() + Lifetime).UtcTicks);
+        content.CopyTo(plain.AsSpan(TimeBytes));
+        return Base64Url.EncodeToString(protector.Protect(plain));
+    }
+
+    private Session? Read(string? cookie)
+    {
+        if (cookie is null)
+            return null;
+
+        var isFromProvider = cookie.StartsWith(ProviderPrefix, StringComparison.Ordinal);
+        try
+        {
+            var encrypted = Base64Url.DecodeFromChars(
+                isFromProvider ? cookie[ProviderPrefix.Length..] : cookie
+            );
+            var plain = (isFromProvider ? _providerSessions : _keySessions).Unprotect(encrypted);
+            var expiresAt = new DateTimeOffset(
+                BinaryPrimitives.ReadInt64BigEndian(plain),
+                TimeSpan.Zero
+            );
+
+            // The ID is derived from the bytes, because several strings decode to the same bytes.
+            var id = Convert.ToHexStringLower(SHA256.HashData(encrypted));
+            return expiresAt > time.GetUtcNow()
+                ? new Session(id, expiresAt, isFromProvider, plain[TimeBytes..])
                 : null;
         }
         catch (Exception error) when (error is CryptographicException or FormatException)
@@ -75,27 +169,22 @@ internal sealed class ConsoleSessions(
         }
     }
 
-    /// <summary>Who looks at a live page now. Its connection was authenticated when it began; this holds it to what has changed since.</summary>
-    /// <exception cref="RequestException">The session has ended: 401.</exception>
-    /// <exception cref="Contracts.UnavailableException">The keys can't be read.</exception>
-    public Caller Viewer(string? session)
-    {
-        if (Read(session) is { } digest)
-            return authenticator.Find(digest);
-        return authenticator.IsRequired
-            ? throw RequestException.Unauthorized("The session has expired. Sign in again.")
-            : Caller.Local;
-    }
-
-    // Strict: no other site's page can make the browser send it. The path keeps it from the API.
-    private static CookieOptions Settings(HttpContext context, TimeSpan? length) =>
+    // Strict keeps other sites from making the browser send the cookie, and the path keeps it from the API.
+    private static CookieOptions Settings(HttpContext context, TimeSpan? lifetime) =>
         new()
         {
             HttpOnly = true,
             SameSite = SameSiteMode.Strict,
             Secure = context.Request.IsHttps,
             Path = context.Request.PathBase + ConsoleEndpoints.Root,
-            MaxAge = length,
+            MaxAge = lifetime,
             IsEssential = true,
         };
+
+    private sealed record Session(
+        string Id,
+        DateTimeOffset ExpiresAt,
+        bool IsFromProvider,
+        byte[] Content
+    );
 }

@@ -15,14 +15,16 @@ internal static class WorkPages
     {
         pages
             .MapGet("/work", context => Page.WriteAsync<WorkList>(context))
-            .Needs(Permission.Read, ModelScope.All);
+            .Needs(Permission.Read, ModelScope.All)
+            .FiltersByProject();
         pages
             .MapGet(
                 "/work/{id}",
                 (string id, HttpContext context) =>
                     Page.WriteAsync<WorkView>(context, new() { ["Id"] = id })
             )
-            .Needs(Permission.Read, ModelScope.All);
+            .Needs(Permission.Read, ModelScope.All)
+            .On(ResourceKind.Task, "id");
         foreach (var change in Enum.GetValues<WorkChange>())
             MapChange(pages, change);
     }
@@ -36,20 +38,26 @@ internal static class WorkPages
                 (string id, HttpContext context) =>
                     Page.WriteAsync<ChangeWork>(context, new() { ["Id"] = id, ["Change"] = change })
             )
-            .Needs(Permission.Train, ModelScope.All);
+            .Needs(Permission.Train, ModelScope.All)
+            .On(ResourceKind.Task, "id");
         pages
             .MapPost(
                 $"/work/{{id}}/{name}",
                 async (string id, WorkReader reader, HttpContext context) =>
                 {
                     await ConsoleForm.ReadAsync(context);
-                    var work = await reader.FindAsync(id, context.RequestAborted);
+                    var work = await reader.FindAsync(
+                        Caller.Of(context),
+                        id,
+                        context.RequestAborted
+                    );
                     await reader.ChangeAsync(work.Id, change, context.RequestAborted);
                     AuditTrail.Note(context, "from the console");
                     Page.SeeOther(context, $"{ConsoleEndpoints.Root}/work/{work.Id}");
                 }
             )
             .Needs(Permission.Train, ModelScope.All)
+            .On(ResourceKind.Task, "id")
             .Audited($"work.{name}", "work", "id");
     }
 }

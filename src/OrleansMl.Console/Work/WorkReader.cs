@@ -1,18 +1,32 @@
 using Orleans;
+using OrleansMl.Console.Trust;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Console.Work;
 
-/// <summary>Pieces of work. Their pages are for viewers of all models.</summary>
-internal sealed class WorkReader(IGrainFactory grains)
+/// <summary>Reads and changes tasks. Their pages require access to all models.</summary>
+internal sealed class WorkReader(IGrainFactory grains, AccessPolicy policy)
 {
-    /// <summary>A piece of work.</summary>
-    /// <exception cref="NotFoundException">There is none of this id.</exception>
-    public async Task<WorkSnapshot> FindAsync(string id, CancellationToken cancellationToken) =>
-        await grains.GetGrain<IWorkGrain>(QueryReading.Name(id, "work")).GetAsync(cancellationToken)
-        ?? throw new NotFoundException($"Task '{id}' was not found.");
+    /// <summary>Returns a task.</summary>
+    /// <exception cref="NotFoundException">No task has this ID.</exception>
+    /// <exception cref="RequestException">The viewer may not see the task.</exception>
+    public async Task<WorkSnapshot> FindAsync(
+        Caller viewer,
+        string id,
+        CancellationToken cancellationToken
+    )
+    {
+        policy.RequireRead(viewer, ResourceKind.Task, id, ClientScope.All);
+        return await grains
+                .GetGrain<IWorkGrain>(QueryReading.Name(id, "work"))
+                .GetAsync(cancellationToken)
+            ?? throw new NotFoundException($"Task '{id}' was not found.");
+    }
 
     /// <summary>Cancels or resumes it.</summary>
     public Task<WorkSnapshot> ChangeAsync(

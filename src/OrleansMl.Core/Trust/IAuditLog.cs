@@ -20,4 +20,8 @@ public interface IAuditLog
         AuditQuery query,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Deletes at most <paramref name="limit"/> of the oldest records from before a time, and returns their number.</summary>
+    /// <exception cref="UnavailableException">The database does not respond.</exception>
+    Task<int> DeleteAsync(DateTimeOffset before, int limit, CancellationToken cancellationToken);
 }

@@ -71,7 +71,7 @@ internal static class ProjectEndpoints
             .TakesCommandId();
     }
 
-    private static async Task<IReadOnlyList<ProjectSnapshot>> ListAsync(HttpContext context)
+    public static async Task<IReadOnlyList<ProjectSnapshot>> ListAsync(HttpContext context)
     {
         var caller = Caller.Of(context).Grant;
         var table = await ReadAsync(context);
@@ -125,7 +125,7 @@ internal static class ProjectEndpoints
         }
     }
 
-    private static async Task<ProjectDetails> GetAsync(string project, HttpContext context)
+    public static async Task<ProjectDetails> GetAsync(string project, HttpContext context)
     {
         Caller.RequireProject(context, project);
         var table = await ReadAsync(context);

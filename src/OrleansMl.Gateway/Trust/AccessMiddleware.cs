@@ -24,13 +24,15 @@ internal sealed class AccessMiddleware(
         if (IsOpen(context, endpoint, need))
             return next(context);
         var caller = authenticator.Authenticate(context, out var token);
-        return caller is null ? ValidateAsync(context, token!) : AuthorizeAsync(context, caller);
+        return caller is null ? ValidateAsync(context, token) : AuthorizeAsync(context, caller);
     }
 
-    private async Task ValidateAsync(HttpContext context, string token) =>
+    private async Task ValidateAsync(HttpContext context, string? token) =>
         await AuthorizeAsync(
             context,
-            await authenticator.ValidateAsync(token, context.RequestAborted)
+            token is null
+                ? await authenticator.ReadSessionAsync(context)
+                : await authenticator.ValidateAsync(token, context.RequestAborted)
         );
 
     private Task AuthorizeAsync(HttpContext context, Caller caller)

@@ -28,7 +28,7 @@ internal sealed class Authenticator(
 
     /// <summary>The caller.</summary>
     /// <param name="context">The request.</param>
-    /// <param name="token">Where null is answered: a token that must be checked by <see cref="ValidateAsync"/>.</param>
+    /// <param name="token">If null is returned: the token for <see cref="ValidateAsync"/>, or null if <see cref="ReadSessionAsync"/> decides.</param>
     /// <exception cref="RequestException">No credentials, or wrong ones: 401; or a page of another site: 403.</exception>
     /// <exception cref="UnavailableException">The keys can't be read.</exception>
     public Caller? Authenticate(HttpContext context, out string? token)
@@ -44,11 +44,20 @@ internal sealed class Authenticator(
             token = key;
             return tokens.Recall(key);
         }
-        if (
-            context.GetEndpoint()?.Metadata.GetMetadata<ISessionReader>()?.Read(context) is
-            { } session
-        )
-            return Find(session);
+        return SessionsOf(context) is null ? WithoutCredentials(context) : null;
+    }
+
+    /// <summary>Returns the caller of a request without a key to an endpoint that accepts sessions.</summary>
+    /// <exception cref="RequestException">The request has no valid session and needs one: 401.</exception>
+    /// <exception cref="UnavailableException">The session cannot be verified.</exception>
+    public async Task<Caller> ReadSessionAsync(HttpContext context) =>
+        await SessionsOf(context)!.ReadAsync(context) ?? WithoutCredentials(context);
+
+    private static ISessionReader? SessionsOf(HttpContext context) =>
+        context.GetEndpoint()?.Metadata.GetMetadata<ISessionReader>();
+
+    private Caller WithoutCredentials(HttpContext context)
+    {
         if (_required)
             throw RequestException.Unauthorized(
                 $"An API key is required. Send it as '{HeaderNames.Authorization}: Bearer KEY' or '{KeyHeader}: KEY'."

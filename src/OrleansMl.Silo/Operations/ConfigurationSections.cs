@@ -51,6 +51,7 @@ internal static class ConfigurationSections
         (GatewayOptions.Section, () => new GatewayOptions()),
         (HttpOptions.Section, () => new HttpOptions()),
         (SecurityOptions.Section, () => new SecurityOptions()),
+        (AuditOptions.Section, () => new AuditOptions()),
     ];
 
     /// <summary>Sections that the owning projects read and check for themselves, with their options' defaults.</summary>

@@ -36,6 +36,9 @@ internal sealed class SiloConfiguration
     /// <summary>Who may call it.</summary>
     public required SecurityOptions Security { get; init; }
 
+    /// <summary>The audit log's retention.</summary>
+    public required AuditOptions Audit { get; init; }
+
     /// <summary>The whole, for sections that others read.</summary>
     public required IConfiguration Root { get; init; }
 
@@ -102,6 +105,7 @@ internal sealed class SiloConfiguration
             Gateway = reader.Fill(GatewayOptions.Section, gateway),
             Http = reader.Fill(HttpOptions.Section, new HttpOptions()),
             Security = reader.Fill(SecurityOptions.Section, new SecurityOptions()),
+            Audit = reader.Fill(AuditOptions.Section, new AuditOptions()),
             Root = root,
         };
         // The owning projects fill and check these for themselves; here only their keys are.
@@ -119,6 +123,7 @@ internal sealed class SiloConfiguration
             .. DeclaredRanges.Problems(configuration.Membership, $"{MembershipOptions.Section}:"),
             .. DeclaredRanges.Problems(configuration.Telemetry, $"{TelemetryOptions.Section}:"),
             .. DeclaredRanges.Problems(configuration.Http, $"{HttpOptions.Section}:"),
+            .. DeclaredRanges.Problems(configuration.Audit, $"{AuditOptions.Section}:"),
             .. storage.Validate(),
             .. configuration.CheckTogether(),
         ];

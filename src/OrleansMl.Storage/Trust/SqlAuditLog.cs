@@ -34,6 +34,33 @@ internal sealed class SqlAuditLog(Database database, TimeProvider time) : IAudit
         );
     }
 
+    public Task<int> DeleteAsync(
+        DateTimeOffset before,
+        int limit,
+        CancellationToken cancellationToken
+    ) =>
+        database.TransactAsync(
+            "delete expired audit entries",
+            async (connection, token) =>
+            {
+                // The table's trigger allows deleting only below a cutoff, which no other transaction ever sees.
+                await connection.RunAsync(
+                    "INSERT INTO oml_audit_cutoff (before_ticks) VALUES (@before)",
+                    token,
+                    ("before", before.UtcTicks)
+                );
+                var deleted = await connection.RunAsync(
+                    "DELETE FROM oml_audit WHERE id IN (SELECT id FROM oml_audit WHERE at_ticks < @before ORDER BY at_ticks LIMIT @limit)",
+                    token,
+                    ("before", before.UtcTicks),
+                    ("limit", limit)
+                );
+                await connection.RunAsync("DELETE FROM oml_audit_cutoff", token);
+                return deleted;
+            },
+            cancellationToken
+        );
+
     public async Task<IReadOnlyList<AuditRecord>> ListAsync(
         AuditQuery query,
         CancellationToken cancellationToken

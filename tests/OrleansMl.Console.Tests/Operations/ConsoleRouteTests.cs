@@ -11,6 +11,8 @@ public sealed class ConsoleRouteTests(ConsoleWorld world)
     private static readonly string[] Open =
     [
         "HTTP: GET /console/sign-in",
+        "HTTP: GET /console/sign-in/provider",
+        "HTTP: GET /console/sign-in/callback",
         "HTTP: POST /console/sign-in",
         "HTTP: POST /console/sign-out",
         "HTTP: GET /console/assets/{name}",

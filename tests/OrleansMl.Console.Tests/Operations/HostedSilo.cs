@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Console.Tests.Work;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
@@ -21,7 +22,15 @@ internal sealed class HostedSilo : IAsyncDisposable
     public IServiceProvider Services => _app.Services;
 
     /// <summary>Starts it as its program does.</summary>
-    public static async Task<HostedSilo> StartAsync(string folder, params string[] settings)
+    public static Task<HostedSilo> StartAsync(string folder, params string[] settings) =>
+        StartAsync(folder, _ => { }, settings);
+
+    /// <summary>Starts it with some services replaced.</summary>
+    public static async Task<HostedSilo> StartAsync(
+        string folder,
+        Action<IServiceCollection> replace,
+        string[] settings
+    )
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var configuration = SiloConfiguration.Load(
@@ -59,7 +68,11 @@ internal sealed class HostedSilo : IAsyncDisposable
             data,
             endpoints,
             identity,
-            builder => builder.Services.AddWork<PatientWork>(PatientWork.Kind)
+            builder =>
+            {
+                builder.Services.AddWork<PatientWork>(PatientWork.Kind);
+                replace(builder.Services);
+            }
         );
         await SiloHost.PrepareDatabaseAsync(app, configuration, cancellationToken);
         await app.StartAsync(cancellationToken);

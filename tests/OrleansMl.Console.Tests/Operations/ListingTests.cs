@@ -8,11 +8,9 @@ namespace OrleansMl.Console.Tests.Operations;
 
 public sealed class ListingTests
 {
-    private static readonly Caller Everything = new("all", Permission.Read, ModelPatterns.Any);
+    private static readonly Caller Everything = new(new("all", Permission.Read, ModelPatterns.Any));
     private static readonly Caller Some = new(
-        "some",
-        Permission.Read,
-        new ModelPatterns(["mine-*"])
+        new("some", Permission.Read, new ModelPatterns(["mine-*"]))
     );
 
     [Fact]

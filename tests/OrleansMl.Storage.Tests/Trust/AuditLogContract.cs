@@ -60,6 +60,23 @@ public abstract class AuditLogContract(DatabaseProvider? provider, PostgresServe
     }
 
     [Fact]
+    public async Task Old_records_are_deleted_in_batches_and_newer_ones_are_kept()
+    {
+        for (var i = 0; i < 7; i++)
+            await Log.RecordAsync(new AuditEntry($"a{i}", "model.alias.move", "model/m"), Token);
+        var cutoff = (await Log.ListAsync(new AuditQuery(Actor: "a5"), Token))[0].At;
+
+        Assert.Equal(3, await Log.DeleteAsync(cutoff, limit: 3, Token));
+        Assert.Equal(["a6", "a5", "a4", "a3"], await ActorsAsync());
+        Assert.Equal(2, await Log.DeleteAsync(cutoff, limit: 3, Token));
+        Assert.Equal(0, await Log.DeleteAsync(cutoff, limit: 3, Token));
+        Assert.Equal(["a6", "a5"], await ActorsAsync());
+
+        async Task<IEnumerable<string>> ActorsAsync() =>
+            (await Log.ListAsync(new AuditQuery(), Token)).Select(record => record.Actor);
+    }
+
+    [Fact]
     public async Task Silos_that_start_together_share_one_cluster_key()
     {
         var keys = Get<IClusterKeys>();

@@ -16,6 +16,8 @@ public abstract class AuditTableContract(DatabaseProvider provider, PostgresServ
     [InlineData("DELETE FROM oml_audit")]
     public async Task The_table_takes_no_change(string sql)
     {
+        // Retention must not leave the table unprotected.
+        await Log.DeleteAsync(DateTimeOffset.MaxValue, limit: 1, Token);
         await Log.RecordAsync(new AuditEntry("ci", "key.create", "key/x"), Token);
 
         var refused = await Assert.ThrowsAnyAsync<DbException>(() =>

@@ -9,6 +9,7 @@ public sealed class MemoryAuditLog(TimeProvider? time = null) : IAuditLog
 {
     private readonly Lock _gate = new();
     private readonly List<AuditRecord> _records = [];
+    private long _lastId;
 
     public bool Down { get; set; }
 
@@ -48,11 +49,24 @@ public sealed class MemoryAuditLog(TimeProvider? time = null) : IAuditLog
         };
         lock (_gate)
             if (!_records.Any(known => Key(known) == Key(record)))
-                _records.Add(record with { Id = _records.Count + 1 });
+                _records.Add(record with { Id = ++_lastId });
         return Task.CompletedTask;
 
         static (string, string, AuditOutcome) Key(AuditRecord record) =>
             (record.Request, record.Action, record.Outcome);
+    }
+
+    public Task<int> DeleteAsync(
+        DateTimeOffset before,
+        int limit,
+        CancellationToken cancellationToken
+    )
+    {
+        lock (_gate)
+        {
+            var expired = _records.Where(record => record.At < before).Take(limit).ToHashSet();
+            return Task.FromResult(_records.RemoveAll(expired.Contains));
+        }
     }
 
     public Task<IReadOnlyList<AuditRecord>> ListAsync(

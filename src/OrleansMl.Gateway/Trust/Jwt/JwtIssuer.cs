@@ -32,6 +32,9 @@ internal sealed partial class JwtIssuer(
     private long _triedAt;
     private bool _tried;
 
+    /// <summary>The issuer's name in the configuration.</summary>
+    public string Name => name;
+
     /// <summary>What <c>iss</c> must be.</summary>
     public string Issuer => options.IssuerName;
 
@@ -65,6 +68,21 @@ internal sealed partial class JwtIssuer(
         CancellationToken cancellationToken
     )
     {
+        var (identity, generation) = await VerifyAsync(token, options.Audiences, cancellationToken);
+        var until = new DateTimeOffset(token.ValidTo, TimeSpan.Zero);
+        var caller = CallerOf(identity, until + TimeSpan.FromSeconds(all.ClockSkewSeconds));
+        return (caller, until, generation);
+    }
+
+    /// <summary>Verifies a token for one of the audiences, and returns its claims and the generation of the keys that verified it.</summary>
+    /// <exception cref="RequestException">The token is invalid: 401.</exception>
+    /// <exception cref="UnavailableException">The issuer's keys cannot be read.</exception>
+    public async Task<(TokenIdentity Identity, int Generation)> VerifyAsync(
+        JsonWebToken token,
+        IList<string> audiences,
+        CancellationToken cancellationToken
+    )
+    {
         CheckHead(token);
         var keys = Keys;
         if (IsStale || !keys!.For(token.Kid).Any())
@@ -91,7 +109,7 @@ internal sealed partial class JwtIssuer(
                 ValidateIssuer = true,
                 ValidIssuer = options.IssuerName,
                 ValidateAudience = true,
-                ValidAudiences = options.Audiences,
+                ValidAudiences = audiences,
                 ValidAlgorithms = options.Algorithms,
                 IssuerSigningKeys = candidates,
                 TryAllIssuerSigningKeys = true,
@@ -101,10 +119,28 @@ internal sealed partial class JwtIssuer(
             }
         );
         if (!result.IsValid)
-            throw RequestException.BadToken(Describe(token, result.Exception));
+            throw RequestException.BadToken(Describe(token, audiences, result.Exception));
         using var claims = JsonDocument.Parse(Base64UrlEncoder.DecodeBytes(token.EncodedPayload));
-        var until = new DateTimeOffset(token.ValidTo, TimeSpan.Zero);
-        return (Read(claims.RootElement, until), until, keys.Generation);
+        return (Identify(claims.RootElement), keys.Generation);
+    }
+
+    /// <summary>Applies the current role mapping and model limits to verified claims.</summary>
+    public Caller CallerOf(TokenIdentity identity, DateTimeOffset? until)
+    {
+        var allowed = new ModelPatterns(options.Models);
+
+        // A claimed pattern that exceeds the issuer's limit grants nothing.
+        var models = string.IsNullOrEmpty(options.ModelsClaim)
+            ? allowed
+            : new ModelPatterns(identity.Models.Where(allowed.Include));
+        var roles = identity.Groups.SelectMany(RolesOf);
+        return new Caller(
+            AccessGrant.FromRoles($"{name}/{Printable(identity.Subject)}", roles, models)
+        )
+        {
+            Until = until,
+            Limits = limits.OfToken(name, identity.Subject),
+        };
     }
 
     public void Dispose() => _reading.Dispose();
@@ -135,13 +171,13 @@ internal sealed partial class JwtIssuer(
         return until is { } end && now < end + skew && !(from > now + skew);
     }
 
-    private string Describe(JsonWebToken token, Exception? error) =>
+    private string Describe(JsonWebToken token, IList<string> audiences, Exception? error) =>
         error switch
         {
             SecurityTokenInvalidAlgorithmException =>
                 $"The token is signed with '{token.Alg}', but issuer '{name}' allows only {string.Join(", ", options.Algorithms)}.",
             SecurityTokenInvalidAudienceException =>
-                $"The token's audience is '{string.Join(", ", token.Audiences)}', expected {string.Join(" or ", options.Audiences)}.",
+                $"The token's audience is '{string.Join(", ", token.Audiences)}', expected {string.Join(" or ", audiences)}.",
             SecurityTokenNoExpirationException
             or SecurityTokenInvalidLifetimeException when token.ValidTo == default =>
                 "The token has no expiry (exp).",
@@ -153,47 +189,35 @@ internal sealed partial class JwtIssuer(
             _ => $"The token is invalid ({error?.GetType().Name}).",
         };
 
-    private Caller Read(JsonElement claims, DateTimeOffset until)
+    private TokenIdentity Identify(JsonElement claims)
     {
         var subject = Texts(claims, options.NameClaim).FirstOrDefault();
         if (string.IsNullOrEmpty(subject))
             throw RequestException.BadToken(
                 $"The token has no string claim '{options.NameClaim}', which identifies the caller."
             );
-        var roles = Texts(claims, options.RoleClaim)
-            .SelectMany(text => text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .Select(value =>
-                options.Roles.Count == 0
-                    ? value
-                    : options.Roles.AsReadOnly().GetValueOrDefault(value)
-            )
-            .OfType<string>()
-            .SelectMany(text => text.Split(' ', StringSplitOptions.RemoveEmptyEntries));
-        return new Caller(
-            AccessGrant.FromRoles($"{name}/{Printable(subject)}", roles, Models(claims))
-        )
-        {
-            Until = until + TimeSpan.FromSeconds(all.ClockSkewSeconds),
-            Limits = limits.OfToken(name, subject),
-        };
+
+        var groups = Texts(claims, options.RoleClaim)
+            .SelectMany(Words)
+            .Where(group => RolesOf(group).Any(role => RoleText.TryParse(role, out _, out _)));
+        var models = string.IsNullOrEmpty(options.ModelsClaim)
+            ? []
+            : Texts(claims, options.ModelsClaim)
+                .SelectMany(Words)
+                .Take(ModelPatterns.MaxCount)
+                .Where(pattern => !ModelPatterns.Problems([pattern]).Any());
+        return new TokenIdentity(subject, [.. groups], [.. models]);
     }
 
-    private ModelPatterns Models(JsonElement claims)
+    private string[] RolesOf(string group)
     {
-        var most = new ModelPatterns(options.Models);
-        if (string.IsNullOrEmpty(options.ModelsClaim))
-            return most;
-        var asked = Texts(claims, options.ModelsClaim)
-            .SelectMany(text => text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .ToList();
-        // A pattern beyond what the issuer may give, or none at all, gives nothing.
-        return new ModelPatterns(
-            asked
-                .Take(ModelPatterns.MaxCount)
-                .Where(pattern => ModelPatterns.Problems([pattern]).All(_ => false))
-                .Where(most.Include)
-        );
+        if (options.Roles.Count == 0)
+            return [group];
+        return options.Roles.TryGetValue(group, out var roles) ? Words(roles) : [];
     }
+
+    private static string[] Words(string text) =>
+        text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     // A claim by its name, or by a path through objects.
     private static IEnumerable<string> Texts(JsonElement claims, string path)

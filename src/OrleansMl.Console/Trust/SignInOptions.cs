@@ -1,0 +1,31 @@
+namespace OrleansMl.Console.Trust;
+
+/// <summary>Console sign-in through an OpenID Connect provider, in addition to API keys; section <c>Console:SignIn</c>.</summary>
+public sealed class SignInOptions
+{
+    /// <summary>
+    /// The name of an issuer in <c>Security:Jwt:Issuers</c> that has an <c>Authority</c>. Its claims and role mapping are applied to the
+    /// ID token. Default: none, users sign in only with API keys.
+    /// </summary>
+    public string? Issuer { get; set; }
+
+    /// <summary>The console's client ID at the provider. Required with <see cref="Issuer"/>.</summary>
+    public string? ClientId { get; set; }
+
+    /// <summary>The client secret, which is sent in the body of the token request. Default: none, for a public client.</summary>
+    public string? ClientSecret { get; set; }
+
+    /// <summary>The requested scopes, which must include <c>openid</c>. Some providers need another scope to issue the role claim.</summary>
+    /// <value>The default is openid and profile.</value>
+    public IList<string> Scopes { get; set; } = ["openid", "profile"];
+
+    /// <summary>
+    /// The redirect URI that is registered at the provider, such as <c>https://oml.example/console/sign-in/callback</c>. Set it if a
+    /// proxy terminates TLS or changes the host name. Default: derived from the request.
+    /// </summary>
+    public string? RedirectUri { get; set; }
+
+    /// <summary>Whether browsers are known to use HTTPS, even if a proxy forwards their requests over HTTP.</summary>
+    internal bool RedirectsToHttps =>
+        RedirectUri?.StartsWith("https:", StringComparison.OrdinalIgnoreCase) == true;
+}
