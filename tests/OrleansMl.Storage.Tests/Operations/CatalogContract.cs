@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Tests.Operations;
@@ -38,6 +39,33 @@ public abstract class CatalogContract(DatabaseProvider? provider, PostgresServer
             [entry],
             await Catalog.ListAsync(new CatalogQuery(CatalogKinds.Model, []), Token)
         );
+    }
+
+    [Theory]
+    [InlineData("a", "a.x@1 b.lent@2")]
+    [InlineData("default", "a ab.x b.lent@2 x@1")]
+    public async Task A_filter_lists_and_counts_own_and_shared_names(
+        string project,
+        string expected
+    )
+    {
+        foreach (var key in "a a.x@1 ab.x b.lent@2 b.lent2@1 b.x x@1".Split(' '))
+            await Catalog.UpsertAsync(Run(key, "queued", 0), Token);
+        var names = new NameFilter(
+            new HashSet<string> { project },
+            new HashSet<string> { "a", "b" },
+            new HashSet<string> { "b.lent" }
+        );
+
+        var query = new CatalogQuery(CatalogKinds.TrainingRun, []) { Names = names };
+        var rows = await Catalog.ListAsync(query, Token);
+        var counts = await Catalog.CountAsync(CatalogKinds.TrainingRun, names, Token);
+
+        Assert.Equal(
+            expected.Split(' '),
+            rows.Select(row => row.Key).Order(StringComparer.Ordinal)
+        );
+        Assert.Equal(rows.Count, counts["queued"]);
     }
 
     [Fact]

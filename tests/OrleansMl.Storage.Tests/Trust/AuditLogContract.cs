@@ -11,6 +11,18 @@ public abstract class AuditLogContract(DatabaseProvider? provider, PostgresServe
     private IAuditLog Log => Get<IAuditLog>();
 
     [Fact]
+    public async Task A_project_filter_matches_the_prefix_of_the_subjects_name()
+    {
+        foreach (var subject in "model/a.x model/ab.x model/a project/a group/t/a.x".Split(' '))
+            await Log.RecordAsync(new AuditEntry("root", "change", subject), Token);
+
+        var query = new AuditQuery { Projects = ["a"], AlsoSubjects = ["project/a"] };
+        var records = await Log.ListAsync(query, Token);
+
+        Assert.Equal(["project/a", "model/a.x"], records.Select(record => record.Subject));
+    }
+
+    [Fact]
     public async Task Records_read_newest_first_page_by_page()
     {
         for (var i = 0; i < 7; i++)

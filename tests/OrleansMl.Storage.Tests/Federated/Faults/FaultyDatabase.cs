@@ -24,6 +24,8 @@ internal sealed class FaultyDatabase(Database inner, StepPlan plan)
 
     public override string Location => inner.Location;
 
+    public override string Position(string text, char character) => inner.Position(text, character);
+
     public override string InJsonArray(string column, string parameter) =>
         inner.InJsonArray(column, parameter);
 
