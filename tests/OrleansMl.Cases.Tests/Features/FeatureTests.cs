@@ -301,7 +301,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
                     "{ dataset: marks, topic: x, view: y, keys: [who] }",
                     "expected exactly one source"
                 ),
-                ("{ dataset: mark, keys: [who], time: day }", "Dataset mark was not found"),
+                ("{ dataset: mark, keys: [who], time: day }", "Dataset mark@latest was not found"),
                 (
                     "{ dataset: marks, keys: [who], time: day, valid: soon }",
                     "expected a duration such as 90s, 15m, 12h or 7d"

@@ -2,10 +2,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>
-/// Assigns jobs to serving silos. The cluster has one instance, with the key <see cref="Key"/>. It persists nothing: the job grains
-/// and their catalogue rows are the source of truth.
-/// </summary>
+/// <summary>The job queue of release 0.1.0, kept so that programs still compile. No grain implements it: scoring jobs wait in the common task queue.</summary>
 [Alias("oml.IJobPoolGrain")]
 [ClientAccess(Permission.None)]
 public interface IJobPoolGrain : IGrainWithStringKey

@@ -218,7 +218,7 @@ public sealed class VersionBatcherTests : IDisposable
         // The model is still at the first call: nothing but the clock says it.
         _time.Advance(TimeSpan.FromMilliseconds(6));
         var error = await Assert.ThrowsAsync<UnavailableException>(() => late);
-        Assert.Contains("timeout of 5 ms", error.Message, StringComparison.Ordinal);
+        Assert.Contains("timed out after 5 ms", error.Message, StringComparison.Ordinal);
         Assert.True(error.IsTimeout);
         _session.Permits.Release(5);
         await Task.WhenAll(running, stays);
