@@ -151,6 +151,7 @@ internal sealed class FlowTriggerSources(IGrainFactory grains)
             ),
         ];
 
+    // The API returns these texts in `awaited`, so they keep their released wording.
     private static string DescribeTrigger(
         FlowTrigger trigger,
         IReadOnlyDictionary<string, string> seen
@@ -159,11 +160,11 @@ internal sealed class FlowTriggerSources(IGrainFactory grains)
         {
             { Dataset: { } dataset }
                 when seen.GetValueOrDefault(trigger.Subject) is { Length: > 0 } version =>
-                $"a new version of dataset {dataset} after version {version}",
-            { Dataset: { } dataset } => $"a new version of dataset {dataset}",
-            { Topic: { } topic } => $"an event on topic {topic}",
-            { Flow: { } flow } => $"a successful run of flow {flow}",
-            _ => $"an alert on model {trigger.Alert}",
+                $"a version of the dataset {dataset} after {version}",
+            { Dataset: { } dataset } => $"a version of the dataset {dataset}",
+            { Topic: { } topic } => $"an event of the topic {topic}",
+            { Flow: { } flow } => $"a run of the flow {flow} that succeeds",
+            _ => $"an alert of the model {trigger.Alert}",
         };
 
     private INoticeBoardGrain Board(FlowTrigger trigger) =>

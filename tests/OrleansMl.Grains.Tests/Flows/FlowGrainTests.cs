@@ -285,7 +285,7 @@ public sealed class FlowGrainTests
         await people.CommitAsync(TestDatasets.Commit("a"), GrainCluster.Cancel);
         var flow = Flow(world);
         var set = await flow.SetAsync(Data, "ada", expected: null, GrainCluster.Cancel);
-        Assert.Equal(["a new version of dataset people after version 1"], set.Awaited);
+        Assert.Equal(["a version of the dataset people after 1"], set.Awaited);
 
         await people.CommitAsync(
             TestDatasets.Commit("b") with
