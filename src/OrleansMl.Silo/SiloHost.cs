@@ -236,7 +236,7 @@ internal static class SiloHost
                 .Add(ProjectMetrics.Filter);
         if (configuration.Silo.Dashboard)
             app.MapOrleansDashboard("/dashboard")
-                .Needs(Permission.Administer, ModelScope.All)
+                .Needs(Permission.Operate, ModelScope.All)
                 .ClusterWide();
     }
 }

@@ -16,7 +16,7 @@ using static OrleansMl.Cases.Tests.Projects.ProjectsSilo;
 namespace OrleansMl.Cases.Tests.Projects;
 
 /// <summary>What the documents and tasks of one project can do to another, on a real silo with keys on.</summary>
-public sealed class ProjectIsolationTests(ProjectsSilo silo) : IClassFixture<ProjectsSilo>
+public sealed partial class ProjectIsolationTests(ProjectsSilo silo) : IClassFixture<ProjectsSilo>
 {
     private const HttpStatusCode Forbidden = HttpStatusCode.Forbidden;
     private const string Network =

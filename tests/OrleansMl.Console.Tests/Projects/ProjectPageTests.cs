@@ -53,6 +53,7 @@ public sealed class ProjectPageTests(SignInCluster cluster, ConsoleWorld world, 
         using var auditor = await SignInAsync("bank-auditors");
         Assert.DoesNotContain("Projects", await shop.GetStringAsync("runs", Token));
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(shop, "projects"));
+        Assert.NotEqual(HttpStatusCode.Forbidden, await DashboardStatusAsync(project: null));
 
         await FillAsync("shop");
         await FillAsync("bank");
@@ -67,8 +68,9 @@ public sealed class ProjectPageTests(SignInCluster cluster, ConsoleWorld world, 
         Assert.Contains("/work/bank.search-", $"{started.RequestMessage!.RequestUri}");
         Assert.Equal(HttpStatusCode.Forbidden, denied.StatusCode);
 
-        // A project's administrator is not a cluster administrator.
-        Assert.Equal(HttpStatusCode.Forbidden, await DashboardStatusAsync());
+        // The dashboard shows all projects, so a role in one of them is not enough.
+        Assert.Equal(HttpStatusCode.Forbidden, await DashboardStatusAsync("shop"));
+        Assert.Equal(HttpStatusCode.Forbidden, await DashboardStatusAsync(project: null));
     }
 
     private static string[] PagesOf(string project) =>
@@ -178,17 +180,19 @@ public sealed class ProjectPageTests(SignInCluster cluster, ConsoleWorld world, 
         return await http.PostAsync("search", form, Token);
     }
 
-    private async Task<HttpStatusCode> DashboardStatusAsync()
+    /// <summary>Requests the dashboard as a project's administrator, or as an operator without a project.</summary>
+    private async Task<HttpStatusCode> DashboardStatusAsync(string? project)
     {
+        Dictionary<string, IReadOnlyList<AccessRole>> projectRoles = [];
+        if (project is not null)
+            projectRoles[project] = [AccessRole.Admin];
+
         var key = await _admin.Keys.CreateAsync(
             new ApiKeyRequest
             {
-                Name = "shop-admin",
-                Roles = [],
-                ProjectRoles = new Dictionary<string, IReadOnlyList<AccessRole>>
-                {
-                    ["shop"] = [AccessRole.Admin],
-                },
+                Name = $"dashboard-{Guid.NewGuid():N}",
+                Roles = project is null ? [AccessRole.Operator] : [],
+                ProjectRoles = projectRoles,
             },
             Token
         );
