@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
@@ -157,9 +158,15 @@ internal static class DatasetEndpoints
     private static async Task<DatasetSnapshot> GetAsync(string name, HttpContext context)
     {
         QueryReading.Name(name, "dataset");
-        return await context.Grain<IDatasetGrain>(name).GetAsync(context.RequestAborted)
-            ?? throw Missing(name);
+        var dataset = await context.Grain<IDatasetGrain>(name).GetAsync(context.RequestAborted);
+        return HideHolders(dataset ?? throw Missing(name), context);
     }
+
+    /// <summary>Hides the dataset's holders in projects that the caller may not read.</summary>
+    internal static DatasetSnapshot HideHolders(DatasetSnapshot dataset, HttpContext context) =>
+        context
+            .RequestServices.GetRequiredService<IProjects>()
+            .HideHolders(dataset, Caller.Of(context).Grant);
 
     private static async Task<DatasetPreview> PreviewAsync(
         string name,

@@ -63,18 +63,22 @@ internal static class ExpectationEndpoints
     private static async Task<DatasetSnapshot> ExpectAsync(string name, HttpContext context)
     {
         QueryReading.Name(name, "dataset");
-        return await context
+        var dataset = await context
             .Grain<IDatasetGrain>(name)
             .ExpectAsync(
                 await DocumentText.ReadAsync(context, "expectations"),
                 context.RequestAborted
             );
+        return DatasetEndpoints.HideHolders(dataset, context);
     }
 
-    private static Task<DatasetSnapshot> ForgetAsync(string name, HttpContext context)
+    private static async Task<DatasetSnapshot> ForgetAsync(string name, HttpContext context)
     {
         QueryReading.Name(name, "dataset");
-        return context.Grain<IDatasetGrain>(name).ExpectAsync(null, context.RequestAborted);
+        var dataset = await context
+            .Grain<IDatasetGrain>(name)
+            .ExpectAsync(null, context.RequestAborted);
+        return DatasetEndpoints.HideHolders(dataset, context);
     }
 
     private static async Task<DatasetSnapshot> JudgeAsync(
@@ -97,6 +101,7 @@ internal static class ExpectationEndpoints
             Reason = request.Reason,
             By = Caller.Name(context),
         };
-        return await blocking.ApplyAsync(name, [verdict], context.RequestAborted);
+        var dataset = await blocking.ApplyAsync(name, [verdict], context.RequestAborted);
+        return DatasetEndpoints.HideHolders(dataset, context);
     }
 }

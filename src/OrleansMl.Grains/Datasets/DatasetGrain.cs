@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Projects;
 
@@ -20,6 +21,7 @@ internal sealed partial class DatasetGrain(
     [PersistentState("dataset", GrainStorageNames.Default)] IPersistentState<DatasetState> storage,
     ICatalog catalog,
     IArtifactReferences references,
+    IProjects projects,
     ProjectStorage quota,
     IOptions<DatasetOptions> options,
     IClusterUpgrade upgrade,
@@ -108,7 +110,7 @@ internal sealed partial class DatasetGrain(
         if (state.LastVersion == 0)
             return null;
 
-        return new DatasetSnapshot
+        var snapshot = new DatasetSnapshot
         {
             Name = Name,
             LatestVersion = LatestVersion,
@@ -118,6 +120,7 @@ internal sealed partial class DatasetGrain(
             Expectations = state.Expectations,
             Verdicts = [.. state.Versions.Select(entry => entry.Verdict).OfType<DatasetVerdict>()],
         };
+        return projects.HideHolders(snapshot, ChangeNotes.Grant);
     }
 
     public Task<DatasetManifest?> GetVersionAsync(int? version, CancellationToken cancellationToken)
@@ -177,7 +180,8 @@ internal sealed partial class DatasetGrain(
             .ToList();
         var holders = state
             .Holds.Where(hold => toDelete.Contains(hold.Version))
-            .Select(hold => $"{hold.Holder} (version {hold.Version})")
+            .Select(hold => $"{projects.DescribeHolder(Name, hold)} (version {hold.Version})")
+            .Distinct()
             .ToList();
         if (holders.Count > 0)
             throw new ConflictException(
