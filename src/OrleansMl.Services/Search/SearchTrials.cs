@@ -46,7 +46,7 @@ internal sealed class SearchTrials(
                 },
                 ContractsJson.Options
             ),
-            Needs = new WorkNeeds { Accelerator = ChooseAccelerator(config) },
+            Needs = GetNeeds(config),
             SubmittedBy = $"search/{search}",
         };
 
@@ -81,10 +81,19 @@ internal sealed class SearchTrials(
         );
 
     // An invalid configuration is still submitted, so that its trial reports the error.
-    private string ChooseAccelerator(string config) =>
-        mayUseGpus && TrainingConfigParser.TryParse(config, out var parsed, out _)
-            ? parsed.ChooseAccelerator(isAutoSupported: true)
-            : Accelerators.Cpu;
+    private WorkNeeds GetNeeds(string config)
+    {
+        if (!TrainingConfigParser.TryParse(config, out var parsed, out _))
+            return new WorkNeeds { Accelerator = Accelerators.Cpu };
+
+        return new WorkNeeds
+        {
+            Accelerator = mayUseGpus
+                ? parsed.ChooseAccelerator(isAutoSupported: true)
+                : Accelerators.Cpu,
+            Labels = parsed.Compute.Labels,
+        };
+    }
 
     private static IReadOnlyDictionary<string, double> Served(
         IReadOnlyDictionary<string, double> metrics,
