@@ -259,9 +259,16 @@ public sealed partial class SlotLeasing
         if (!_leasesByWork.TryGetValue(work, out var lease) || lease.LeaseId != leaseId)
             return;
         Lose(new LostLease(lease, reason));
+        BackOff(lease, until);
+    }
+
+    /// <summary>Grants no new lease to a lease's task or on its slots until the given time. The lease may have ended already.</summary>
+    public void BackOff(SlotLease lease, DateTimeOffset until)
+    {
+        ArgumentNullException.ThrowIfNull(lease);
         foreach (var slot in SlotsOf(lease))
             _cooling[slot] = until;
-        _delayed[work] = until;
+        _delayed[lease.Work] = until;
     }
 
     /// <summary>Compute slots of silos that were heard from in time, and their holders, by slot.</summary>

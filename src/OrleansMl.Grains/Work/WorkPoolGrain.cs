@@ -255,12 +255,15 @@ internal sealed partial class WorkPoolGrain(
     private async Task RevokeLeaseAsync(SlotLease lease, Exception error)
     {
         LogStartFailed(error, lease.Work, lease.Slot);
+        var retryAt = time.GetUtcNow() + _options.StartRetryDelay;
         _leasing.TakeBack(
             lease.LeaseId,
             lease.Work,
             $"the attempt could not be started on {lease.Slot}: {error.Message}",
-            time.GetUtcNow() + _options.StartRetryDelay
+            retryAt
         );
+        // A run that its slot rejects has ended the lease itself, so there was nothing to take back.
+        _leasing.BackOff(lease, retryAt);
         await SaveAsync();
     }
 

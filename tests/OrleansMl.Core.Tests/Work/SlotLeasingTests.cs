@@ -225,6 +225,20 @@ public sealed class SlotLeasingTests
     }
 
     [Fact]
+    public void A_back_off_applies_after_the_task_has_ended_its_lease()
+    {
+        var leasing = Leased(out var lease);
+        var until = Start + TimeSpan.FromSeconds(3);
+        leasing.End(Work("a"), attempt: 1, lease.LeaseId, requeue: true);
+
+        leasing.BackOff(lease, until);
+        leasing.Observe(Report("s1", 1, ("cpu:0", null, 0)), Start);
+
+        Assert.Empty(leasing.Grant(Start));
+        Assert.Single(leasing.Grant(until));
+    }
+
+    [Fact]
     public void The_queue_is_bounded_for_new_runs()
     {
         var leasing = Empty();
