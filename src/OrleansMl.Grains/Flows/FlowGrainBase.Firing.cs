@@ -324,7 +324,7 @@ internal abstract partial class FlowGrainBase
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The {What} {Name}: the job due at {Due} could not be submitted; trying again in a minute."
+        "The {What} {Name}: the job due at {Due} could not be submitted; trying again within a minute."
     )]
     private static partial void LogSubmitFailed(
         ILogger logger,

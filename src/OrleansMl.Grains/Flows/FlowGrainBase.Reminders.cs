@@ -16,18 +16,34 @@ internal abstract partial class FlowGrainBase
     private Task ScheduleWakeUpAsync()
     {
         // Reminders fire at most once a minute, so a timer checks pending firings sooner while this activation lives.
-        if (PendingCheckPeriod is not { } interval || State is { Starting: null, Waiting: null })
+        if (PendingCheckPeriod is not { } interval || !HasPendingFiring)
         {
             _timer?.Dispose();
             _timer = null;
         }
         else
             _timer ??= this.RegisterGrainTimer(
-                AdvanceAsync,
+                CheckPendingAsync,
                 new GrainTimerCreationOptions(interval, interval) { KeepAlive = true }
             );
 
         return SetReminderAsync(_checkRequested ? Now + RetryPeriod : GetNextWakeUp());
+    }
+
+    /// <summary>Whether a firing is being submitted, or will start when the previous job ends.</summary>
+    private bool HasPendingFiring =>
+        State.Starting is not null || (State.Waiting is { } waiting && MayStart(waiting));
+
+    /// <summary>Checks pending firings. The delay after a failed submission doubles, until the reminder's retry comes first.</summary>
+    private Task CheckPendingAsync(CancellationToken cancellationToken)
+    {
+        if (
+            State.Starting is { } starting
+            && Now - starting.At < TimeSpan.FromSeconds(Math.Pow(2, Math.Min(starting.Tries, 7)))
+        )
+            return Task.CompletedTask;
+
+        return AdvanceAsync(cancellationToken);
     }
 
     /// <summary>The timer interval for checking pending firings; null to rely on the reminder, which fires once a minute.</summary>
@@ -52,7 +68,7 @@ internal abstract partial class FlowGrainBase
     {
         if (!Exists)
             return null;
-        if (State.Starting is not null || (State.Waiting is { } waiting && MayStart(waiting)))
+        if (HasPendingFiring)
             return Now + RetryPeriod;
         if (IsPaused)
             return null;
