@@ -45,7 +45,7 @@ internal sealed record ComparedOutput(
                 : [];
         if (asked.FirstOrDefault(output => output.Type is FeatureType.Tags) is { } tags)
             throw new InvalidInputException(
-                $"{version.Id} has the multi-label output '{tags.Name}', which cannot be compared row by row. Promote it with 'if: any' in a step whose condition checks its training metrics."
+                $"{version.Id} has the multi-label output '{tags.Name}', which cannot be compared row by row. Promote this version with 'if: any', and check its training metrics in the step's condition."
             );
         var named = signature
             .Outputs.Select(output =>

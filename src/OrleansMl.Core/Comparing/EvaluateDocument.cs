@@ -30,7 +30,7 @@ public record EvaluateDocument : IUsesResources
 
     /// <summary>Parts of the rows that are scored by themselves.</summary>
     [Key(
-        "Subsets of rows that are evaluated separately. Each maps a name to a SQL condition, or to a column for one slice per value.",
+        "Subsets of rows that are evaluated separately. Each entry maps a slice name to a SQL condition or a column. A column produces one slice per distinct value.",
         Unset = "none"
     )]
     [Text("a SQL condition or a column name", 1_000)]

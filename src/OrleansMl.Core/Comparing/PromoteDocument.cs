@@ -15,14 +15,14 @@ public sealed record PromoteDocument : EvaluateDocument
 
     /// <summary>How much better it must be.</summary>
     [Key(
-        "Required comparison result. better: significantly better overall and on every slice; not_worse: better overall and worse on no slice; any: no comparison."
+        "The comparison result required for promotion. With better, the version must be significantly better overall and on every slice. With not_worse, it must be better overall and not worse on any slice. With any, no comparison is required."
     )]
     [Words("better", "not_worse", "any")]
     public PromotionRequirement If { get; init; }
 
     /// <summary>Promotion rules; null if there are none.</summary>
     [Key(
-        "Rules over the metrics and warnings of the version's training, such as warnings.target_leakage == 0. All must hold, in addition to 'if'.",
+        "Rules over the metrics and warnings of the version's training, such as warnings.target_leakage == 0. Every rule must hold, and so must the requirement set by 'if'.",
         Unset = "none"
     )]
     [Form(typeof(PromotionRulesRule))]
@@ -38,7 +38,7 @@ public sealed record PromoteDocument : EvaluateDocument
 
     /// <summary>Whether it takes over step by step.</summary>
     [Key(
-        "Shift traffic to the version gradually, and roll back to the previous version if it performs worse.",
+        "Shift traffic to the version gradually, and roll back to the previous version if the new one performs worse.",
         Unset = "the alias moves at once"
     )]
     public CanaryKeys? Canary { get; init; }

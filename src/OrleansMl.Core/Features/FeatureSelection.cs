@@ -23,7 +23,7 @@ public sealed record FeatureSelection
 
     /// <summary>Where the keys are.</summary>
     [Key(
-        "The columns that hold the view's keys, in the view's order, if their names differ.",
+        "The dataset columns that hold the view's entity keys, in the same order as the keys. Needed only if the column names differ from the key names.",
         Unset = "the view's key names"
     )]
     [Count(1, 10)]

@@ -38,15 +38,15 @@ public sealed record FeatureViewDocument : IUsesResources
 
     /// <summary>The table.</summary>
     [Key(
-        "The source dataset, with one row for each change of values.",
-        Unset = "see topic, view and model"
+        "The source dataset, with a new row each time an entity's values change.",
+        Unset = "the source is set by topic, view or model"
     )]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public DatasetReference? Dataset { get; init; }
 
     /// <summary>The events.</summary>
     [Key(
-        "The source topic. Its events are JSON objects with the dataset's columns; the dataset is created from them if it does not exist.",
+        "The source topic. Its events are JSON objects with the dataset's columns. If the dataset does not exist, it is created from the events.",
         Unset = "none"
     )]
     [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
@@ -54,7 +54,7 @@ public sealed record FeatureViewDocument : IUsesResources
 
     /// <summary>Another view.</summary>
     [Key(
-        "A source view; this view's features are computed from its features on demand.",
+        "Another feature view to use as the source. Features are computed on demand from the source view's features.",
         Unset = "none"
     )]
     [Text(
@@ -65,7 +65,7 @@ public sealed record FeatureViewDocument : IUsesResources
     public string? View { get; init; }
 
     /// <summary>A model.</summary>
-    [Key("A model whose predictions for a row are the row's features.", Unset = "none")]
+    [Key("A model whose predictions are used as features.", Unset = "none")]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public string? Model { get; init; }
 
@@ -78,7 +78,7 @@ public sealed record FeatureViewDocument : IUsesResources
     /// <summary>The event time.</summary>
     [Key(
         "The event time column: the time from which a row's values apply.",
-        Unset = "a dataset is a static lookup table; a topic uses the time of publication"
+        Unset = "a dataset is treated as a static lookup table; for a topic, each event's publication time is used"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
@@ -95,8 +95,8 @@ public sealed record FeatureViewDocument : IUsesResources
 
     /// <summary>The columns that identify an event.</summary>
     [Key(
-        "Columns that identify an event among those of its key: a later row with the same values corrects it.",
-        Unset = "with available_at, the event time and the text and integer columns that the view does not read"
+        "Columns that distinguish events with the same entity key. A later row with the same values in these columns corrects the earlier event.",
+        Unset = "if available_at is set: the event time, plus any text and integer columns that the view does not read"
     )]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -108,7 +108,7 @@ public sealed record FeatureViewDocument : IUsesResources
 
     /// <summary>The time to live.</summary>
     [Key(
-        "How long a key's features stay valid after its newest event, such as 60d.",
+        "How long a key's features stay valid after that key's newest event, such as 60d.",
         Name = "ttl",
         Alias = "valid",
         Unset = "they never expire"

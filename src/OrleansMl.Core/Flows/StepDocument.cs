@@ -46,7 +46,7 @@ public sealed record StepDocument
 
     /// <summary>What the steps before it came to.</summary>
     [Key(
-        "Whether the step runs when the preceding steps succeeded, when one of them did not, or always."
+        "When the step runs: after all preceding steps succeeded (succeeded), after one of them did not succeed (failed), or in both cases (ended)."
     )]
     [Words("succeeded", "failed", "ended")]
     public StepCase When { get; init; }

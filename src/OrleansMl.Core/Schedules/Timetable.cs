@@ -18,27 +18,27 @@ public record Timetable
     public string TimeZone { get; init; } = "UTC";
 
     /// <summary>What becomes of missed firings.</summary>
-    [Key("How missed firings are handled.")]
+    [Key("How missed scheduled runs are handled.")]
     [Words("fire_once", "skip", "fire_all")]
     public MisfirePolicy Misfire { get; init; }
 
     /// <summary>How late a firing may be before it counts as missed.</summary>
-    [Key("How late a firing may be before it counts as missed.", Name = "misfire_seconds")]
+    [Key("How late a scheduled run may be before it counts as missed.", Name = "misfire_seconds")]
     [Range(60, 30 * 24 * 60 * 60)]
     public TimeSpan MisfireAfter { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>The most by which a firing is put off.</summary>
-    [Key("Maximum delay added to each firing.", Name = "jitter_seconds")]
+    [Key("Maximum delay added to each scheduled run.", Name = "jitter_seconds")]
     [Range(0, 3_600)]
     public TimeSpan Jitter { get; init; }
 
     /// <summary>No firing is due before.</summary>
-    [Key("Earliest firing time; UTC unless an offset is given.", Unset = "no limit")]
+    [Key("Earliest time of a scheduled run; UTC unless an offset is given.", Unset = "no limit")]
     [Form(typeof(TimestampRule))]
     public DateTimeOffset? From { get; init; }
 
     /// <summary>No firing is due after.</summary>
-    [Key("Latest firing time; UTC unless an offset is given.", Unset = "no limit")]
+    [Key("Latest time of a scheduled run; UTC unless an offset is given.", Unset = "no limit")]
     [Form(typeof(TimestampRule))]
     public DateTimeOffset? Until { get; init; }
 

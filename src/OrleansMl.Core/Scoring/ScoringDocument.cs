@@ -17,7 +17,7 @@ public sealed record ScoringDocument
     public required ModelStepReference Model { get; init; }
 
     /// <summary>The dataset.</summary>
-    [Key("The dataset; the latest version when the job is submitted.")]
+    [Key("The dataset to score. If no version is given, the latest version at job submission is used.")]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public required DatasetReference Dataset { get; init; }
 
@@ -40,7 +40,7 @@ public sealed record ScoringDocument
     /// <summary>The dataset to make a version of.</summary>
     [Key(
         "The dataset that receives the scored rows as its next version.",
-        Unset = "downloadable shards"
+        Unset = "the results are stored as downloadable shards"
     )]
     [Text("a dataset's name", 100, DocumentTexts.ResourcePattern)]
     public string? Output { get; init; }
@@ -55,7 +55,7 @@ public sealed record ScoringDocument
 
     /// <summary>How long what it made is kept.</summary>
     [Key(
-        "How long the job's results are kept after it ends.",
+        "How long the job's results are kept after the job ends.",
         Name = "keep_seconds",
         Unset = "the silo's OrleansMl:Jobs:KeepResults"
     )]

@@ -16,7 +16,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>What is trained, with what is tried.</summary>
     [Key(
-        "A training configuration in which any value may be a range, { from: 4, to: 64, scale: log }, or { choices: [...] }. Alternatively, omit it and set dataset and targets.",
+        "A training configuration in which any value may be a range such as { from: 4, to: 64, scale: log } or a list of options such as { choices: [...] }. Alternatively, omit this key and set dataset and targets.",
         Unset = "linear models, boosted trees and networks, with their main hyperparameters"
     )]
     [Form(typeof(SearchSpaceRule))]
@@ -36,7 +36,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>What to predict, without a configuration.</summary>
     [Key(
-        "The columns to predict, where there is no training configuration.",
+        "The columns to predict, if there is no training configuration.",
         Unset = "the training configuration's outputs"
     )]
     [Text("a column name", 200)]
@@ -46,7 +46,7 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>The time column, without a configuration.</summary>
     [Key(
         "The time column, if there is no training configuration. Trials are validated on rows later than their training rows.",
-        Unset = "the dataset's, else a date column along which the target is autocorrelated"
+        Unset = "the dataset's time column, otherwise a date column along which the target is autocorrelated"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
@@ -54,7 +54,7 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>The group column, without a configuration.</summary>
     [Key(
         "The group column, if there is no training configuration. Rows with the same value stay in one fold, and the column is not an input.",
-        Unset = "the dataset's"
+        Unset = "the dataset's group column"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Group { get; init; }
@@ -75,7 +75,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>The decision threshold, without a configuration.</summary>
     [Key(
-        "The decision threshold of a target with two classes, if there is no training configuration: fixed, or tuned on out-of-fold predictions.",
+        "The decision threshold for a target with two classes, either fixed or tuned on out-of-fold predictions. Applies only if there is no training configuration.",
         Unset = "0.5"
     )]
     [Form(typeof(ThresholdRule))]
@@ -84,7 +84,7 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>The positive class, without a configuration.</summary>
     [Key(
         "The positive class of a category target with two classes, if there is no training configuration.",
-        Unset = "true, yes or 1; otherwise the rarer class"
+        Unset = "the class named true, yes or 1 if there is one; otherwise the rarer class"
     )]
     [Text("a label", 1_000)]
     public string? PositiveClass { get; init; }
@@ -113,7 +113,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>Whether trials are pruned.</summary>
     [Key(
-        "Prune trials: score one fold first, and continue only with the best third (asynchronous successive halving).",
+        "Prune trials: score each trial on one fold first, and continue only the best third of the trials (asynchronous successive halving).",
         Unset = "true for 5,000 rows or more"
     )]
     public bool? Halving { get; init; }

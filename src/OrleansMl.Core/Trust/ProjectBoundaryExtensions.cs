@@ -43,7 +43,7 @@ public static class ProjectBoundaryExtensions
     {
         if (projects.Any && projects.OwnerOf($"{name}.x") != projects.OwnerOf(name))
             throw new InvalidInputException(
-                $"'{name}' is the name of a project, so a flow or task cannot have it. Choose another name, such as '{name}.main' in that project."
+                $"'{name}' is the name of a project, so it cannot be used for a flow or task. Choose another name, such as '{name}.main' in that project."
             );
     }
 
@@ -73,11 +73,11 @@ public static class ProjectBoundaryExtensions
             return $"{subject} and cannot write {use}, which belongs to project '{owner}'. Write to '{projects.Move(use.Name, project)}' instead, or use the name '{projects.Move(user, owner)}' to work in project '{owner}'.";
 
         if (use.Access is ResourceAccess.ReadPrivate)
-            return $"{subject} and cannot monitor {use}, which belongs to project '{owner}'. A share does not include monitoring or alerts.";
+            return $"{subject} and cannot monitor {use}, which belongs to project '{owner}'. Sharing a resource does not grant access to its monitoring or alerts.";
 
         return use.Kind is ResourceKind.Flow or ResourceKind.Task
             ? $"{subject} and cannot read {use}, which belongs to project '{owner}'. Flows and tasks cannot be shared; use a dataset or model that they produce."
-            : $"{subject} and cannot read {use}, which project '{owner}' does not share with it. Ask an administrator of project '{owner}' to share it.";
+            : $"{subject} and cannot read {use}, which project '{owner}' does not share with project '{project}'. Ask an administrator of project '{owner}' to share the resource.";
     }
 
     private static string Move(this IProjects projects, string name, string project)

@@ -36,14 +36,14 @@ public sealed record DataExpectations
 
     /// <summary>Kinds of anomalies that always block.</summary>
     [Key(
-        "Kinds of anomalies that always block, even where they look like normal drift.",
+        "Kinds of anomalies that always block the data, even when they look like normal drift.",
         Unset = "none"
     )]
     [Count(0, 12)]
     public IReadOnlyList<AnomalyKind> Block { get; init; } = [];
 
     /// <summary>Kinds of anomalies that are only warnings.</summary>
-    [Key("Kinds of anomalies that are only warnings, unless block lists them.")]
+    [Key("Kinds of anomalies that are only warnings, unless they are also listed under 'block'.")]
     [Count(0, 12)]
     public IReadOnlyList<AnomalyKind> Warn { get; init; } = [AnomalyKind.NewColumn];
 

@@ -26,7 +26,7 @@ public sealed record ValidateDocument : IUsesResources
     public DataExpectations? Expect { get; init; }
 
     /// <summary>Whether the version is marked by what is found.</summary>
-    [Key("Block the version on a blocking anomaly, so that it is no longer used as the latest.")]
+    [Key("If a blocking anomaly is found, mark the dataset version as blocked. A blocked version is no longer used as the latest.")]
     public bool Mark { get; init; }
 
     /// <inheritdoc/>

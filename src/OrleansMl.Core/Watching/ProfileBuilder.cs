@@ -128,7 +128,7 @@ public static class ProfileBuilder
                     : feature;
             if (columns.Known)
                 problems.Add(
-                    $"{(isOutput ? "Output" : "Input")} '{tensor.Name}' is not checked for drift: the reference dataset has no such column; map it to one in watch.columns."
+                    $"{(isOutput ? "Output" : "Input")} '{tensor.Name}' is not checked for drift: the reference dataset has no such column; map it to a dataset column in watch.columns."
                 );
             return isText
                 ? feature with
@@ -270,7 +270,7 @@ public static class ProfileBuilder
         if (points.Count == 0)
         {
             problems.Add(
-                $"'{feature.Name}' is not checked for drift: the reference dataset has no stored distribution for column '{column.Name}' (it has too many columns, or was imported before distributions were stored; import it again)."
+                $"'{feature.Name}' is not checked for drift: the reference dataset has no stored distribution for column '{column.Name}' (the dataset has too many columns, or was imported before distributions were stored). Import the dataset again."
             );
             return feature with
             {

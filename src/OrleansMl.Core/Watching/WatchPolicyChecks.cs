@@ -99,7 +99,7 @@ public static class WatchPolicyChecks
                 : [],
             .. rule.Baseline is { } named && (!isQuality || !ResourceName.IsValid(named))
                 ? One(
-                    $"{where}.baseline: expected an alias or a version number, and only with a quality measure; got '{named}'."
+                    $"{where}.baseline: expected an alias or a version number, got '{named}'. A baseline is allowed only with a quality measure."
                 )
                 : [],
             .. rule.Windows >= 1 && rule.Windows <= kept

@@ -207,7 +207,7 @@ public sealed record WorkStateMachine
         }
 
         if (DeviceErrors.SlotsOf(this).Count >= DeviceErrors.Limit)
-            return $"{DeviceErrors.Limit} attempts ended with a device error, which is the limit; the task itself may be the cause. Check the slots with 'oml status', then resume it. Last error: {end.Error}";
+            return $"{DeviceErrors.Limit} attempts ended with a device error, which is the limit; the task itself may be the cause. Check the slots with 'oml status', then resume the task. Last error: {end.Error}";
 
         if (LostAttempts >= limits.MaxLostAttempts)
             return $"{LostAttempts} attempts were lost because their silos failed or left, which is the limit. Last error ({end.Outcome}): {end.Error}";

@@ -162,7 +162,7 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
             (await Silo.Oml("feature", "publish", "w-planes")).Done().Out
         );
         Assert.Contains(
-            "each row would read its own values",
+            "Each row would read its own values",
             (await Silo.Oml("work", "submit", "training-set", set)).Error
         );
     }

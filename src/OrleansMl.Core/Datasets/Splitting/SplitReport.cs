@@ -53,7 +53,7 @@ public sealed class SplitReport(SplitPolicy policy, IReadOnlyList<DatasetColumn>
             );
         if (_missing > 0)
             notes.Add(
-                $"rows used for training only, because they{(policy is { Time: not null, Group: not null } ? " or other rows of their group" : "")} have no '{policy.Time ?? policy.Group}': {_missing:N0}"
+                $"rows assigned to the training split because they{(policy is { Time: not null, Group: not null } ? " or other rows of their group" : "")} have no '{policy.Time ?? policy.Group}': {_missing:N0}"
             );
         if (_older > 0)
             notes.Add(

@@ -27,12 +27,12 @@ internal static class ClusterRules
         if (model.Personal.Count > 0)
             yield return new(
                 "model.personal",
-                "personal parameters cannot be combined with model.clusters, because they would fit only the model that the device trained last; remove one of the two settings."
+                "personal parameters cannot be combined with model.clusters, because they would be valid only for the model that the device trained last; remove one of the two settings."
             );
         if (spec.Strategy.Type is Scaffold.Type or FedNova.Type or QFedAvg.Type or FedBuff.Type)
             yield return new(
                 "strategy.type",
-                $"each of the {model.Clusters} models is updated with the example-weighted mean of its own devices' updates, which {spec.Strategy.Type} does not use; choose fedavg or another mean-based strategy, or remove model.clusters."
+                $"each of the {model.Clusters} models is updated with the example-weighted mean of its own devices' updates, but {spec.Strategy.Type} does not use that mean. Choose a mean-based strategy such as fedavg, or remove model.clusters."
             );
         if (spec.Aggregation.Rule != RobustRules.Mean)
             yield return new(
@@ -42,7 +42,7 @@ internal static class ClusterRules
         if (spec.Update.Encoding is UpdateEncoding.TopK)
             yield return new(
                 "update.encoding",
-                "top_k cannot be combined with model.clusters, because the values omitted from one update carry over to the next, which may be for a different model; choose int8, int4 or random_mask."
+                "top_k cannot be combined with model.clusters. Values omitted from one update carry over to the next update, which may be for a different model. Choose int8, int4 or random_mask."
             );
         if (screening.MinCosine > -1)
             yield return new(

@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Federated.Configuration;
 internal sealed record EvaluationContent
 {
     [Key(
-        "The central dataset on which the weights are scored; the latest version when the job is submitted.",
+        "The central dataset on which the weights are scored. If no version is given, the latest version at job submission is used.",
         Unset = "none"
     )]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]

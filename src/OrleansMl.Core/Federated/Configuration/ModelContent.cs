@@ -34,7 +34,7 @@ internal sealed record ModelContent
     public string? RegisterAs { get; init; }
 
     [Key(
-        "Number of rounds between registered versions; 0 registers only the last round, which is always registered."
+        "Number of rounds between registered versions. The last round is always registered. With 0, no other round is registered."
     )]
     [Range(0, 1_000_000)]
     public int RegisterEvery { get; init; }
@@ -45,7 +45,7 @@ internal sealed record ModelContent
     public IReadOnlyList<string> Personal { get; init; } = [];
 
     [Key(
-        "Number of models trained in parallel; each device picks the one that best fits its data. They are registered as NAME-cluster-0 and so on."
+        "Number of models trained in parallel. Each device picks the model that best fits its data. The models are registered as NAME-cluster-0 and so on."
     )]
     [Range(1, ClusterTensors.Most)]
     public int Clusters { get; init; } = 1;

@@ -132,7 +132,7 @@ internal static class TrustRules
         if (spec.Strategy.Type is QFedAvg.Type or FedNova.Type or Scaffold.Type or FedBuff.Type)
             yield return new(
                 "strategy.type",
-                $"the privacy noise is calibrated for equally weighted updates, which {spec.Strategy.Type} does not use; choose fedavg or another mean-based strategy."
+                $"the privacy noise is calibrated for equally weighted updates, but {spec.Strategy.Type} does not weight updates equally; choose fedavg or another mean-based strategy."
             );
         if (privacy.Type is PrivacyKind.Central && spec.Aggregation.Rule != RobustRules.Mean)
             yield return new(
@@ -142,7 +142,7 @@ internal static class TrustRules
         if (privacy.Type is PrivacyKind.Central && spec.Screening.OutlierFactor > 0)
             yield return new(
                 "screening.outlier_factor",
-                "outlier screening uses update norms that are not protected by noise; remove it and use privacy.clip to bound the norms."
+                "outlier screening uses update norms that are not protected by noise; remove this setting and use privacy.clip to bound the norms."
             );
         if (privacy.DeviceEpsilon > 0 && spec.Cohort.Selection is CohortSelection.Arrival)
             yield return new(

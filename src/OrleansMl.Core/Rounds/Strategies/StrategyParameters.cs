@@ -72,7 +72,7 @@ internal sealed record StrategyParameters
     public bool BiasCorrection { get; init; }
 
     [Key(
-        "Fairness exponent: how much more weight a high loss gets; 0 means none.",
+        "Fairness exponent: larger values give more weight to devices with a high loss. With 0, the loss does not affect the weight.",
         For = QFedAvg.Type
     )]
     [Range(0, 20)]
@@ -82,7 +82,7 @@ internal sealed record StrategyParameters
     [Range(0, 1_000, Above = true)]
     public double MaxLoss { get; init; } = 10;
 
-    [Key("Maximum number of versions by which an update's base may lag.", For = FedBuff.Type)]
+    [Key("Maximum staleness of an update: how many versions its base weights may lag behind the current weights.", For = FedBuff.Type)]
     [Range(0, 1_000_000)]
     public int MaxStaleness { get; init; } = 10;
 }

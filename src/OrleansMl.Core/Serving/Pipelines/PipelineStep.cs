@@ -24,7 +24,7 @@ internal sealed record PipelineStep : ModelCall
     [Text("a condition", ConditionLength)]
     public string? When { get; init; }
 
-    [Key("The name of a conditional step; this step runs only on the rows that it skipped.")]
+    [Key("The name of a conditional step. This step runs only on the rows that the named step skipped.")]
     [Text("a step's name", 64)]
     public string? Otherwise { get; init; }
 
@@ -42,7 +42,7 @@ internal sealed record PipelineStep : ModelCall
     public IReadOnlyList<PipelineStage> Stages { get; init; } = [];
 
     [Key(
-        "Outputs that every stage's model has, of the same type.",
+        "Outputs that every stage's model must provide. Each output must have the same type in all stages.",
         For = "cascade",
         Required = true
     )]
@@ -65,7 +65,7 @@ internal sealed record PipelineStep : ModelCall
     public IReadOnlyList<double>? Weights { get; init; }
 
     [Key(
-        "Candidate values; each row uses the first that is available for it.",
+        "Candidate values; each row uses the first value that is available for that row.",
         For = "merge",
         Required = true
     )]

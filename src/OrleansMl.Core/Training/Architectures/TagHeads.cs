@@ -35,7 +35,7 @@ internal static class TagHeads
         if (tags.Count == 0)
             return column.Refuse<IReadOnlyList<HeadPlan>>(
                     "column",
-                    $"'{column.Name}' has no tag that occurs in at least {ask.MinCount:N0} training rows but not in all of them (using the separator '{separator}'); set preprocessing.separator to the correct character, or use type: category."
+                    $"'{column.Name}' has no usable tag with the separator '{separator}'. A tag must occur in at least {ask.MinCount:N0} training rows, but not in every row. Set preprocessing.separator to the correct character, or use type: category."
                 ) ?? [];
         return
         [

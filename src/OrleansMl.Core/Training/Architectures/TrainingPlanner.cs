@@ -218,7 +218,7 @@ public static class TrainingPlanner
                 reading.ReportKey(
                     "trees",
                     "early_stopping_rounds",
-                    $"{columns.Dataset} has no validation rows for early stopping; import it with a validation fraction, add cross_validation, or remove this setting."
+                    $"{columns.Dataset} has no validation rows for early stopping; import the dataset with a validation fraction, add cross_validation, or remove this setting."
                 );
             return;
         }
@@ -262,7 +262,7 @@ public static class TrainingPlanner
             reading.ReportKey(
                 "trainer",
                 "early_stopping",
-                $"{columns.Dataset} has no validation rows for early stopping; import it with a validation fraction, or remove early_stopping."
+                $"{columns.Dataset} has no validation rows for early stopping; import the dataset with a validation fraction, or remove early_stopping."
             );
         }
     }

@@ -6,13 +6,13 @@ namespace OrleansMl.Core.Training.Configuration;
 public sealed record CheckpointConfig
 {
     /// <summary>Steps between checkpoints.</summary>
-    [Key("Steps between checkpoints.", Unset = "by time only")]
+    [Key("Steps between checkpoints.", Unset = "checkpoints are saved by elapsed time only")]
     [Range(1, 1_000_000_000)]
     public long? EverySteps { get; init; }
 
     /// <summary>Seconds between checkpoints; null: by steps alone.</summary>
     [Key(
-        "Seconds between checkpoints; whichever of the two comes first.",
+        "Seconds between checkpoints. If every_steps is also set, a checkpoint is saved when either interval is reached.",
         Unset = "60, or as low as 10 for small networks on several slots; none if every_steps is set"
     )]
     [Range(1, 86_400)]

@@ -8,7 +8,7 @@ public sealed record ComputeConfig
 {
     /// <summary><c>auto</c>, <c>cpu</c> or <c>cuda</c>.</summary>
     [Key(
-        "The accelerator of the compute slot. auto takes a free GPU if there is one and a CPU otherwise; trees always train on a CPU."
+        "The accelerator of the compute slot. With auto, a free GPU is used if there is one, and a CPU otherwise. Tree models always train on a CPU."
     )]
     [Words("auto", "cpu", "cuda")]
     public string Accelerator { get; init; } = Accelerators.Auto;
@@ -22,7 +22,7 @@ public sealed record ComputeConfig
 
     /// <summary>Attempts that may fail before the run does.</summary>
     [Key(
-        "Number of attempts that may fail before the run fails. Attempts whose silo died or left don't count."
+        "Number of attempts that may fail before the run fails. Attempts whose silo crashed or left the cluster don't count."
     )]
     [Range(1, 100)]
     public int MaxAttempts { get; init; } = 3;

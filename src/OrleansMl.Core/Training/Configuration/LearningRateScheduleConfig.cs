@@ -10,7 +10,7 @@ public sealed record LearningRateScheduleConfig
     public ScheduleKind Kind { get; init; }
 
     /// <summary>Steps of a linear rise from 0 to the peak.</summary>
-    [Key("Steps of a linear rise from 0 to the peak.")]
+    [Key("Number of warm-up steps, during which the learning rate rises linearly from 0 to its peak.")]
     [Range(0, 1_000_000_000)]
     public long WarmupSteps { get; init; }
 

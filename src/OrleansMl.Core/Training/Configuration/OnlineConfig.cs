@@ -34,7 +34,7 @@ public sealed record OnlineConfig
 
     /// <summary>Events by which weights are compared.</summary>
     [Key(
-        "After each window of this many events, the model is compared with its state at the window's start and rolled back if it has become worse."
+        "Number of events per evaluation window. After each window, the model is compared with its state at the window's start. If the model has become worse, it is rolled back."
     )]
     [Range(10, 100_000)]
     public int Window { get; init; } = 1_000;

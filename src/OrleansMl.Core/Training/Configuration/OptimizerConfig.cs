@@ -46,13 +46,13 @@ public sealed record OptimizerConfig
     public double Beta2 { get; init; } = 0.999;
 
     /// <summary>Adam's ε.</summary>
-    [Key("Added to the denominator.", For = Adaptive)]
+    [Key("Constant added to the denominator for numerical stability.", For = Adaptive)]
     [Range(0, 1, Above = true)]
     public double Epsilon { get; init; } = 1e-8;
 
     /// <summary>Whether its state is kept with the version, and goes on.</summary>
     [Key(
-        "Whether the optimizer state is saved with the version and restored from start_from. This triples the size of the weights.",
+        "Whether the optimizer state is saved with the version and restored from start_from. Saving the state triples the size of the stored weights.",
         For = Stepping
     )]
     public bool Keep { get; init; }

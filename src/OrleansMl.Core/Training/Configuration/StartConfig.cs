@@ -8,20 +8,20 @@ public sealed record StartConfig
 {
     /// <summary>The version: <c>fashion@7</c>, <c>fashion@champion</c>, or <c>fashion</c> for its champion, else its newest.</summary>
     [Key(
-        "The version to start from: a model name with a version number or alias. A bare name means champion, or else the latest version."
+        "The version to start from: a model name with a version number or alias. A name alone selects the champion, or the latest version if there is no champion."
     )]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public required string Model { get; init; }
 
     /// <summary>What is taken of it.</summary>
     [Key(
-        "The weights to reuse: all that fit, or only the trunk (encoders and combiner), with newly initialized outputs."
+        "The weights to reuse: all weights with matching shapes, or only the trunk (encoders and combiner). If only the trunk is reused, the output layers are newly initialized."
     )]
     public StartPart Take { get; init; }
 
     /// <summary>Shares of the learning rate by part.</summary>
     [Key(
-        "Learning rate multipliers for parts of the network: trunk, heads, or a parameter name prefix such as inputs.image; 0 freezes the part.",
+        "Learning rate multipliers for parts of the network: trunk, heads, or a parameter name prefix such as inputs.image. A multiplier of 0 freezes the part.",
         Unset = "1 for all"
     )]
     [Count(1, 100, Keys = "parts")]

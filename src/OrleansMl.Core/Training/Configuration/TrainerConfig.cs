@@ -42,7 +42,7 @@ public sealed record TrainerConfig
 
     /// <summary>When to stop early.</summary>
     [Key(
-        "Stop when a validation metric stops improving, and keep the best weights. Off if omitted, unless epochs is also omitted and the dataset is small."
+        "Stop when a validation metric stops improving, and keep the best weights. By default, early stopping is on only if the dataset is small and epochs is not set."
     )]
     public EarlyStoppingConfig? EarlyStopping { get; init; }
 
@@ -51,12 +51,12 @@ public sealed record TrainerConfig
     public AugmentationConfig? Augmentation { get; init; }
 
     /// <summary>Seed of initialization, order, dropout and augmentation.</summary>
-    [Key("Seed of initialization, order, dropout and augmentation.")]
+    [Key("Seed for weight initialization, row order, dropout and augmentation.")]
     [Range(0, int.MaxValue)]
     public long Seed { get; init; } = 42;
 
     /// <summary>Threads for tensor operations; part of what makes a run repeatable.</summary>
-    [Key("Threads for tensor operations; reproducing a run requires the same number.")]
+    [Key("Threads for tensor operations. Reproducing a run requires the same number of threads.")]
     [Range(1, 64)]
     public int Threads { get; init; } = 1;
 

@@ -31,7 +31,7 @@ public sealed record TrainingConfig : IUsesResources
     public required string Model { get; init; }
 
     /// <summary>What to train on.</summary>
-    [Key("The training dataset; without a version, the latest when the run is submitted.")]
+    [Key("The training dataset. If no version is given, the latest version at run submission is used.")]
     [Text(
         "a dataset name, optionally with a version: fashion, fashion@3 or fashion@latest",
         ResourceName.MaxLength + 12,
@@ -111,14 +111,14 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Earlier rows that are learnt again beside new ones; null: the data decides.</summary>
     [Key(
         "Number of earlier rows replayed with the new ones, sampled equally from each class.",
-        Unset = "the number of new rows, at least 5,000; none with consolidation or distillation"
+        Unset = "the number of new rows, but at least 5,000; no rows are replayed if consolidation or distillation is used"
     )]
     [Range(0, 10_000_000)]
     public int? Replay { get; init; }
 
     /// <summary>How strongly weights that earlier rows need are held; 0: not at all.</summary>
     [Key(
-        "Strength of elastic weight consolidation, which preserves the weights important to earlier rows; 0 disables it."
+        "Strength of elastic weight consolidation, which preserves the weights important to earlier rows. A value of 0 disables consolidation."
     )]
     [Range(0, 1_000_000_000)]
     public double Consolidation { get; init; }
@@ -132,7 +132,7 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>How the model learns from events; null: it learns from the dataset's rows.</summary>
     [Key(
-        "Online learning from a topic's events, in order; the dataset then only provides scaling and classes. If omitted, the dataset's rows are used."
+        "Online learning from a topic's events, in order. The dataset then provides only the scaling statistics and the classes. If this key is omitted, the model is trained on the dataset's rows."
     )]
     public OnlineConfig? Online { get; init; }
 

@@ -166,7 +166,7 @@ internal static class TrainingConfigRules
             reading.ReportKey(
                 "",
                 "rows",
-                "training on new rows only requires an earlier model version to determine which rows are new; set start_from."
+                "'rows: new' requires an earlier model version to determine which rows are new; set start_from."
             );
         if (config.Distillation > 0 && config.StartFrom is null)
             reading.ReportKey(
@@ -186,7 +186,7 @@ internal static class TrainingConfigRules
             reading.ReportKey(
                 "",
                 key,
-                "this setting prevents forgetting when training on new rows only, but this run trains on all rows; add rows: new, or remove the setting."
+                "this setting prevents forgetting when only new rows are used for training, but this run trains on all rows; add rows: new, or remove the setting."
             );
     }
 

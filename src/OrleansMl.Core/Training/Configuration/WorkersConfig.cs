@@ -16,7 +16,7 @@ public sealed record WorkersConfig
     /// <summary>Steps between two sums.</summary>
     [Key(
         "Number of local steps that each worker takes before the updates are summed.",
-        Unset = "1% of a worker's steps, from 10 to 500"
+        Unset = "1% of a worker's total steps, clamped to between 10 and 500"
     )]
     [Range(1, 1_000_000)]
     public int? Steps { get; init; }

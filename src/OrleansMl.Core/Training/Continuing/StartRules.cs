@@ -81,7 +81,7 @@ internal static class StartRules
             return reading.Refuse<Continuation>(
                 "",
                 "start_from",
-                $"no weights of {start.Version} fit this network. Its inputs read the columns {Names(start.Plan.Inputs.Select(i => i.Column))}; use at least one of them with the same type and encoder, or remove start_from."
+                $"no weights of {start.Version} are compatible with this network. That version reads the columns {Names(start.Plan.Inputs.Select(i => i.Column))}. Use at least one of these columns with the same type and encoder, or remove start_from."
             );
         foreach (var part in from.Rates.Keys)
         {
@@ -104,7 +104,7 @@ internal static class StartRules
             reading.ReportKey(
                 "start_from",
                 "rates",
-                "every part of the network is frozen, so nothing would be trained; give one a rate above 0, or set unfreeze_after."
+                "every part of the network is frozen, so nothing would be trained; give at least one part a learning rate multiplier above 0, or set unfreeze_after."
             );
         if (config is { Consolidation: > 0 } or { Distillation: > 0 } && weights.Heads.Count == 0)
             reading.ReportKey(
@@ -134,14 +134,14 @@ internal static class StartRules
             .ToList();
         if (lacking.Count > 0)
             Report(
-                $"the trees of {start.Version} also need the columns {Names(lacking.Select(input => input.Column))}, which this configuration lacks or reads as another type, and existing trees can't drop an input; add the inputs, or remove start_from."
+                $"the trees of {start.Version} also need the columns {Names(lacking.Select(input => input.Column))}, which this configuration lacks or reads as another type. Existing trees can't drop an input. Add the inputs, or remove start_from."
             );
 
         foreach (var head in model.Heads.Where(head => !weights.Heads.Contains(head.Name)))
         {
             if (start.Head(head.Name) is { } earlier && earlier.Type == head.Type)
                 Report(
-                    $"the trees of {start.Version} predict the classes {Names(earlier.Classes)} for '{head.Name}', which now has {Names(head.Classes)}; keep the classes and their order, or remove start_from."
+                    $"the trees of {start.Version} predict the classes {Names(earlier.Classes)} for '{head.Name}', but that output now has the classes {Names(head.Classes)}; keep the classes and their order, or remove start_from."
                 );
         }
 

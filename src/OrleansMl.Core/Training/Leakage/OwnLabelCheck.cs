@@ -127,7 +127,7 @@ internal static class OwnLabelCheck
     private static string? InFirstRows(InputView view, SampledTarget target, int[][] histories) =>
         TargetDependence.Find(view, target, [.. histories.Select(history => history[0])])
             is { } evidence
-            ? $"In the first row of each key, it {evidence}"
+            ? $"In the first row of each key, the feature {evidence}"
             : null;
 
     private static string? InChanges(InputView view, SampledTarget target, int[][] histories)
@@ -171,7 +171,7 @@ internal static class OwnLabelCheck
                 && own >= MinRatioToLevel * level
                 && own > Correlation(change, previousLabels)
             )
-                return $"Its change since the key's previous row has a correlation of {own:0.##} with the target '{target.Column.Name}' on {pairs.Count:N0} rows";
+                return $"The feature's change from the previous row of the same key has a correlation of {own:0.##} with the target '{target.Column.Name}' on {pairs.Count:N0} rows";
         }
         return null;
     }

@@ -11,7 +11,7 @@ internal static class TargetLeakageCheck
 
     /// <summary>The fix for a feature that a feature view computes from labels.</summary>
     public const string FeatureFix =
-        "If the feature is computed from labels, its window must end before the row's own label is known: set a gap in the feature view (for example 'gap: 1d'), or 'available_at' to the column that says when each label arrived.";
+        "If the feature is computed from labels, its window must end before the row's own label is known. Either set a gap in the feature view (for example 'gap: 1d'), or set 'available_at' to the column that records when each label arrived.";
 
     public static IReadOnlyList<TrainingWarning> Run(CheckedData data, RowSample sample)
     {
@@ -90,7 +90,7 @@ internal static class TargetLeakageCheck
             return FeatureFix;
 
         var remove =
-            $"If '{column.Name}' is not known at prediction time, the scores will not hold in production: remove it from input_features, or pass it to 'oml auto --except'.";
+            $"If '{column.Name}' is not known at prediction time, the scores will not hold in production. Remove the column from input_features, or pass it to 'oml auto --except'.";
         return column.Kind switch
         {
             ColumnKind.Date when data.SplitTime is null =>

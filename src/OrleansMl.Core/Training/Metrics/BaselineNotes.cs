@@ -78,7 +78,7 @@ public static class BaselineNotes
             if (scores.LearnedTraining && judge.Examples < JudgingRows)
                 return $"{Count(judge.Examples)} {judge.Split} rows are too few for a reliable comparison";
             if (scores.LearnedTraining)
-                return $"it overfits the {Count(train.Examples)} training rows; add rows, or use fewer inputs";
+                return $"the model overfits the {Count(train.Examples)} training rows; add rows, or use fewer inputs";
             if (inputs.FirstOrDefault(HoldsNumbersAsText) is { } text)
                 return $"'{text.Column}' was read as text although most of its values are numbers; import it with --column {text.Column}=number";
             return train.Examples < 50
@@ -113,7 +113,7 @@ public static class BaselineNotes
             && judge.ConfidenceIntervals.TryGetValue(logLoss, out var interval)
             && interval.Low > judge.Baseline[logLoss]
         )
-            yield return $"The predicted probabilities of '{head.Name}' are worse than the baseline's on the {judge.Split} rows ({logLoss} {judge.Metrics[logLoss]:0.####}, baseline {judge.Baseline[logLoss]:0.####}): the model is overconfident, undertrained, or the classes have shifted.";
+            yield return $"The predicted probabilities of '{head.Name}' are worse than the baseline's on the {judge.Split} rows ({logLoss} {judge.Metrics[logLoss]:0.####}, baseline {judge.Baseline[logLoss]:0.####}): the model is overconfident or undertrained, or the classes have shifted.";
     }
 
     /// <summary>In each of the last epochs, and in the last one hardly less than before.</summary>

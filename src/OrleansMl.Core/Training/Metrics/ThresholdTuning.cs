@@ -134,13 +134,13 @@ public static class ThresholdTuning
             return tuned with
             {
                 Warning =
-                    $"No threshold of '{head.Name}' reaches {missed} on the {rows}; the closest one is used ({reached}). Lower the target or improve the model.",
+                    $"No threshold of '{head.Name}' reaches {missed} on the {rows}; the closest threshold is used ({reached}). Lower the goal or improve the model.",
             };
         if (level.Rows == 0 || next == 0 && level.FalsePositives == ranked.Negatives)
             return tuned with
             {
                 Warning =
-                    $"The tuned threshold of '{head.Name}' predicts the same class for all {rows}, so the predicted class is uninformative. Check the target or the costs.",
+                    $"The tuned threshold of '{head.Name}' predicts the same class for all {rows}, so the predicted class is uninformative. Check the tuning goal or the costs.",
             };
 
         var support = Math.Min(ranked.Positives, ranked.Negatives);
@@ -151,7 +151,7 @@ public static class ThresholdTuning
             : tuned with
             {
                 Warning =
-                    $"The tuned threshold of '{head.Name}' is based on only {support} of the {rows} and may miss its goal on new rows. Use more validation rows or cross_validation, or a less extreme target.",
+                    $"The tuned threshold of '{head.Name}' is based on only {support} of the {rows} and may miss its goal on new rows. Use more validation rows, enable cross_validation, or set a less extreme goal.",
             };
     }
 

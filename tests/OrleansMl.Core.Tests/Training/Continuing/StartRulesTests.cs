@@ -18,7 +18,7 @@ public sealed class StartRulesTests
         """;
 
     [Theory]
-    [InlineData("rows: new", "training on new rows only requires an earlier model version")]
+    [InlineData("rows: new", "'rows: new' requires an earlier model version")]
     [InlineData("distillation: 1", "distillation requires a teacher model")]
     [InlineData("start_from: fashion@1\nreplay: 5", "this setting prevents forgetting")]
     [InlineData(
@@ -55,7 +55,7 @@ public sealed class StartRulesTests
             Plan($"{First.Replace("[32]", "[16]")}\nstart_from: fashion@1")
         );
         Assert.Contains(
-            "Its inputs read the columns 'image'",
+            "That version reads the columns 'image'",
             error.Message,
             StringComparison.Ordinal
         );

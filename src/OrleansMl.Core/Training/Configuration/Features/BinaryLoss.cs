@@ -13,7 +13,7 @@ public sealed record BinaryLoss : LossConfig
 
     /// <inheritdoc/>
     [Key(
-        "Weights of false and true: both 1, rows / (2 × rows of the class), or explicit weights (1 if omitted).",
+        "Class weights for false and true. With none, both weights are 1. With balanced, each is total rows / (2 × rows of the class). In an explicit mapping, an omitted class has weight 1.",
         For = "binary_cross_entropy"
     )]
     [Form(typeof(ClassWeightsRule), "'true' and 'false'", 2)]

@@ -17,7 +17,7 @@ public sealed record CategoryEncoder : EncoderConfig
     [Key(
         "The embedding dimension.",
         For = "embedding",
-        Unset = "1.6 · n^0.56 for n values, from 2 to 64"
+        Unset = "1.6 · n^0.56 for n distinct values, clamped to between 2 and 64"
     )]
     [Range(1, 4_096)]
     public int? Dimension { get; init; }

@@ -13,7 +13,7 @@ public sealed record CategoryLoss : LossConfig
 
     /// <inheritdoc/>
     [Key(
-        "Class weights: all 1, rows / (classes × rows of the class), or explicit weights (1 for omitted labels).",
+        "Class weights. With none, all weights are 1. With balanced, each is total rows / (number of classes × rows of the class). In an explicit mapping, an omitted label has weight 1.",
         For = "cross_entropy"
     )]
     [Form(typeof(ClassWeightsRule), "labels", 10_000)]

@@ -18,7 +18,7 @@ public sealed record ImageEncoder : EncoderConfig
 
     /// <summary>ResNet: channels of each stage.</summary>
     [Key(
-        "Channels of each stage; every stage but the first halves the image.",
+        "Number of channels in each stage. Every stage but the first halves the image's height and width.",
         For = "resnet",
         Name = "channels"
     )]

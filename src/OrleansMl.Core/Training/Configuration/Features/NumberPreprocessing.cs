@@ -20,7 +20,7 @@ public sealed record NumberPreprocessing : PreprocessingConfig
     public override MissingValueKind Missing { get; init; } = MissingValueKind.Mean;
 
     /// <summary>The raw value for <see cref="MissingValueKind.Constant"/>.</summary>
-    [Key("With missing: constant, the unscaled value to impute.")]
+    [Key("The unscaled value to impute when 'missing' is set to constant.")]
     [Range(-1e15, 1e15)]
     public double Fill { get; init; }
 }

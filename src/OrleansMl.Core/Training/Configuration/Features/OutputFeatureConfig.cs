@@ -15,7 +15,7 @@ public sealed record OutputFeatureConfig
 
     /// <summary>Its name. Metrics are named after it, and in a promotion rule '-' is a minus.</summary>
     [Key(
-        "The feature's name: the served model's output, and the prefix of its parameters and metrics."
+        "The feature's name. It names the served model's output and is the prefix of the feature's parameter and metric names."
     )]
     [Text(
         "a name of 1 to 64 letters, digits and '_', beginning with a letter or '_'",
@@ -60,9 +60,9 @@ public sealed record OutputFeatureConfig
 
     /// <summary>The decision threshold of two classes; null: the more probable class is predicted.</summary>
     [Key(
-        "The decision threshold of two classes: fixed, or tuned on validation rows or out-of-fold predictions.",
+        "The decision threshold for an output with two classes. It is either fixed or tuned. Tuning uses validation rows or out-of-fold predictions.",
         For = "category binary",
-        Unset = "0.5, or that of start_from"
+        Unset = "0.5, or the threshold of the start_from version"
     )]
     [Form(typeof(ThresholdRule))]
     public ThresholdConfig? Threshold { get; init; }
@@ -71,7 +71,7 @@ public sealed record OutputFeatureConfig
     [Key(
         "The positive class of a binary target, used by threshold, precision, recall, f1 and pr_auc.",
         For = "category",
-        Unset = "true, yes or 1; otherwise the rarer class"
+        Unset = "the class named true, yes or 1 if there is one; otherwise the rarer class"
     )]
     [Text("a label", 1_000)]
     public string? PositiveClass { get; init; }

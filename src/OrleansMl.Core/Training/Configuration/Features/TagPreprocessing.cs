@@ -10,7 +10,7 @@ public sealed record TagPreprocessing : PreprocessingConfig
     /// <summary>What stands between tags; null: the data decides.</summary>
     [Key(
         "The tag separator. Whitespace, quotes and brackets around a tag are stripped.",
-        Unset = "whichever of ; | and , occurs in the most rows"
+        Unset = "semicolon, vertical bar or comma, whichever occurs in the most rows"
     )]
     [Text("one character", 1)]
     public string? Separator { get; init; }

@@ -36,7 +36,7 @@ public sealed record ThresholdConfig
 
     /// <summary>The cost of a false positive.</summary>
     [Key(
-        "Tune for the lowest total cost: the cost of one false positive.",
+        "The cost of one false positive. The threshold is tuned for the lowest total cost.",
         Unset = "1 if the other cost is given"
     )]
     [Range(0, 1e12, Above = true)]
@@ -44,7 +44,7 @@ public sealed record ThresholdConfig
 
     /// <summary>The cost of a false negative.</summary>
     [Key(
-        "Tune for the lowest total cost: the cost of one false negative.",
+        "The cost of one false negative. The threshold is tuned for the lowest total cost.",
         Unset = "1 if the other cost is given"
     )]
     [Range(0, 1e12, Above = true)]

@@ -15,7 +15,7 @@ public sealed record CrossValidationConfig
 
     /// <summary>The number of folds that are scored.</summary>
     [Key(
-        "Number of folds that are scored; fewer take less time. With a time column, these are the latest folds.",
+        "Number of folds to score. Scoring fewer folds takes less time. With a time column, the latest folds are scored.",
         Unset = "all"
     )]
     [Range(1, 50)]

@@ -95,7 +95,7 @@ internal static class ModelKindRules
         Refuse(
             config,
             ["trainer", "combiner"],
-            "an ensemble configures this per member; move it to the entries of 'members'",
+            "an ensemble configures this per member; move the setting to the entries of 'members'",
             reading
         );
         for (var i = 0; i < config.Members.Count; i++)
@@ -142,7 +142,7 @@ internal static class ModelKindRules
             reading.ReportKey(
                 "",
                 key,
-                "this setting applies only to a neural network's weights, and a warm start leaves existing trees unchanged; remove it."
+                "this setting applies only to a neural network's weights, and a warm start leaves existing trees unchanged; remove the setting."
             );
         for (var i = 0; i < config.Inputs.Count; i++)
         {

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Configuration.Kinds;
 public sealed record TreesConfig
 {
     /// <summary>Trees, for each class where there are more than two.</summary>
-    [Key("Number of trees; per class if there are more than two classes.")]
+    [Key("Number of trees. With more than two classes, this is the number of trees per class.")]
     [Range(1, 100_000)]
     public int NumIterations { get; init; } = 100;
 
@@ -77,7 +77,7 @@ public sealed record TreesConfig
 
     /// <summary>Which way answers go with an input: 1, -1 or 0.</summary>
     [Key(
-        "By input or column name: 1 if a larger value must never lower the prediction, -1 if it must never raise it. Not for categorical inputs, nor with a quantile or mean_absolute loss.",
+        "Monotone constraints, keyed by input or column name. With 1, a larger input value never lowers the prediction. With -1, a larger input value never raises the prediction. Not supported for categorical inputs or with a quantile or mean_absolute loss.",
         Unset = "none"
     )]
     [Count(1, 1_000, Keys = "input names")]
@@ -87,7 +87,7 @@ public sealed record TreesConfig
 
     /// <summary>Trees without a better answer after which no more are learnt.</summary>
     [Key(
-        "Stop after this many trees without improvement on held-out rows, and keep the trees before them.",
+        "Stop after this many consecutive trees bring no improvement on held-out rows. Only the trees up to the last improvement are kept.",
         Unset = "never"
     )]
     [Range(1, 10_000)]
