@@ -85,7 +85,7 @@ internal static class DatasetCommand
     {
         var command = new Command(
             "rm",
-            "Delete a version, or with --all-versions the dataset. Rejected while a run, model version or feature view depends on it."
+            "Delete a version, or the whole dataset with --all-versions. Data cannot be deleted while a run, model version or feature view depends on it."
         );
         var dataset = Dataset(command);
         var all = command.Option<bool>(

@@ -27,7 +27,7 @@ internal static class DatasetImportCommand
         );
         var files = command.Argument<string[]>(
             "FILES",
-            "Files of one format: IDX (gzip or not; train-… and t10k-… are train and test), CSV, Excel workbooks (.xlsx), JSON, Parquet.",
+            "The files, all in the same format: CSV, Excel (.xlsx), JSON, Parquet or IDX (optionally gzipped). IDX files named train-… and t10k-… become the train and test splits.",
             ArgumentArity.OneOrMore
         );
         var format = command.Option<string?>(
@@ -49,7 +49,7 @@ internal static class DatasetImportCommand
             ? null
             : command.Option<bool>(
                 "--reuse",
-                "Reuse the rows of an earlier import of the same files, if there is one, instead of reading them again."
+                "If the same files were imported before, reuse those rows instead of reading the files again."
             );
         var id = command.Option<string?>(
             "--command-id ID",

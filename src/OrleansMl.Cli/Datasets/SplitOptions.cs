@@ -11,7 +11,7 @@ internal static class SplitOptions
     {
         var kind = command.Option<string?>(
             "--split-by hash|random|COLUMN",
-            "hash (of the row and the seed: the default), random (by the seed), or a column's name that gives each row's split."
+            "How rows are assigned to splits. hash (the default) hashes each row with the seed; random draws from the seed; a column name reads each row's split from that column."
         );
         var seed = command.Option<long?>("--seed", "Seed of the split.");
         var validation = command.Option<double?>(
@@ -72,6 +72,6 @@ internal static class SplitOptions
     public static Option<string?> AddGroup(Command command) =>
         command.Option<string?>(
             "--group COLUMN",
-            "Column that identifies an entity, such as a customer. Its rows stay in one split and one fold."
+            "Column that identifies an entity, such as a customer. All rows of an entity stay in the same split and fold."
         );
 }

@@ -31,7 +31,7 @@ internal static class TableFlags
         );
         var names = command.Option<string?>(
             "--names A,B,…",
-            "Column names for a file without a header row (with --header true, they replace it)."
+            "Column names for a file without a header row. With --header true, these names replace the file's header."
         );
         var skipLines = command.Option<int?>(
             "--skip-lines N",
@@ -43,7 +43,7 @@ internal static class TableFlags
         );
         var keepWords = command.Option<bool?>(
             "--keep-words",
-            "Keep strings such as NA as values in text columns."
+            "In text columns, do not treat strings such as NA as missing values."
         );
         var sheet = command.Option<string?>(
             "--sheet NAME",

@@ -59,7 +59,7 @@ internal static class ValidationCommands
     {
         var command = new Command(
             "validate",
-            "Validate the rows that a version added against the earlier rows; exit 1 on a blocking anomaly."
+            "Validate a version's new rows against the earlier rows; exit 1 on a blocking anomaly."
         ).Examples(
             "oml dataset validate parcels@2",
             "oml dataset validate march --against parcels"
@@ -71,7 +71,7 @@ internal static class ValidationCommands
         );
         var mark = command.Option<bool>(
             "--mark",
-            "Block the version on a blocking anomaly, and otherwise mark it as passed."
+            "Block the version if a blocking anomaly is found; otherwise mark the version as passed."
         );
         return command.Runs(async session =>
         {

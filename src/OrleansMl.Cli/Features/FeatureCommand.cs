@@ -15,7 +15,7 @@ internal static class FeatureCommand
     public static Command Build() =>
         new Command(
             "feature",
-            "Save, find, read and delete feature views: values by key and time, shared by training and serving."
+            "Save, find, read and delete feature views. A view provides the same feature values, by key and time, to training and serving."
         )
         {
             Save(),
@@ -139,7 +139,7 @@ internal static class FeatureCommand
     {
         var command = new Command(
             "publish",
-            "Publish the latest feature data for serving now; otherwise the cluster does so within a minute."
+            "Publish the latest feature data for serving immediately. Without this command, the cluster publishes new data within a minute."
         );
         var views = command.Argument<string[]>(
             "VIEW",

@@ -24,7 +24,7 @@ internal static class FlCommand
             ),
             One.Runs(
                 "watch",
-                "Watch a federated job until it ends; exit 1 unless it succeeds. With --json, a line for each change.",
+                "Watch a federated job until it ends; exit 1 unless it succeeds. With --json, print one line per change.",
                 (session, job) =>
                     FlFollower.FollowAsync(session, job, eachChange: true, session.Stopping)
             ),
@@ -43,7 +43,7 @@ internal static class FlCommand
             ),
             One.Shows(
                 "cancel",
-                "Cancel a job and discard its open round; its latest weights are registered as a version.",
+                "Cancel a job and discard its open round. The job's latest weights are registered as a version.",
                 async (session, job) =>
                 {
                     var told = await session.Client.Federated.CancelAsync(job, session.Stopping);

@@ -69,7 +69,7 @@ internal static class FlowCommand
         var file = File(command);
         var expected = command.Option<long?>(
             "--expected REVISION",
-            "Apply only if this is the current revision; 0 means it must not exist."
+            "Save only if this is the flow's current revision; 0 means the flow must not exist yet."
         );
         command.Examples($"oml flow set {Example} examples/flow.yaml");
         return command.Shows(
@@ -103,7 +103,7 @@ internal static class FlowCommand
     {
         var command = new Command(
             "from-run",
-            "Create a retraining flow from a run: it validates new data, trains on it and serves the model if it is better."
+            "Create a retraining flow from a run. The flow validates new data, retrains, and serves the new model if it performs better."
         );
         var name = Name(command);
         var run = command.Argument<string>("RUN", "The run's id.");
@@ -315,7 +315,7 @@ internal static class FlowCommand
     {
         var command = new Command(
             "watch",
-            "Watch a run, or a flow's newest one, until it ends; exit 1 unless it succeeds."
+            "Watch a run until it ends; exit 1 unless it succeeds. Given a flow's name, watch that flow's newest run."
         );
         var run = command.Argument<string>("RUN", "The run's id, or the flow's name.");
         command.Examples($"oml flow watch {Example}");

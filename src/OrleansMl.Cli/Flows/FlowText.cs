@@ -88,7 +88,7 @@ internal static class FlowText
                 + schedule.Misfire switch
                 {
                     MisfirePolicy.FireAll =>
-                        $"all that are at most {late} late are started; if none qualifies, only the latest is started",
+                        $"all runs at most {late} late are started; if every run is later than that, only the most recent is started",
                     MisfirePolicy.Skip =>
                         $"only the latest is started, and only if it is at most {late} late",
                     _ => "only the latest is started",

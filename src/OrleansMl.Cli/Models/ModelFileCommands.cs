@@ -17,11 +17,11 @@ internal static class ModelFileCommands
         );
         var labels = command.Option<string?>(
             "--labels A,B,…|FILE",
-            "Comma-separated class labels in index order, or a file with one label per line or a JSON list."
+            "Class labels in index order, comma-separated or in a file. The file contains either one label per line or a JSON list."
         );
         var missing = command.Option<string?>(
             "--missing INPUT,…",
-            "Comma-separated inputs that accept missing values (NaN, or null in JSON); 'all' selects every input that can. Detected automatically for tree models."
+            "Comma-separated inputs that accept missing values (NaN, or null in JSON); 'all' selects every input whose type can represent them. Detected automatically for tree models."
         );
         var sample = command.Option<string?>(
             "--sample FILE",

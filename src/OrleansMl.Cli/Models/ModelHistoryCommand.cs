@@ -12,7 +12,7 @@ internal static class ModelHistoryCommand
     {
         var command = new Command(
             "history",
-            "Score a model's versions on the rows that each dataset version added, to show the effect of new data and any forgetting."
+            "Score each model version on the rows added by each dataset version. The scores show the effect of new data and whether earlier data was forgotten."
         );
         var model = command.Argument<string>("MODEL", "The model's name.");
         var limit = command.Option(

@@ -19,7 +19,7 @@ internal static class ModelReviewCommands
         var off = command.Option<bool>("--off", "Don't require approval.");
         var owner = command.Option<string?>(
             "--owner NAME",
-            "Restrict who may approve or decline. Default: anyone who may change what is served, except the proposer."
+            "Restrict who may approve or decline a version. Default: anyone with permission to change the served version, except the proposer."
         );
         command.Examples("oml model review churn --owner ann", "oml model review churn --off");
         return command.Runs(async session =>
@@ -71,7 +71,7 @@ internal static class ModelReviewCommands
         );
         keep = command.Option<bool>(
             "--keep-alias",
-            "Leave the champion alias unchanged, so that a canary or flow can move it."
+            "Leave the champion alias unchanged, so that a canary or flow can move the alias later."
         );
         return command;
     }

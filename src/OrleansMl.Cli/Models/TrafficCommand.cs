@@ -51,7 +51,7 @@ internal static class TrafficCommand
     {
         var command = new Command(
             "set",
-            "Replace the policy's traffic section and keep the others. Versions are loaded on all serving silos first."
+            "Replace the policy's traffic section and keep the other sections. Versions are loaded on all serving silos first."
         );
         var model = Model(command);
         var split = command.Option<string[]>(

@@ -12,11 +12,11 @@ internal static class DoctorCommand
     {
         var command = new Command(
             "doctor",
-            "Check this machine with its silo's configuration: libraries, database, artifact store, and a small training on each slot. The silo may be running or stopped. Exits with 1 if a check fails."
+            "Check this machine using its silo's configuration. Tests the libraries, database and artifact store, and trains a small model on each slot. The silo may be running or stopped. Exits with 1 if a check fails."
         );
         var data = command.Option<string?>(
             "--data DIR",
-            "The silo's data folder. If its silo is running, that silo's arguments and environment are used. Default: oml-data if it exists, otherwise the installed service's."
+            "The silo's data folder. If the silo is running, its arguments and environment are used. Default: oml-data if it exists, otherwise the installed service's data folder."
         );
         var config = command.Option<string?>("--config FILE", "The silo's configuration file.");
         var rest = command.Argument<string[]>(

@@ -10,7 +10,7 @@ internal static class DownCommand
     {
         var command = new Command(
             "down",
-            "Stop the silo of a data folder: it checkpoints its training runs, hands them over and leaves the cluster."
+            "Stop the silo that uses a data folder. The silo checkpoints its training runs, hands them over to the cluster and shuts down."
         );
         var data = command.Option<string>(
             "--data DIR",

@@ -23,7 +23,7 @@ internal static class StatusCommand
                 session.Line($"cluster {status.ClusterId}, version {status.Version}");
                 if (status.Upgrading)
                     session.Line(
-                        "An upgrade is in progress: silos of the previous release can still run and rejoin, and stored data stays readable by them. When you no longer need to roll back, run: oml upgrade finish"
+                        "An upgrade is in progress. Silos of the previous release can still run, rejoin the cluster and read the stored data. When you no longer need to roll back, run: oml upgrade finish"
                     );
                 session.Table(
                     status.Silos,

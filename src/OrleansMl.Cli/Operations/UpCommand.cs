@@ -20,7 +20,7 @@ internal static class UpCommand
         );
         var data = command.Option<string>(
             "--data DIR",
-            "Folder for the embedded database, artifacts and logs; one silo owns it.",
+            "Folder for the embedded database, artifacts and logs. Each silo needs its own folder.",
             otherwise: "oml-data"
         );
         var config = command.Option<string?>(
@@ -29,7 +29,7 @@ internal static class UpCommand
         );
         var detach = command.Option<bool>(
             "--detach",
-            "Leave it running in the background; its log is DIR/silo.log. 'oml down' stops it."
+            "Run the silo in the background, logging to DIR/silo.log. Stop the silo with 'oml down'."
         );
         detach.Aliases.Add("-d");
         var grpc = command.Option<string?>(
@@ -38,7 +38,7 @@ internal static class UpCommand
         );
         var flow = command.Option<string?>(
             "--flow FILE",
-            "Save this flow under its file name and run it; it may import files from the same folder."
+            "Save and run the flow in this file. The flow is named after the file and may import files from the same folder."
         );
         var rest = command.Argument<string[]>(
             "SILO-ARGUMENTS",

@@ -19,7 +19,7 @@ internal static class UpgradeCommand
     {
         var command = new Command(
             "finish",
-            "Finish the upgrade once all silos run the new release; silos of the previous release can no longer start."
+            "Finish the upgrade once all silos run the new release. Afterwards, silos of the previous release can no longer start."
         );
         command.Examples("oml upgrade finish");
         return command.Runs(async session =>

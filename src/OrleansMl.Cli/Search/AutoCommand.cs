@@ -50,7 +50,7 @@ internal static class AutoCommand
         );
         var seed = command.Option(
             "--seed",
-            "The same seed samples the same trials.",
+            "Random seed. The same seed produces the same trials.",
             otherwise: 42L
         );
         var save = command.Option<string?>(
@@ -70,7 +70,7 @@ internal static class AutoCommand
         var threshold = ThresholdOption.AddTo(command);
         var positive = command.Option<string?>(
             "--positive-class LABEL",
-            "The positive class of a binary target, used by the threshold, precision, recall and pr_auc. Default: true, yes or 1, else the rarer class."
+            "The positive class of a binary target, used for the threshold, precision, recall and pr_auc. Default: the class named true, yes or 1; otherwise the rarer class."
         );
         var table = TableFlags.AddTo(command);
         return command.Runs(async session =>

@@ -81,7 +81,7 @@ internal static class SearchCommand
         );
         var id = command.Option<string?>(
             "--search-id ID",
-            "Search ID; repeating it with the same file returns the same search. Default: a new ID."
+            "Search ID; reusing an ID with the same file returns the same search. Default: a new ID."
         );
         var detach = command.Option<bool>("--detach", "Don't wait for completion.");
         command.Examples("oml search start examples/search.yaml");

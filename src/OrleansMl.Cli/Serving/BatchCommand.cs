@@ -15,11 +15,11 @@ internal static class BatchCommand
         );
         var follow = command.Option<bool>(
             "--follow",
-            "Watch it until it ends; exit 1 unless it succeeds."
+            "Watch the job until it ends; exit 1 unless it succeeds."
         );
         var id = command.Option<string?>(
             "--job-id ID",
-            "Job ID; repeating it with the same definition returns the same job. Default: a new ID."
+            "Job ID; reusing an ID with the same definition returns the same job. Default: a new ID."
         );
         command.Examples("oml batch examples/batch-scoring.yaml --follow");
         return command.Runs(async session =>

@@ -13,11 +13,11 @@ internal static class EvaluateCommand
     {
         var command = new Command(
             "evaluate",
-            "Evaluate a served model over HTTP and compare its metrics with those reported by training and with a baseline."
+            "Evaluate a served model over HTTP. The results are compared with a baseline and with the metrics reported by training."
         );
         var model = command.Argument<string>(
             "MODEL",
-            "name (its champion, else the newest version) or name@reference."
+            "The model, as name or name@reference. A name alone selects the champion, or the newest version if there is no champion."
         );
         var file = command.Argument<string?>(
             "FILE",
@@ -30,7 +30,7 @@ internal static class EvaluateCommand
         );
         var split = command.Option(
             "--split",
-            "The split to evaluate; also the split whose reported accuracy is compared.",
+            "The split to evaluate. Results are compared with the accuracy that training reported for this split.",
             otherwise: "test"
         );
         split.AcceptOnlyFromAmong("train", "validation", "test");

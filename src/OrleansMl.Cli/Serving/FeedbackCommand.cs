@@ -23,11 +23,11 @@ internal static class FeedbackCommand
         );
         var value = command.Option<double?>(
             "--value",
-            "The outcome: 0 or 1, or a number, depending on the model's traffic policy."
+            "The outcome. The model's traffic policy determines whether outcomes are binary (0 or 1) or numeric."
         );
         var file = command.Option<string?>(
             "--file FILE",
-            "A JSON array of outcomes, {\"prediction\" or \"version\" and \"id\", \"value\"}; - is standard input."
+            "A JSON array of outcomes; - is standard input. Each outcome is either {\"prediction\", \"value\"} or {\"version\", \"id\", \"value\"}."
         );
         command.Examples(
             "oml feedback fashion --prediction 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7 --value 1",

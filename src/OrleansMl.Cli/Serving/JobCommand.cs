@@ -99,7 +99,7 @@ internal static class JobCommand
         var id = Id(command);
         var target = command.Argument<string>(
             "TARGET",
-            "The output JSON file for a request, or the output folder for a scored dataset's Parquet shards."
+            "Where to save the result: a JSON file if the job ran a request, or a folder for Parquet shards if the job scored a dataset."
         );
         command.Examples("oml job result JOB response.json", "oml job result JOB scored/");
         return command.Runs(async session =>

@@ -10,7 +10,7 @@ internal static class PipelineCommand
     public static Command Build() =>
         new Command(
             "pipeline",
-            "Save, check, list and show pipelines of several models. Call them as models: oml predict PIPELINE."
+            "Save, check, list and show pipelines of several models. Call a pipeline like a model: oml predict PIPELINE."
         )
         {
             Save(),

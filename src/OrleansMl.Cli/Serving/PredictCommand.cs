@@ -18,7 +18,7 @@ internal static class PredictCommand
         var command = new Command("predict", "Get predictions from a served model.");
         var model = command.Argument<string>(
             "MODEL",
-            "name (its champion, else the newest version) or name@reference."
+            "The model, as name or name@reference. A name alone selects the champion, or the newest version if there is no champion."
         );
         var row = command.Option<string[]>(
             "--row FEATURE=VALUE",
@@ -27,7 +27,7 @@ internal static class PredictCommand
         row.AllowMultipleArgumentsPerToken = true;
         var file = command.Option<string?>(
             "--file FILE",
-            "A table in any importable format (CSV, Excel, Parquet, …), returned as CSV with predictions added; or JSON, a list of objects or {\"instances\": […]}. - is standard input."
+            "A table or JSON file; - is standard input. A table in any importable format (CSV, Excel, Parquet, …) is returned as CSV with predictions added. JSON must be a list of objects or {\"instances\": […]}."
         );
         var output = command.Option<string?>(
             "--output CSV",
@@ -41,7 +41,7 @@ internal static class PredictCommand
         index.AllowMultipleArgumentsPerToken = true;
         var explain = command.Option<string?>(
             "--explain METHOD",
-            "Show each feature's contribution: occlusion, shapley (exact, for boosted trees) or shapley-sampling. With --row or --file."
+            "Show each feature's contribution: occlusion, shapley (exact, for boosted trees) or shapley-sampling. Requires --row or --file."
         );
         explain.AcceptOnlyFromAmong("occlusion", "shapley", "shapley-sampling");
         var samples = command.Option(

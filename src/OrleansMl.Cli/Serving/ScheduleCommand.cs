@@ -50,7 +50,7 @@ internal static class ScheduleCommand
         var file = File(command);
         var expected = command.Option<long?>(
             "--expected REVISION",
-            "Apply only if this is the current revision; 0 means it must not exist."
+            "Save only if this is the schedule's current revision; 0 means the schedule must not exist yet."
         );
         command.Examples($"oml schedule set {Example} examples/batch-schedule.yaml");
         return command.Shows(

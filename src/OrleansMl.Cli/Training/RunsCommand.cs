@@ -25,7 +25,7 @@ internal static class RunsCommand
             ),
             One.Runs(
                 "watch",
-                "Watch a run until it ends; exit 1 unless it succeeds. With --json, one event a line.",
+                "Watch a run until it ends; exit 1 unless it succeeds. With --json, print one event per line.",
                 (session, run) => RunFollower.FollowAsync(session, Id(run), eachEvent: true)
             ),
             One.Shows(
@@ -92,7 +92,7 @@ internal static class RunsCommand
         );
         var split = command.Option(
             "--split",
-            "The split that they were scored on.",
+            "The split whose scores are compared.",
             otherwise: "test"
         );
         split.AcceptOnlyFromAmong("train", "validation", "cross_validation", "test");

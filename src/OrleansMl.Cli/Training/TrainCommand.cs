@@ -24,7 +24,7 @@ internal static class TrainCommand
         follow.Aliases.Add("-f");
         var id = command.Option<string?>(
             "--run-id ID",
-            "Run ID; repeating it with the same configuration returns the same run. Default: a new ID."
+            "Run ID; reusing an ID with the same configuration returns the same run. Default: a new ID."
         );
         var priority = command.Option<int>(
             "--priority",

@@ -33,7 +33,7 @@ internal static class KeyCommand
         );
         var roles = command.Option<string[]>(
             "--role ROLE",
-            "reader, predictor, trainer, operator or admin; PROJECT:ROLE for a role in a project. Repeat it for several."
+            "The key's role: reader, predictor, trainer, operator or admin; repeatable. Use PROJECT:ROLE for a role in a project."
         );
         roles.Required = true;
         roles.CompletionSources.Add("reader", "predictor", "trainer", "operator", "admin");
@@ -51,7 +51,7 @@ internal static class KeyCommand
             "--model PATTERN",
             "A model that the key may access; '*' is a wildcard. Default: all."
         );
-        var days = command.Option<double?>("--days", "Days until it expires. Default: never.");
+        var days = command.Option<double?>("--days", "Days until the key expires. Default: never.");
         command.Examples(
             "oml key create ci --role trainer --role operator",
             "oml key create shop.ci --role shop:trainer"
@@ -156,7 +156,7 @@ internal static class KeyCommand
             session.Line(secret);
         else
             session.Note(
-                $"An earlier attempt succeeded, but its response, which contained the secret, was lost. To get a new secret, run oml key rotate {answer.Key.Id}."
+                $"An earlier attempt succeeded, but the response containing the secret was lost. To get a new secret, run oml key rotate {answer.Key.Id}."
             );
         ShowSilos(session, answer);
     }

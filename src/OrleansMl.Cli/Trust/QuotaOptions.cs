@@ -20,7 +20,7 @@ internal sealed partial class QuotaOptions
     {
         _cpu = Add("--cpu-slots N", "CPU slots in use at once, or 'unlimited'.", isSize: false);
         _cuda = Add("--cuda-slots N", "GPU slots in use at once, or 'unlimited'.", isSize: false);
-        _queued = Add("--queued-tasks N", "Tasks that may wait, or 'unlimited'.", isSize: false);
+        _queued = Add("--queued-tasks N", "Maximum queued tasks, or 'unlimited'.", isSize: false);
         _storage = Add(
             "--storage SIZE",
             "Stored bytes, such as 500MB or 20GiB, or 'unlimited'.",

@@ -94,11 +94,11 @@ internal static class WorkCommand
         );
         var follow = command.Option<bool>(
             "--follow",
-            "Watch it until it ends; exit 1 unless it succeeds."
+            "Watch the task until it ends; exit 1 unless it succeeds."
         );
         var id = command.Option<string?>(
             "--work-id ID",
-            "Task ID; repeating it with the same file returns the same task. Default: a new ID."
+            "Task ID; reusing an ID with the same file returns the same task. Default: a new ID."
         );
         var priority = command.Option<int>(
             "--priority",
@@ -110,7 +110,7 @@ internal static class WorkCommand
         );
         var accelerator = command.Option<string?>(
             "--accelerator",
-            "Run on a training silo's compute slot with this accelerator. Default: a slot for the task's kind."
+            "Run on a training silo's compute slot with this accelerator. Default: a slot dedicated to this kind of task."
         );
         accelerator.AcceptOnlyFromAmong("auto", "cpu", "cuda");
         var slots = command.Option(

@@ -40,7 +40,7 @@ internal static class ExpectationEndpoints
             .MapPost("/{name}/versions/{version}/verdict", JudgeAsync)
             .Needs(Permission.Operate)
             .Audited("dataset.judge", "dataset", "name")
-            .WithSummary("Block or unblock a version; the newest version loses or gains its rows")
+            .WithSummary("Block or unblock a version, removing or restoring its rows in the latest version")
             .WithName("judgeDataset")
             .Accepts<VerdictRequest>("application/json");
     }

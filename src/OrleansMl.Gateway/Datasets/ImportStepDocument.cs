@@ -8,7 +8,7 @@ namespace OrleansMl.Gateway.Datasets;
 /// <summary>What a flow's import takes.</summary>
 internal sealed record ImportStepDocument : IUsesResources
 {
-    [Key("The dataset, which the first import creates.")]
+    [Key("The dataset to import into. The first import creates it.")]
     [Text(
         "1 to 100 lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit",
         100,

@@ -20,7 +20,7 @@ internal static class OpenApiDescription
                 Type = SecuritySchemeType.Http,
                 Scheme = "bearer",
                 Description =
-                    "An API key or an issuer's token in the Authorization header. Not required on loopback if no authentication is configured.",
+                    "An API key or a token from a configured issuer, sent in the Authorization header. Not required on loopback if no authentication is configured.",
             },
             ["apiKey"] = new()
             {

@@ -58,7 +58,7 @@ internal static class TopicEndpoints
             .Accepts<PublishRequest>("application/json");
         topics
             .MapGet("/{topic}/events", ReadAsync)
-            .WithSummary("Read events from a position, optionally waiting for the first")
+            .WithSummary("Read events from a position, optionally waiting until one arrives")
             .TakesQuery(
                 "from",
                 "earliest, latest, a time (ISO 8601) or positions; default earliest."

@@ -66,7 +66,7 @@ internal sealed class DeviceAccess(
                         "expired"
                     )
                     : DeviceRejection.Unauthorized(
-                        "A valid device token is required, sent as 'Authorization: Bearer omld_…'. Register the device to get one, using the same secret if it was registered before.",
+                        "A valid device token is required, sent as 'Authorization: Bearer omld_…'. Register the device to get one. A device that registered before must use the same secret.",
                         "unknown"
                     );
             caller = new DeviceCaller(claims);

@@ -68,7 +68,7 @@ internal static class DeviceEndpoints
                     endpoint.WeightsAsync(task, context)
             )
             .WithSummary(
-                "Download the base weights as safetensors; supports ranges, and with ?from=SHA256 may return a delta from weights that the device has"
+                "Download the base weights as safetensors. Supports range requests. With ?from=SHA256, the response may be a delta from weights that the device already has"
             )
             .TakesQuery("from", "SHA-256 of weights that the device has.")
             .Produces<Stream>(StatusCodes.Status200OK, Tensors, WeightsEndpoint.DeltaType)

@@ -41,7 +41,7 @@ internal static class FederatedJobEndpoints
             .Needs(Permission.Train, ModelScope.Checked)
             .Audited("federated.change", Kind, "job")
             .WithSummary(
-                "Update a federated job from its next round; If-Match holds the expected revision"
+                "Update a federated job, effective from its next round; If-Match holds the expected revision"
             )
             .TakesHeader(
                 "If-Match",
@@ -86,7 +86,7 @@ internal static class FederatedJobEndpoints
         );
         Command(
             "resume",
-            "Resume a paused job, or a failed or cancelled job from its latest weights",
+            "Resume a paused, failed or cancelled job from its latest weights",
             (job, token) => job.ResumeAsync(token)
         );
         Command(

@@ -38,7 +38,7 @@ internal sealed partial class LimitRenewals(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "This silo's share of the limit for {Subject} could not be renewed; will retry, keeping it until its lease expires."
+        "This silo's share of the limit for {Subject} could not be renewed. The silo will retry, and keeps its share until the lease expires."
     )]
     private partial void LogNotRenewed(string subject, Exception error);
 

@@ -26,7 +26,7 @@ internal static class LineageEndpoints
         lineage
             .MapGet("/{kind}/{name}", GetAsync)
             .WithSummary(
-                "Show the upstream lineage of a resource, or with ?from=true its downstream lineage: data/fashion@3, feature/carriers@2, model/fashion@champion, work/ID, file/SHA-256"
+                "Show a resource's upstream lineage, or its downstream lineage with ?from=true. Example resources: data/fashion@3, feature/carriers@2, model/fashion@champion, work/ID, file/SHA-256"
             )
             .TakesQuery(
                 "from",

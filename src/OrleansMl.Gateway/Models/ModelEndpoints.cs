@@ -91,7 +91,7 @@ internal static class ModelEndpoints
             .TakesQuery("source", "A description of the model's origin.")
             .TakesQuery(
                 "missing",
-                "An input that accepts missing values; 'all' selects every input that can.",
+                "An input that accepts missing values; 'all' selects every input whose type can represent missing values.",
                 isList: true
             )
             .Accepts<Stream>(OnnxType, "multipart/form-data", "*/*")

@@ -54,7 +54,7 @@ internal static class DescriptionEndpointExtensions
         where TBuilder : IEndpointConventionBuilder =>
         builder.TakesQuery(
             "commandId",
-            "Idempotency key chosen by the caller: repeating it returns the original response."
+            "Idempotency key chosen by the caller: reusing a key returns the original response."
         );
 
     /// <summary>It takes the priority of what is submitted.</summary>

@@ -32,7 +32,7 @@ internal static class ProjectEndpoints
             .MapPost("/", CreateAsync)
             .Audited("project.create", "project")
             .WithSummary(
-                "Create a project, which owns all names that begin with its name and a dot"
+                "Create a project, which owns all resources whose names begin with the project's name and a dot"
             )
             .Accepts<ProjectRequest>("application/json")
             .Produces<ProjectChangeResult>(StatusCodes.Status201Created);
@@ -113,7 +113,7 @@ internal static class ProjectEndpoints
     {
         if (await contents.FindPrefixedAsync(name, cancellationToken) is { } resource)
             throw new ConflictException(
-                $"Project '{name}' cannot be created: {resource} belongs to the default project and would change its owner. Choose another project name."
+                $"Project '{name}' cannot be created: {resource} belongs to the default project and would move to the new project. Choose another project name."
             );
 
         foreach (var kind in new[] { ResourceKind.Flow, ResourceKind.Task })

@@ -89,7 +89,7 @@ internal static class InferenceEndpoints
                 ) => InferAsync(model, "", service, options, context)
             )
             .WithName("inferModel")
-            .WithSummary("Run the model: the alias champion, else the newest version");
+            .WithSummary("Run the champion version, or the newest version if there is no champion");
         var inferVersion = v2.MapPost("/models/{model}/versions/{version}/infer", InferAsync)
             .WithName("inferModelVersion")
             .WithSummary("Run a version, by number, alias or 'latest'");

@@ -33,7 +33,7 @@ internal static class PredictEndpoints
             )
             .WithMetadata(ServedCall.Metadata)
             .WithSummary(
-                "Get predictions for examples from the champion alias, or else the latest version"
+                "Get predictions for examples from the champion version, or from the latest version if there is no champion"
             )
             .TakesBody(typeof(PredictBody))
             .Produces<PredictionResponse>();
@@ -79,7 +79,7 @@ internal static class PredictEndpoints
                         datasets.AnswerAsync(model, "", context)
                 )
                 .WithName("predictModelDataset")
-                .WithSummary("Predict the rows of a dataset; the key must also be allowed to read")
+                .WithSummary("Get predictions for a dataset's rows; also requires read permission")
         );
         DescribeDataset(
             models
@@ -94,7 +94,7 @@ internal static class PredictEndpoints
                 )
                 .WithName("predictModelVersionDataset")
                 .WithSummary(
-                    "Predict the rows of a dataset with one model version; the key must also be allowed to read"
+                    "Get predictions for a dataset's rows from a specific version; also requires read permission"
                 )
         );
     }

@@ -32,12 +32,12 @@ internal static class TrafficEndpoints
             .WithSummary("Compare two versions with significance tests")
             .TakesQuery(
                 "baseline",
-                "The baseline version number; default: the served version.",
+                "The baseline version number; default: the stable version if there is a canary, otherwise the oldest version in the experiment.",
                 JsonSchemaType.Integer
             )
             .TakesQuery(
                 "candidate",
-                "The candidate version number; default: the canary or the next version.",
+                "The candidate version number; default: the canary, otherwise the newest version in the experiment.",
                 JsonSchemaType.Integer
             )
             .TakesQuery(

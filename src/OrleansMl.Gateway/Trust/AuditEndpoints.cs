@@ -76,7 +76,7 @@ internal static class AuditEndpoints
         ];
         if (projects.Count == 0)
             throw RequestException.InsufficientScope(
-                $"'{caller.Name}' is not allowed to read the audit log. It requires a cluster administrator, or the admin role in a project other than 'default'."
+                $"'{caller.Name}' is not allowed to read the audit log. The caller must be a cluster administrator or have the admin role in a project other than 'default'."
             );
 
         var keys = await KeyEndpoints.ListAsync(context);

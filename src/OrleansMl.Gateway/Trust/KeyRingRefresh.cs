@@ -57,7 +57,7 @@ internal sealed partial class KeyRingRefresh(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The API keys could not be read; this silo uses its cached copy until that expires."
+        "The API keys could not be read; this silo uses its cached copy until the copy expires."
     )]
     private partial void LogFailed(Exception error);
 

@@ -55,7 +55,7 @@ internal static class WorkEndpoints
             )
             .TakesQuery(
                 "accelerator",
-                "auto, cpu or cuda, to run on a compute slot of a training silo; default: a slot for the task's kind."
+                "Run on a training silo's compute slot with this accelerator: auto, cpu or cuda. Default: a slot dedicated to this kind of task."
             )
             .TakesQuery(
                 "again",

@@ -22,7 +22,7 @@ internal static class SimulateCommand
         );
         var secret = command.Option<string?>(
             "--devices FILE",
-            "A file from which device secrets are derived, created if missing; reuse it to get the same devices. Default: new devices each time."
+            "The file from which device secrets are derived. It is created if missing. Reuse the file to simulate the same devices. Default: new devices each time."
         );
         var enrolment = command.Option<string?>(
             "--enrolment TOKEN",

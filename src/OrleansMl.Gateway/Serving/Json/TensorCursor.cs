@@ -153,7 +153,7 @@ internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, strin
         return Utf8.IsValid(text)
             ? text
             : throw new InvalidInputException(
-                $"output '{_name}': the model returned bytes that are not valid UTF-8 and cannot be represented in JSON. Request binary output: set \"parameters\": {{\"binary_data_output\": true}} for /v2/models/MODEL/infer, or send the header Accept: {InferenceResponder.OctetStream} for a job's result."
+                $"output '{_name}': the model returned bytes that are not valid UTF-8 and cannot be represented in JSON. Request binary output instead. For /v2/models/MODEL/infer, set \"parameters\": {{\"binary_data_output\": true}}. For a job's result, send the header Accept: {InferenceResponder.OctetStream}."
             );
     }
 
