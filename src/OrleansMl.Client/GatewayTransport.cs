@@ -184,7 +184,7 @@ internal sealed class GatewayTransport : IDisposable
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Timeout,
-                $"{state.Call} timed out after {Retries.Count(state.Tries)}: {state.LastFailure}. A command may have been executed; repeat it with the same id.",
+                $"{state.Call} timed out after {Retries.Count(state.Tries)}: {state.LastFailure}. If the request was a command, it may have been executed; repeat it with the same id.",
                 innerException: e
             );
         }
@@ -194,7 +194,7 @@ internal sealed class GatewayTransport : IDisposable
                 null,
                 OrleansMlErrorCodes.Unavailable,
                 state is { MayBeDone: true, Call.IsRepeatable: false }
-                    ? $"{state.Call} got no response: {state.LastFailure}. It was not retried, because it may have been executed."
+                    ? $"{state.Call} got no response: {state.LastFailure}. The request was not retried, because it may have been executed."
                     : $"{state.Call} reached no gateway after {Retries.Count(state.Tries)}: {state.LastFailure}. Is a silo running there?",
                 innerException: e
             );

@@ -53,12 +53,12 @@ public sealed class NatsOptions : ICheckedOptions
         foreach (var (name, route) in Incoming)
         {
             if (NatsRoute.ParseIncoming(name, route) is null)
-                yield return $"{nameof(Incoming)}:{name}: expected 'STREAM TOPIC' or 'STREAM SUBJECT TOPIC' under a valid resource name, got '{route}'.";
+                yield return $"{nameof(Incoming)}:{name}: expected 'STREAM TOPIC' or 'STREAM SUBJECT TOPIC', got '{route}'. The bridge's name must also be a valid resource name.";
         }
         foreach (var (name, route) in Outgoing)
         {
             if (NatsRoute.ParseOutgoing(name, route) is null)
-                yield return $"{nameof(Outgoing)}:{name}: expected 'TOPIC SUBJECT' under a valid resource name, got '{route}'.";
+                yield return $"{nameof(Outgoing)}:{name}: expected 'TOPIC SUBJECT', got '{route}'. The bridge's name must also be a valid resource name.";
         }
     }
 }

@@ -121,7 +121,7 @@ internal sealed partial class NatsReceiver(
         var delivery = messages.Max(message => (long)message.Metadata!.Value.Sequence.Consumer);
         if (delivery != _delivery + messages.Count)
             throw new UnavailableException(
-                $"Received only {messages.Count} messages of the deliveries {_delivery + 1} to {delivery} from stream {route.Stream}; the others were lost in transit."
+                $"Stream {route.Stream} sent deliveries {_delivery + 1} to {delivery}, but only {messages.Count} arrived. The others were lost in transit."
             );
         messages.Sort((a, b) => Sequence(a).CompareTo(Sequence(b)));
         var fresh = messages.Where(message => Sequence(message) >= position).ToList();
@@ -280,7 +280,7 @@ internal sealed partial class NatsReceiver(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Bridge {Bridge} could not import the message at {Sequence}: it is now a dead letter of topic {Source}."
+        Message = "Bridge {Bridge} could not import the message with sequence number {Sequence}. The message is now a dead letter of topic {Source}."
     )]
     private static partial void LogDead(
         ILogger logger,

@@ -15,7 +15,7 @@ public sealed record AdaptiveClipSpec
 
     /// <summary>The adaptation rate: the factor in the exponent of the geometric update.</summary>
     [Id(1)]
-    [Key("The rate at which clip adapts.")]
+    [Key("The rate at which the clipping norm (clip) adapts.")]
     [Range(0, 10, Above = true)]
     public double Rate { get; init; } = 0.2;
 

@@ -40,7 +40,7 @@ public sealed record CohortSpec
     /// <summary>The number of devices admitted per target update, 1 or more.</summary>
     [Id(4)]
     [Key(
-        "The number of devices admitted per target update.",
+        "The over-provisioning factor: the number of devices admitted, divided by the target number of updates.",
         Unset = "1.3, or 1 if devices are sampled"
     )]
     [Range(1, 100)]

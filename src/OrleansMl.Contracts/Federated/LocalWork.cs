@@ -39,7 +39,7 @@ public sealed record LocalWork
 
     /// <summary>The cap on the example count by which an update is weighted.</summary>
     [Id(5)]
-    [Key("The cap on the example count by which an update is weighted.")]
+    [Key("Updates are weighted by their example count, which is capped at this value.")]
     [Range(1, 1_000_000_000)]
     public int MaxExamples { get; init; } = 10_000;
 

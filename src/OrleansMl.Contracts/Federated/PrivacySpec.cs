@@ -19,7 +19,7 @@ public sealed record PrivacySpec
     /// <summary>The privacy budget ε. The job ends before a round that would exceed it.</summary>
     [Id(1)]
     [Key(
-        "The privacy budget. The job ends before a round that would exceed it.",
+        "The privacy budget. The job ends before any round that would exceed the budget.",
         For = "central local"
     )]
     [Range(0, 1_000, Above = true)]
@@ -48,7 +48,7 @@ public sealed record PrivacySpec
 
     /// <summary>Adapts <see cref="Clip"/> to the received updates; null keeps it fixed.</summary>
     [Id(5)]
-    [Key("Adapts clip to the received updates.", For = "central", Unset = "clip is fixed")]
+    [Key("Adapts the clipping norm (clip) to the received updates.", For = "central", Unset = "clip is fixed")]
     public AdaptiveClipSpec? Adaptive { get; init; }
 
     /// <summary><c>rdp</c> or <c>pld</c>.</summary>
@@ -60,7 +60,7 @@ public sealed record PrivacySpec
     /// <summary>The privacy budget of a device across all jobs; 0 means unlimited.</summary>
     [Id(7)]
     [Key(
-        "The privacy budget of a device across all jobs; requires a sampled selection. 0: unlimited.",
+        "The privacy budget of a device across all jobs. Requires a cohort selection that samples devices. 0: unlimited.",
         For = "central local"
     )]
     [Range(0, 1_000_000)]

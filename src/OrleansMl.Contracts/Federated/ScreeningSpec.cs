@@ -44,7 +44,7 @@ public sealed record ScreeningSpec
 
     /// <summary>The number of content-based rejections within 30 days after which a device is blocked.</summary>
     [Id(5)]
-    [Key("The number of content-based rejections within 30 days after which a device is blocked.")]
+    [Key("A device is blocked once this many of its updates are rejected for their content within 30 days.")]
     [Range(1, 1_000)]
     public int QuarantineAfter { get; init; } = 3;
 }

@@ -16,7 +16,7 @@ public sealed record SecureSpec
     /// <summary>The fraction of the starting devices whose updates must arrive, above 0.5 and at most 1. With fewer, the round fails and nothing is revealed.</summary>
     [Id(1)]
     [Key(
-        "The fraction of the starting devices whose updates must arrive; with fewer, the round fails and nothing is revealed."
+        "The minimum fraction of a round's initial devices that must deliver an update. Below this fraction, the round fails and no update is revealed."
     )]
     [Range(0.5, 1, Above = true)]
     public double Threshold { get; init; } = 0.67;
@@ -47,7 +47,7 @@ public sealed record SecureSpec
 
     /// <summary>The fraction of clients that may collude, which determines the number of neighbours.</summary>
     [Id(6)]
-    [Key("The fraction of devices that may collude, which determines the number of neighbours.")]
+    [Key("The fraction of devices that may collude. This fraction determines each device's number of neighbours.")]
     [Range(0, 0.5, Below = true)]
     public double Adversaries { get; init; } = 0.05;
 

@@ -25,7 +25,7 @@ public sealed record StoppingSpec
     /// <summary>The number of consecutive failed rounds at which the job fails.</summary>
     [Id(2)]
     [Key(
-        "The number of consecutive failed rounds at which the job fails, including rounds with too few devices.",
+        "The job fails after this many consecutive failed rounds. Rounds with too few devices count as failed.",
         Unset = "10, and the job waits for devices indefinitely"
     )]
     [Range(1, 10_000)]

@@ -15,7 +15,7 @@ internal static class GivenSplit
 
     public static InvalidInputException Unknown(string name) =>
         new(
-            $"{name}: cannot determine the file's split. With predefined splits, the file name must contain 'train', 'validation' or 'test', or a column must specify each row's split (splits.column)."
+            $"{name}: cannot determine the file's split. With predefined splits, the file name must contain 'train', 'validation' or 'test'. Alternatively, set splits.column to a column that specifies each row's split."
         );
 
     /// <summary>The split that a value of the split column names.</summary>

@@ -26,7 +26,7 @@ internal static class ExternalData
     {
         if (Find(model) is [var first, ..])
             throw new InvalidInputException(
-                $"{name} stores tensors in other files (external data), such as '{first.Location}'; import it together with those files, or save the model as one file, in Python: onnx.save(model, path, save_as_external_data=False)."
+                $"{name} stores tensors in other files (external data), such as '{first.Location}'. Either import the model together with those files, or save it as one file. To save one file in Python: onnx.save(model, path, save_as_external_data=False)."
             );
     }
 

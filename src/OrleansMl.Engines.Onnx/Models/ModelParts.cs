@@ -67,7 +67,7 @@ internal sealed class ModelParts
         {
             if (IsAstray(astray))
                 throw new InvalidInputException(
-                    $"{_model.Name} references weights in '{astray}', outside its own folder; a model may only reference files uploaded with it. Save it again with the weights in the same folder."
+                    $"{_model.Name} references weights in '{astray}', outside its own folder; a model may only reference files uploaded with it. Save the model again with the weights in the same folder."
                 );
         }
         string[] missing =

@@ -298,7 +298,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "The model could not be tested with synthetic inputs, so its first calls are not run inline: {Reason}"
+        Message = "The model could not be tested with synthetic inputs, so its first calls will not run inline on the caller's thread: {Reason}"
     )]
     private partial void LogNotTried(string reason);
 

@@ -154,7 +154,7 @@ internal sealed class TableLoader(IDatasetReader reader, long memoryLimit)
         var bytes = rowBytes * rows.Sum();
         if (bytes > memoryLimit)
             throw new InvalidInputException(
-                $"Training keeps the dataset in memory: the {rows.Sum():N0} rows of {dataset.Id} need {bytes:N0} bytes with this configuration's columns, but the limit on this silo is {memoryLimit:N0} bytes. Use fewer columns, smaller images or fewer rows, or a silo with more memory."
+                $"Training keeps the dataset in memory: the {rows.Sum():N0} rows of {dataset.Id} need {bytes:N0} bytes with this configuration's columns, but the limit on this silo is {memoryLimit:N0} bytes. Use fewer columns, smaller images or fewer rows. Alternatively, train on a silo with more memory."
             );
         if (rows.Max() > int.MaxValue)
             throw new InvalidInputException(

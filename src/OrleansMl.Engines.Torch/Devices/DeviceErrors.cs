@@ -36,7 +36,7 @@ internal static class DeviceErrors
     public static Exception Translate(Exception error, string device) =>
         IsOutOfMemory(error)
             ? new DeviceOutOfMemoryException(
-                $"Training does not fit in the memory of '{device}', even with gradient accumulation. Use a smaller model, input size or trainer.batch_size, a GPU with more memory, or compute.accelerator: cpu. {FirstLine(error)}",
+                $"Training does not fit in the memory of '{device}', even with gradient accumulation. Reduce the model size, the input size or trainer.batch_size. Alternatively, use a GPU with more memory or set compute.accelerator: cpu. {FirstLine(error)}",
                 error
             )
             : new DeviceFailureException(

@@ -92,7 +92,7 @@ internal sealed partial class ModelGrain
             return Snapshot();
         if (proposal.IsApproved is { } decided)
             throw new ConflictException(
-                $"{proposal.DecidedBy} has already {(decided ? "approved" : "declined")} {Name}@{version}: propose it again, or point the alias at another version."
+                $"{proposal.DecidedBy} has already {(decided ? "approved" : "declined")} {Name}@{version}. Propose the version again, or point the alias at another version."
             );
 
         var caller = ChangeNotes.CallerOr(by);
@@ -148,7 +148,7 @@ internal sealed partial class ModelGrain
             return;
         if (version is not { } number)
             throw new ConflictException(
-                $"{Name} requires approval, so the alias '{PromotionPolicy.ChampionAlias}' can't be removed: requests would go to the newest version. Point the alias at another version instead."
+                $"{Name} requires approval, so the alias '{PromotionPolicy.ChampionAlias}' can't be removed. Without the alias, requests would go to the newest version. Point the alias at another version instead."
             );
         if (!Snapshot().MayServe(number))
             throw new ConflictException(

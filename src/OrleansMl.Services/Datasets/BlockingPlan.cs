@@ -87,7 +87,7 @@ internal sealed class BlockingPlan(
             .SetEquals(_shards.Select(part => part.Import));
         if (NeedsVersion && _shards.Count == 0)
             throw new ConflictException(
-                $"No rows would be left, but {newest!.Id} still contains the blocked rows. Delete that version first."
+                $"No rows would be left, so no new version can replace {newest!.Id}, which still contains the blocked rows. Delete that version first."
             );
     }
 
@@ -209,7 +209,7 @@ internal sealed class BlockingPlan(
                 return $"Its rows are already in the dataset: {Id(later.Key)} imported them again.";
             if (sharesFile || overlap.IsRepetition)
                 throw new ConflictException(
-                    $"{version.Id} was not unblocked: {Id(later.Key)} imported {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows again, which would then occur twice. Block {Id(later.Key)} first, or append only the missing rows."
+                    $"{version.Id} was not unblocked: {Id(later.Key)} imported {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows again, so unblocking would duplicate those rows. Block {Id(later.Key)} first, or append only the missing rows."
                 );
         }
         return null;
@@ -235,7 +235,7 @@ internal sealed class BlockingPlan(
     {
         if (dataset.Versions.Any(other => other > version.Id.Version && !_blocked.Contains(other)))
             throw new ConflictException(
-                $"{version.Id} contains {version.Source}, which later versions also contain, so its rows cannot be blocked or unblocked separately."
+                $"{version.Id} contains {version.Source}. Later versions contain the same rows, so these rows cannot be blocked or unblocked separately."
             );
     }
 

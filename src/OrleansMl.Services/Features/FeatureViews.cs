@@ -88,7 +88,7 @@ public sealed class FeatureViews(
         // A vector column cannot hold a missing value, which a row with an unknown key would need.
         if (names.Count == 0 || names.Any(name => view.IsArray(view.PlaceOf(name))))
             throw new InvalidInputException(
-                $"The array features of {view.Id} can be read online, but not joined to rows; choose other features, or an element such as json_extract(NAME, '$[0]')."
+                $"The array features of {view.Id} can be read online, but not joined to rows. Choose other features, or select a single array element, for example json_extract(NAME, '$[0]')."
             );
         return
         [
@@ -292,7 +292,7 @@ public sealed class FeatureViews(
             return depth < MaxDepth
                 ? Derive(id, view, await FindAsync(other, pins, depth + 1, cancellationToken))
                 : throw new InvalidInputException(
-                    $"view: {other} is derived through a chain of {MaxDepth} or more views, or from itself."
+                    $"view: {other} is derived from itself, or through a chain of {MaxDepth} or more views."
                 );
         // Resolving a topic stores its new events, which must stop when the topic is no longer shared.
         var table =
@@ -382,7 +382,7 @@ public sealed class FeatureViews(
     {
         if (of.Model is not null)
             throw new InvalidInputException(
-                $"view: {of.Id} contains model predictions and cannot be the source of a derived view. Specify its model, or a view of a dataset or topic."
+                $"view: {of.Id} contains model predictions and cannot be the source of a derived view. Specify the model itself as the source. Alternatively, use a view that reads a dataset or topic."
             );
         IReadOnlyList<DatasetColumn> schema =
         [

@@ -68,7 +68,7 @@ public sealed class ModelScopeGuard(Derivations derivations, IProjects projects)
             projects.OwnerOf(model) == projects.OwnerOf(use.Name)
                 ? $"model '{model}'"
                 : "a model of another project";
-        return $"'{caller.Name}' is limited to the models {caller.Models} and cannot change {use}, because it feeds {subject}. Use another name, or ask an administrator for a key that covers that model.";
+        return $"'{caller.Name}' is limited to the models {caller.Models} and cannot change {use}, which is an input to {subject}. Use another name, or ask an administrator for a key that covers that model.";
     }
 
     /// <summary>Follows the lineage of all versions downstream, through feature views and derived datasets.</summary>

@@ -147,6 +147,6 @@ public sealed class ProjectStorage(
         string consequence
     ) =>
         new(
-            $"Project '{project}' stores {used:N0} of the {quota:N0} bytes that its quota allows, so {consequence}. Delete dataset versions that are no longer needed, or ask a cluster administrator to raise the quota."
+            $"Project '{project}' stores {used:N0} bytes and has a quota of {quota:N0} bytes, so {consequence}. Delete dataset versions that are no longer needed, or ask a cluster administrator to raise the quota."
         );
 }

@@ -122,7 +122,7 @@ public sealed partial class PastSearches(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Search {Search}: its results were not saved to warm-start searches on similar datasets."
+        "Search {Search}: the results could not be saved, so they cannot warm-start later searches on similar datasets."
     )]
     private partial void LogNotKept(string search, Exception error);
 }

@@ -60,7 +60,7 @@ internal sealed partial class ModelLoader(
             )
         )
             throw new UnavailableException(
-                $"Model version {version} was unloaded by an operator; load it to serve it again."
+                $"Model version {version} was unloaded by an operator; load the version to resume serving it."
             );
         // Not by the routes: one that is just being read may wait for this load.
         var serving = await SiloFailures.RetryAsync(() =>

@@ -225,7 +225,7 @@ internal sealed partial class GrainCallGuard(
     // At a level that strangers can't fill a log by; the metric says that it happens.
     [LoggerMessage(
         LogLevel.Debug,
-        "A call of {Interface}.{Method} that names {Source} as its sender was rejected: {Reason}"
+        "A call of {Interface}.{Method} (claimed sender: {Source}) was rejected: {Reason}"
     )]
     private partial void LogRefused(
         string @interface,

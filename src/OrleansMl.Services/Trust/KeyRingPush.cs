@@ -68,7 +68,7 @@ internal sealed partial class KeyRingPush(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Silo {Silo} did not confirm revision {Revision} of the API keys; it will catch up within its refresh interval."
+        "Silo {Silo} did not confirm revision {Revision} of the API keys. The silo will catch up within its refresh interval."
     )]
     private partial void LogUnconfirmed(string silo, long revision, Exception error);
 }

@@ -308,7 +308,7 @@ internal sealed partial class CallWatcher(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The monitoring baseline of {Version} could not be read; its requests are not monitored until it can be."
+        "The monitoring baseline of {Version} could not be read. Requests to this version are not monitored until the baseline is readable."
     )]
     private partial void LogNoProfile(Exception? error, ModelVersionId version);
 

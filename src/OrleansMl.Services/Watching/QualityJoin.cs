@@ -60,7 +60,7 @@ internal sealed partial class QualityJoin(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Outcomes of model {Model} were joined, but its monitor could not be notified; will retry with the next outcomes."
+        "Outcomes of model {Model} were joined, but the model's monitor could not be notified; will retry with the next outcomes."
     )]
     private partial void LogNotTold(Exception error, string model);
 }

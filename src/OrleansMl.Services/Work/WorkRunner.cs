@@ -237,7 +237,7 @@ internal sealed partial class WorkRunner(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "{Work} could not be notified of the outcome of attempt {Attempt}; it will restart"
+        "{Work} could not be notified of the outcome of attempt {Attempt}. The task will restart"
     )]
     private partial void LogLost(Exception error, WorkKey work, int attempt);
 

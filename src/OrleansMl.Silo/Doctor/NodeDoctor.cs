@@ -82,7 +82,7 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
         return disk.AvailableFreeSpace >= minimum
             ? found
             : throw new IOException(
-                $"{found}, but the silo accepts no runs below {minimum / 1e9:F1} GB (Silo:MinFreeBytes). Free some space."
+                $"{found}, but the silo needs at least {minimum / 1e9:F1} GB free to accept runs (Silo:MinFreeBytes). Free some space."
             );
     }
 

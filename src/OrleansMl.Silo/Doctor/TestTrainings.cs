@@ -84,9 +84,9 @@ internal sealed class TestTrainings : IAsyncDisposable
             .Probabilities.Zip(reference.Probabilities, (a, b) => Math.Abs(a - b))
             .Max();
         return difference <= Tolerance
-            ? Describe(model, $", and the CPU's model within {difference:0.0e0}")
+            ? Describe(model, $", and match the CPU-trained model within {difference:0.0e0}")
             : throw new DeviceFailureException(
-                $"The model trained on '{device}' differs from the CPU's by {difference:0.0e0} in a probability, expected at most {Tolerance}. Check the GPU and its driver."
+                $"The model trained on '{device}' differs from the CPU-trained model by {difference:0.0e0} in a predicted probability, expected at most {Tolerance}. Check the GPU and its driver."
             );
     }
 

@@ -119,10 +119,10 @@ internal sealed partial class SiloDisks(
 
     [LoggerMessage(
         LogLevel.Error,
-        "This silo accepts no runs and hands over its current ones until it can write again: {Problem}"
+        "This silo is handing over its current runs and accepts no new runs until it can write to disk again: {Problem}"
     )]
     private partial void LogShort(string problem);
 
-    [LoggerMessage(LogLevel.Information, "This silo can write again and accepts runs")]
+    [LoggerMessage(LogLevel.Information, "This silo can write to disk again and accepts runs")]
     private partial void LogBack();
 }

@@ -134,7 +134,7 @@ internal sealed class ArtifactReadStream : ForwardStream
         {
             _damaged?.Invoke();
             throw new ArtifactCorruptException(
-                $"Artifact {_id} in {_place} is corrupt: its {_length} bytes have the SHA-256 {actual}. Delete it there and store it again."
+                $"Artifact {_id} in {_place} is corrupt: its {_length} bytes have the SHA-256 {actual}. Delete the corrupt copy and store the artifact again."
             );
         }
         _checked = true;

@@ -53,7 +53,7 @@ internal sealed partial class CachedArtifactStore
             : await _remote.PutAsync(staged.OpenRead(), cancellationToken);
         if (info.Id != staged.Id)
             throw new ArtifactCorruptException(
-                $"Artifact {staged.Id} changed to {info.Id} during the upload to the remote store. Store it again."
+                $"The hash of artifact {staged.Id} changed to {info.Id} during the upload to the remote store. Store the artifact again."
             );
         if (staged.Bytes <= _budget)
             Keep(staged);

@@ -227,7 +227,7 @@ internal sealed partial class PeerArtifactStore(
         return failures.Count == 0
             ? null
             : throw new UnavailableException(
-                $"Artifact {id} is not on this silo, and could not be fetched from other silos: {string.Join("; ", failures)} Try again when they are available."
+                $"Artifact {id} is not on this silo, and could not be fetched from other silos: {string.Join("; ", failures)} Try again when those silos are available."
             );
     }
 

@@ -66,7 +66,7 @@ internal sealed class PostgreSqlChunkStream(
         _chunk =
             data as byte[]
             ?? throw new ArtifactCorruptException(
-                $"Chunk {Wanted} of artifact {id} is missing in the database {database.Location}: it was deleted while it was read, or the table is damaged."
+                $"Chunk {Wanted} of artifact {id} is missing in the database {database.Location}. Either the artifact was deleted during the read, or the table is damaged."
             );
         _ordinal = Wanted;
     }

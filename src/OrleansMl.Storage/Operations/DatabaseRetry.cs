@@ -91,7 +91,7 @@ internal sealed partial class DatabaseRetry
         catch (DbException e) when (IsTransient(e))
         {
             throw new UnavailableException(
-                $"The database {location} could not {what} after retrying for {_limit.TotalSeconds:0} s: {e.Message} Check that it is running and that the connection string is correct.",
+                $"The database {location} could not {what} after retrying for {_limit.TotalSeconds:0} s: {e.Message} Check that the database is running and that the connection string is correct.",
                 e
             );
         }

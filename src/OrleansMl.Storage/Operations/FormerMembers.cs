@@ -126,7 +126,7 @@ internal sealed partial class FormerMembers(
     [LoggerMessage(
         EventId = 4003,
         Level = LogLevel.Warning,
-        Message = "The database {Location} is a copy, or all silos of cluster {Cluster} stopped together with the database server. Removed {Silos} stale silos from the membership table"
+        Message = "Either the database {Location} is a copy, or all silos of cluster {Cluster} stopped together with the database server. Removed {Silos} stale silos from the membership table"
     )]
     private partial void LogForgotten(string location, string cluster, int silos);
 }

@@ -81,7 +81,7 @@ public sealed class RingQuantizer
                 $"A ring of {RingBits} bits can't hold the sum of {clients} updates of {Levels} levels with weights up to {maxWeight}: "
                     + (
                         fits > 0
-                            ? $"the largest weight that fits is {fits}. Lower work.max_examples or secure.levels, or set ring_bits: 64."
+                            ? $"the largest weight that avoids overflow is {fits}. Lower work.max_examples or secure.levels. Alternatively, set ring_bits: 64."
                             : "the sum overflows even with equal weights. Lower secure.levels, or set ring_bits: 64."
                     ),
                 nameof(maxWeight)

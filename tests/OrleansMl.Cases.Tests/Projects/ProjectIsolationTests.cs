@@ -344,7 +344,7 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo) : IClassFix
     {
         var limited = await silo.CreateKeyAsync("limited --role shop:operator --model shop.mine*");
         var file = JsonSerializer.Serialize(new { paths = new[] { silo.Parcels } });
-        const string Reason = "because it feeds model 'shop.";
+        const string Reason = "which is an input to model 'shop.";
         (string Request, string? Body)[] changes =
         [
             ("POST datasets/shop.parcels/import-path", file),

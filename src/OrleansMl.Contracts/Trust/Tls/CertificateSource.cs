@@ -91,7 +91,7 @@ public sealed class CertificateSource
         catch (Exception error) when (IsReadError(error))
         {
             _onProblem(
-                $"The changed certificate '{_certificate}' can't be used, so the previous one stays in use: {error.Message}"
+                $"The changed certificate '{_certificate}' can't be used, so the previous certificate stays in use: {error.Message}"
             );
         }
     }

@@ -91,7 +91,7 @@ internal sealed class ExportedCsvSource : IRowSource
             names[i] = CsvText.RemoveGuard(records[i]).ToString();
         if (names.Distinct().Count() < names.Length || request.ColumnKinds.Keys.Except(names).Any())
             throw new InvalidInputException(
-                $"{_file.Name}: expected a header with distinct names, including each column whose kind is set, got '{CellPlace.Shorten(string.Join(',', names))}'."
+                $"{_file.Name}: expected a header with distinct names, got '{CellPlace.Shorten(string.Join(',', names))}'. The header must also include every column whose kind is set."
             );
 
         var kinds = new ColumnKind?[names.Length];

@@ -37,7 +37,7 @@ internal static unsafe partial class LightGbm
         if (message.Contains("bad_alloc", StringComparison.Ordinal))
             throw new InvalidOperationException($"LightGBM: {message}");
         throw new InvalidInputException(
-            $"LightGBM cannot train on this data with these settings; change those under 'trees'. It reports: {message}"
+            $"LightGBM cannot train on this data with these settings; change the settings under 'trees'. LightGBM reports: {message}"
         );
     }
 

@@ -360,7 +360,7 @@ internal sealed partial class FederatedJobGrain
         {
             if (!ResourceName.IsValid(StartTraining.Run(Job)))
                 throw new InvalidInputException(
-                    $"federated job '{Job}': the name is too long to derive a valid name for the training run that creates the initial weights ('{StartTraining.Run(Job)}'). Choose a shorter name."
+                    $"federated job '{Job}': the name is too long. The training run that creates the initial weights would get the invalid name '{StartTraining.Run(Job)}'. Choose a shorter name."
                 );
             return;
         }

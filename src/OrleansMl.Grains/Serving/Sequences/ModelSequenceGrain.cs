@@ -264,7 +264,7 @@ internal sealed partial class ModelSequenceGrain(
         return left > 0
             ? left
             : throw new UnavailableException(
-                $"The request exceeded its timeout of {timeout / 1e3:0.###} ms while waiting for earlier requests of sequence '{call.Request.Parameters.SequenceId}'; it was not applied."
+                $"The request exceeded its timeout of {timeout / 1e3:0.###} ms while waiting for earlier requests of sequence '{call.Request.Parameters.SequenceId}'. The request was not applied."
             );
     }
 

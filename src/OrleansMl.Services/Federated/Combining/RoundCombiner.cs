@@ -71,7 +71,7 @@ public static class RoundCombiner
                 );
             if (strategy.Sums > 1 || noise is not null)
                 throw new ArgumentException(
-                    $"Robust aggregation cannot be combined with {strategy.Name}'s second set of tensors or with noise added to sums.",
+                    $"Robust aggregation supports neither a second set of tensors (strategy: {strategy.Name}) nor noise added to sums.",
                     nameof(rule)
                 );
             return;

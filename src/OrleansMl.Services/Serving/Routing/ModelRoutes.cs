@@ -277,7 +277,7 @@ public sealed partial class ModelRoutes(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "A version that model {Model} is now routed to could not be preloaded; routing to it anyway."
+        "The new target version of model {Model} could not be preloaded. Requests are routed to that version anyway."
     )]
     private partial void LogCold(Exception exception, string model);
 }

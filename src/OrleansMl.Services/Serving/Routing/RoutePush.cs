@@ -50,7 +50,7 @@ internal sealed partial class RoutePush(
 
     [LoggerMessage(
         LogLevel.Information,
-        "Silo {Silo} could not be notified of a change to model {Model}; it will catch up within its refresh interval: {Error}"
+        "Silo {Silo} could not be notified of a change to model {Model}. The silo will catch up within its refresh interval: {Error}"
     )]
     private partial void LogNotTold(string silo, string model, string error);
 }

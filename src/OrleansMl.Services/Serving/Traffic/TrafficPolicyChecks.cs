@@ -124,7 +124,7 @@ public static class TrafficPolicyChecks
         if (traffic.Canary is not { } canary)
             yield break;
         if (!model.Aliases.TryGetValue(canary.Alias, out var stable))
-            yield return $"traffic.canary.alias: model '{model.Name}' has no alias '{canary.Alias}'; first assign it to the version that the canary should replace.";
+            yield return $"traffic.canary.alias: model '{model.Name}' has no alias '{canary.Alias}'; first assign the alias to the version that the canary should replace.";
         else if (
             Missing(model, canary.Version) is null
             && ModelRoutes.Resolve(model, canary.Version).Version == stable

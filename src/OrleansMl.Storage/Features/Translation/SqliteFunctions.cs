@@ -22,7 +22,7 @@ internal static class SqliteFunctions
                 or "group_concat"
         )
             throw new SqlExpressionException(
-                $"{name}() aggregates several rows, and an expression sees only its own row; a feature view aggregates with a feature's own settings"
+                $"{name}() aggregates several rows, and an expression sees only its own row; to aggregate in a feature view, set the feature's 'aggregation' key"
             );
         if (
             name is "format"
@@ -67,7 +67,7 @@ internal static class SqliteFunctions
         );
         if (unknown is not null)
             throw new SqlExpressionException(
-                $"strftime() does not support '%{unknown}' in SQLite's form; write strftime(timestamp, format)"
+                $"strftime() does not support '%{unknown}' with SQLite's argument order (format first); write strftime(timestamp, format)"
             );
 
         RequireFixedTime("strftime", [.. arguments.Skip(1)]);

@@ -24,7 +24,7 @@ public sealed class RingQuantizerTests
         var error = Assert.Throws<ArgumentException>(() => quantizer.Check(clients, weight + 1));
         Assert.Contains(
             weight > 0
-                ? $"the largest weight that fits is {weight}"
+                ? $"the largest weight that avoids overflow is {weight}"
                 : "overflows even with equal weights",
             error.Message,
             StringComparison.Ordinal
