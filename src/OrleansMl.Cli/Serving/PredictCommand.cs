@@ -98,7 +98,7 @@ internal static class PredictCommand
                         : null;
                 var isJson = text is null
                     ? await TablePredictions.IsJsonAsync(source, session.Stopping)
-                    : TablePredictions.IsJson(text);
+                    : TablePredictions.StartsLikeJson(text);
                 if (!isJson || session.Get(output) is not null)
                 {
                     if (session.Get(explain) is not null)

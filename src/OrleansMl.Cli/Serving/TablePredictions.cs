@@ -20,11 +20,11 @@ internal static class TablePredictions
         await using var file = File.OpenRead(path);
         var head = new byte[HeadBytes];
         var length = await file.ReadAtLeastAsync(head, HeadBytes, false, cancellationToken);
-        return IsJson(Encoding.UTF8.GetString(head, 0, length));
+        return StartsLikeJson(Encoding.UTF8.GetString(head, 0, length));
     }
 
     /// <summary>Whether a text begins as examples in JSON do, or is JSON altogether: then it can be told what is wrong with it.</summary>
-    public static bool IsJson(string text)
+    public static bool StartsLikeJson(string text)
     {
         var json = text.AsSpan().Trim("\uFEFF \t\r\n");
         if (json.IsEmpty || json[0] is '[' or '{')

@@ -34,8 +34,6 @@ internal sealed class FaultyDatabase(Database inner, StepPlan plan)
 
     public override string SelectBytes(string parameter) => inner.SelectBytes(parameter);
 
-    public override string Position(string text, char character) => inner.Position(text, character);
-
     public override string LockRow(string select) => inner.LockRow(select);
 
     public override Task PrepareAsync(
