@@ -3,119 +3,96 @@ namespace OrleansMl.Cases.Tests.Documentation;
 /// <summary>Whoever copies a command out of a page gets what the page says.</summary>
 public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixture<DocumentedWorld>
 {
-    private static readonly string[] Shells = ["```sh", "```bash", "```shell"];
+    private const string Curl = "curl ";
+    private const string Oml = "oml ";
+    private const string Quickstart = "docs/getting-started/quickstart.md";
+
+    private static readonly string[] PagesWithOml =
+    [
+        "README.md",
+        "docs/concepts/datasets-and-lineage.md",
+        "docs/concepts/model-inputs.md",
+        "docs/concepts/model-registry.md",
+        "docs/guides/automation/event-streams.md",
+        "docs/guides/automation/scheduled-scoring.md",
+        "docs/guides/automation/workflows.md",
+        "docs/guides/clients/browser.md",
+        "docs/guides/data/export.md",
+        "docs/guides/data/feature-store.md",
+        "docs/guides/data/import.md",
+        "docs/guides/data/splits.md",
+        "docs/guides/data/validation.md",
+        "docs/guides/deployment/import-onnx.md",
+        "docs/guides/deployment/promotion-and-approval.md",
+        "docs/guides/serving/batch-scoring.md",
+        "docs/guides/serving/predictions.md",
+        "docs/guides/training/data-leakage.md",
+        "docs/guides/training/distributed-training.md",
+        "docs/guides/training/evaluation.md",
+        "docs/guides/training/fine-tuning.md",
+        "docs/guides/training/hyperparameter-search.md",
+        "docs/guides/training/incremental-and-online.md",
+        "docs/guides/training/self-supervised.md",
+        "docs/guides/training/train-a-model.md",
+        "docs/operations/security.md",
+        "docs/reference/cli.md",
+    ];
 
     /// <summary>Every page with a call of curl.</summary>
     public static TheoryData<string> Pages =>
         [
-            .. Directory
-                .EnumerateFiles(
-                    Path.Combine(DocumentedWorld.Root(), "docs"),
-                    "*.md",
-                    SearchOption.AllDirectories
-                )
-                .Where(page => new FileInfo(page).LinkTarget is null)
-                .Append(Path.Combine(DocumentedWorld.Root(), "README.md"))
-                .Where(page => Blocks(page, "curl ").Count > 0)
-                .Select(page => Path.GetRelativePath(DocumentedWorld.Root(), page))
-                .Order(StringComparer.Ordinal),
+            .. ManualBlock
+                .ReadAll()
+                .Where(block => Calls(block, Curl))
+                .Select(block => block.Page)
+                .Distinct(),
         ];
+
+    /// <summary>The pages whose oml commands run in a <see cref="DocumentedWorld"/>.</summary>
+    public static TheoryData<string> OmlPages => [.. PagesWithOml];
 
     [Theory]
     [MemberData(nameof(Pages))]
     public async Task Every_curl_of_a_page_works_as_printed(string page)
     {
-        await RunAsync(page, "curl ");
+        await RunAsync(page, Curl);
     }
 
     [Theory]
-    [InlineData("README.md")]
-    [InlineData("docs/guides/clients/browser.md")]
-    [InlineData("docs/guides/data/export.md")]
-    [InlineData("docs/guides/data/import.md")]
-    [InlineData("docs/guides/data/splits.md")]
-    [InlineData("docs/guides/automation/event-streams.md")]
-    [InlineData("docs/guides/data/feature-store.md")]
-    [InlineData("docs/guides/automation/workflows.md")]
-    [InlineData("docs/guides/training/data-leakage.md")]
-    [InlineData("docs/guides/training/fine-tuning.md")]
-    [InlineData("docs/guides/training/incremental-and-online.md")]
-    [InlineData("docs/guides/training/self-supervised.md")]
-    [InlineData("docs/guides/training/distributed-training.md")]
-    [InlineData("docs/guides/deployment/import-onnx.md")]
-    [InlineData("docs/concepts/model-registry.md")]
-    [InlineData("docs/guides/serving/predictions.md")]
-    [InlineData("docs/guides/deployment/promotion-and-approval.md")]
-    [InlineData("docs/guides/automation/scheduled-scoring.md")]
-    [InlineData("docs/guides/training/hyperparameter-search.md")]
-    [InlineData("docs/operations/security.md")]
-    [InlineData("docs/guides/training/train-a-model.md")]
-    [InlineData("docs/guides/data/validation.md")]
+    [MemberData(nameof(OmlPages))]
     public async Task Every_oml_of_a_page_works_as_printed(string page)
     {
-        await RunAsync(page, "oml ");
+        await RunAsync(page, Oml);
     }
 
     [Fact]
     public async Task A_table_goes_from_its_file_to_predictions_as_the_page_says()
     {
-        var text = await RunAsync("docs/getting-started/quickstart.md", "oml ");
+        var text = await RunAsync(Quickstart, Oml);
 
         Assert.Contains("succeeded", text);
     }
 
+    /// <summary>Returns whether a test of this class runs a block.</summary>
+    internal static bool Runs(ManualBlock block) =>
+        Calls(block, Curl)
+        || (Calls(block, Oml) && (block.Page == Quickstart || PagesWithOml.Contains(block.Page)));
+
+    private static bool Calls(ManualBlock? block, string word) =>
+        block is { IsShell: true } && block.Has(word) && !UncheckedBlocks.Lists(block);
+
     private async Task<string> RunAsync(string page, string word)
     {
-        var commands = string.Join('\n', Blocks(Path.Combine(DocumentedWorld.Root(), page), word));
+        var blocks = ManualBlock.Read(page);
+        var commands = string.Join(
+            '\n',
+            blocks.Where(block => Calls(block, word)).Select(block => block.Text)
+        );
+
         var (code, text) = await world.RunAsync(commands);
+
         Assert.True(code == 0, $"{page}: exit code {code}\n{commands}\n{text}");
-        if (word == "oml ")
-            AssertShownOutput(page, text);
+        ShownOutput.AssertPrinted(blocks.Where(block => Calls(block.Commands, word)), text);
         return text;
-    }
-
-    /// <summary>Each line of a block marked <c>output</c> must be printed, up to an ellipsis and regardless of column widths.</summary>
-    private static void AssertShownOutput(string page, string printed)
-    {
-        var shown = File.ReadAllText(Path.Combine(DocumentedWorld.Root(), page))
-            .Split("```output\n")
-            .Skip(1)
-            .SelectMany(rest => rest.Split("```")[0].Split('\n'));
-        foreach (var line in shown)
-            Assert.Contains(
-                Squeeze(line.Split('…')[0]),
-                Squeeze(printed),
-                StringComparison.Ordinal
-            );
-
-        static string Squeeze(string text) =>
-            string.Join(' ', text.Split(' ', StringSplitOptions.RemoveEmptyEntries));
-    }
-
-    /// <summary>A page's blocks of commands that have a word.</summary>
-    private static List<string> Blocks(string page, string word)
-    {
-        var blocks = new List<string>();
-        List<string>? block = null;
-        foreach (var line in File.ReadLines(page))
-        {
-            var mark = line.TrimStart();
-            if (block is null)
-            {
-                if (Shells.Contains(mark.TrimEnd()))
-                    block = [];
-            }
-            else if (mark.StartsWith("```", StringComparison.Ordinal))
-            {
-                if (block.Any(text => text.Contains(word, StringComparison.Ordinal)))
-                    blocks.Add(string.Join('\n', block));
-                block = null;
-            }
-            else
-            {
-                block.Add(line);
-            }
-        }
-        return blocks;
     }
 }

@@ -133,11 +133,20 @@ public sealed class DocumentedWorld : IAsyncLifetime
             """{"instances":[{"x":[1,2]}]}""",
             TestContext.Current.CancellationToken
         );
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "late.yaml"),
+            ManualBlock
+                .Read("docs/guides/training/evaluation.md")
+                .First(block => block.Mark == "yaml")
+                .Text,
+            TestContext.Current.CancellationToken
+        );
         // Files that pages tell to bring.
         foreach (
             var (name, file) in new[]
             {
                 ("orders.xlsx", CasesSilo.File("data/orders.xlsx")),
+                ("churn.yaml", CasesSilo.File("docs/churn.yaml")),
                 ("iris.yaml", Path.Combine(Root(), "examples/iris-linear.yaml")),
                 ("resnet50.onnx", CasesSilo.File("docs/fashion.onnx")),
                 ("tagger.onnx", CasesSilo.File("docs/points.onnx")),

@@ -18,10 +18,11 @@ internal sealed class TutorialTables(string folder)
             "origin,visib,time_hour",
             visibility.Select((miles, hour) => $"EWR,{miles},{Time(hour)}")
         );
+        // Flights have 20 tail numbers: as in the public data, some planes are unknown.
         Save(
             "planes.csv",
             "tailnum,year,seats,engines",
-            Enumerable.Range(0, 20).Select(i => $"N{i},{1990 + i},{50 + 10 * i},{2 + i % 2}")
+            Enumerable.Range(0, 17).Select(i => $"N{i},{1990 + i},{50 + 10 * i},{2 + i % 2}")
         );
 
         Directory.CreateDirectory(Path.Combine(folder, "months"));

@@ -25,12 +25,22 @@ public sealed partial class TutorialTests
         );
         Assert.Contains("the month was blocked", flights);
 
-        Assert.Contains("'patient'", await RunAsync(shell, "repeated-entities.md"));
+        var visits = await RunAsync(shell, "repeated-entities.md");
+        Assert.Contains("'patient'", visits);
 
         var samples = await RunAsync(shell, "rare-class.md");
         Assert.Matches("(?i)target leakage.*follow_up_days", samples);
         Assert.Contains("pr_auc", samples);
+
+        Assert.Multiple(
+            () => AssertShown("flight-delays.md", flights),
+            () => AssertShown("repeated-entities.md", visits),
+            () => AssertShown("rare-class.md", samples)
+        );
     }
+
+    private static void AssertShown(string page, string printed) =>
+        ShownOutput.AssertPrinted(ManualBlock.Read($"docs/tutorials/{page}"), printed);
 
     private static Task<string> RunAsync(TutorialShell shell, string page) =>
         shell.RunAsync(Budget().Replace(shell.ReadCommands(page), "--budget 10s"), Token);
