@@ -23,6 +23,9 @@ public sealed record ClusterTokenResponse
     /// <summary>Seconds from now until it expires, for callers whose clock differs.</summary>
     public required double ExpiresInSeconds { get; init; }
 
+    /// <summary>The token's permissions by project, in addition to <see cref="Permissions"/> in the default project; null if it has none.</summary>
+    public IReadOnlyDictionary<string, string>? Projects { get; init; }
+
     /// <summary>Converts from this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator ClusterTokenResponse?(ClusterTokenAnswer? value) =>
@@ -36,6 +39,7 @@ public sealed record ClusterTokenResponse
                 Models = value.Models,
                 ExpiresAt = value.ExpiresAt,
                 ExpiresInSeconds = value.ExpiresInSeconds,
+                Projects = value.Projects,
             };
 
     /// <summary>Converts to this type's earlier name.</summary>
@@ -51,5 +55,6 @@ public sealed record ClusterTokenResponse
                 Models = value.Models,
                 ExpiresAt = value.ExpiresAt,
                 ExpiresInSeconds = value.ExpiresInSeconds,
+                Projects = value.Projects,
             };
 }

@@ -33,6 +33,6 @@ public sealed record DeviceRow
     /// <summary>Bytes of weights that it got, over all jobs.</summary>
     public long BytesDown { get; init; }
 
-    /// <summary>Bytes of updates that it sent, refused ones included.</summary>
+    /// <summary>Bytes of updates that the device sent, including rejected ones.</summary>
     public long BytesUp { get; init; }
 }

@@ -6,7 +6,7 @@ using OrleansMl.Core.Validation;
 
 namespace OrleansMl.Services.Validation;
 
-/// <summary>Reads the new rows of a data set and some of those before, and says in what they differ.</summary>
+/// <summary>Compares the new rows of a dataset with a sample of the earlier rows, and reports the differences.</summary>
 public sealed class DataValidation(
     ILocalArtifacts artifacts,
     IDatasetShards shards,

@@ -44,7 +44,8 @@ public sealed partial class VocabularyTests
     [Fact]
     public void The_manual_has_no_nonstandard_terms()
     {
-        var found = Manual.Pages.SelectMany(page =>
+        var openApi = File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "openapi.json"));
+        var found = Manual.Pages.Append((Path: "docs/openapi.json", Text: openApi)).SelectMany(page =>
             page.Text.Split('\n').SelectMany(line => Nonstandard(page.Path, line))
         );
 
@@ -93,11 +94,31 @@ public sealed partial class VocabularyTests
         using var file = new PEReader(File.OpenRead(assembly));
         var metadata = file.GetMetadataReader();
 
+        var comments = CommentLiterals(file, metadata);
         var literals = new List<string>();
         var handle = MetadataTokens.UserStringHandle(1);
         for (; !handle.IsNil; handle = metadata.GetNextHandle(handle))
-            literals.Add(metadata.GetUserString(handle));
+            if (!comments.Contains(MetadataTokens.GetToken(handle)))
+                literals.Add(metadata.GetUserString(handle));
         return literals;
+    }
+
+    // The OpenAPI generator compiles the doc comments of all public types into literals. Users see only those in openapi.json.
+    private static HashSet<int> CommentLiterals(PEReader file, MetadataReader metadata)
+    {
+        const byte LoadString = 0x72;
+        var bodies = metadata
+            .TypeDefinitions.Select(metadata.GetTypeDefinition)
+            .Where(type => metadata.GetString(type.Name).EndsWith("XmlCommentCache", StringComparison.Ordinal))
+            .SelectMany(type => type.GetMethods().Select(metadata.GetMethodDefinition))
+            .Select(method => file.GetMethodBody(method.RelativeVirtualAddress).GetILBytes()!);
+
+        return
+        [
+            .. bodies.SelectMany(code =>
+                Enumerable.Range(0, code.Length - 4).Where(at => code[at] == LoadString).Select(at => BitConverter.ToInt32(code, at + 1))
+            ),
+        ];
     }
 
     [GeneratedRegex(
