@@ -63,6 +63,8 @@ internal static class ModelFileCommands
                 cancellationToken: session.Stopping
             );
             session.Result(version, () => ModelText.Show(session, version));
+            if (version.Signature.Task == "unknown" && session.Get(task) is null && !session.Json)
+                session.Line("note: to record the model's task, import it with --task or --labels");
         });
     }
 

@@ -46,9 +46,8 @@ internal static class ModelText
 
     public static void Show(CliSession session, ModelVersionSnapshot version)
     {
-        session.Line(
-            $"{version.Id}: {version.Signature.Task}, created {TextFormat.Time(version.CreatedAt)}"
-        );
+        var task = version.Signature.Task == "unknown" ? "unknown task" : version.Signature.Task;
+        session.Line($"{version.Id}: {task}, created {TextFormat.Time(version.CreatedAt)}");
         var lineage = version.Lineage;
         if (lineage.Run is { } run)
             session.Line($"trained by run {run} (attempt {lineage.Attempt}) on {lineage.Dataset}");

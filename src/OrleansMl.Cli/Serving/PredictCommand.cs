@@ -140,6 +140,9 @@ internal static class PredictCommand
                     session.Stopping
                 );
                 session.Result(explained, () => ExplanationText.Show(session, explained));
+                var isClassifier = explained.Predictions.Any(p => p.Probability is not null);
+                if (method == "shapley" && isClassifier && !session.Json)
+                    session.Line("Values are raw scores (log-odds for two classes).");
                 if (explained.Features is { } features && !session.Json)
                     session.Line($"{features}");
                 return ExitCodes.Done;

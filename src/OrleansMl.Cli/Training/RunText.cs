@@ -24,8 +24,10 @@ internal static class RunText
         session.Line(
             $"dataset {run.Spec.Dataset}, model {run.Version?.ToString() ?? run.Spec.Model}, on {run.Spec.Accelerator}"
         );
+        var started = run.StartedAt is null ? "" : $", started {TextFormat.Time(run.StartedAt)}";
+        var ended = run.EndedAt is null ? "" : $", ended {TextFormat.Time(run.EndedAt)}";
         session.Line(
-            $"submitted {TextFormat.Time(run.SubmittedAt)}, started {TextFormat.Time(run.StartedAt)}, ended {TextFormat.Time(run.EndedAt)}, training time {TextFormat.Seconds(run.TrainingSeconds)}"
+            $"submitted {TextFormat.Time(run.SubmittedAt)}{started}{ended}, training time {TextFormat.Seconds(run.TrainingSeconds)}"
         );
         if (run.Progress is { } progress)
             session.Line(

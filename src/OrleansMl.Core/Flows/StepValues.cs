@@ -73,7 +73,7 @@ public sealed class StepValues
             throw new InvalidInputException(
                 $"'{name}': this run has no {parts[0]}{parts[0] switch
                 {
-                    "dataset" => "; it is only set by a dataset trigger",
+                    "dataset" => "; it is only set by a dataset trigger, so write the dataset's name instead",
                     "event" => "; it is only set by a topic trigger",
                     "item" => "; it is only available in a step with for_each",
                     _ => "; its step was skipped or did not succeed",
