@@ -71,6 +71,7 @@ public sealed partial class SearchWork(
         var startedAt = time.GetTimestamp();
         var document = work.Document;
         var state = work.Checkpoint ?? await beginning.FindAsync(document, work.MadeOf, stop);
+        state = Release020.RetryCancelledTrials(state);
         var earlierSeconds = state.Seconds;
 
         var spaces = await beginning.ListSpacesAsync(document, state, stop);
@@ -167,7 +168,9 @@ public sealed partial class SearchWork(
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            await trials.CancelAsync(running.Keys);
+            // After a drain or a lost lease, the next attempt may already be waiting for these trials.
+            if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(work.Id), time))
+                await trials.CancelAsync(running.Keys);
             throw;
         }
 

@@ -101,7 +101,7 @@ public static class AwaitedWork
         }
     }
 
-    /// <summary>Whether an attempt was stopped because somebody cancelled its work. Else its silo leaves, and what it has begun is to go on.</summary>
+    /// <summary>Returns whether an attempt stopped because its task was cancelled. Otherwise the task is moving to another silo, and its children must keep running.</summary>
     public static async Task<bool> IsCancelledAsync(IWorkGrain work, TimeProvider time) =>
         await GrainRetry.CallAsync(
             () => work.GetAsync(CancellationToken.None),

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
@@ -23,6 +24,13 @@ internal static class Release020
     /// <summary>Returns the limit for a task that was enqueued without one: a run of release 0.2.0 expects the pool to supply it.</summary>
     public static int? GetImpliedQueueLimit(WorkKey work, int runLimit) =>
         work.Type == WorkKey.RunType ? runLimit : null;
+
+    /// <summary>Reopens failed trials that a draining silo of release 0.2.0 had cancelled while the search's next attempt waited for them.</summary>
+    public static SearchState RetryCancelledTrials(SearchState state) =>
+        state with
+        {
+            Trials = [.. state.Trials.Select(trial => trial.Error == "it was cancelled" ? trial with { Error = null } : trial)],
+        };
 
     /// <summary>Replaces <see cref="IWaitableRun"/>: returns the last event before the run ended or moved, or null if it does not exist.</summary>
     public static async Task<TrainingEvent?> WatchAsync(
