@@ -27,7 +27,7 @@ public static class OnnxDiagnostics
         catch (EntryPointNotFoundException e)
         {
             throw new InvalidOperationException(
-                "Onnx:ExecutionProvider is cuda, but this build's ONNX Runtime has no CUDA support. Build with -p:Accelerator=cuda, or set it to cpu.",
+                "Onnx:ExecutionProvider is cuda, but this build's ONNX Runtime has no CUDA support. Build with -p:Accelerator=cuda, or set Onnx:ExecutionProvider to cpu.",
                 e
             );
         }

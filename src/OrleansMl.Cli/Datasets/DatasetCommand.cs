@@ -85,7 +85,7 @@ internal static class DatasetCommand
     {
         var command = new Command(
             "rm",
-            "Delete a version, or the whole dataset with --all-versions. Data cannot be deleted while a run, model version or feature view depends on it."
+            "Delete a dataset version. Use --all-versions to delete the whole dataset. Data cannot be deleted while a run, model version or feature view depends on it."
         );
         var dataset = Dataset(command);
         var all = command.Option<bool>(
@@ -121,5 +121,5 @@ internal static class DatasetCommand
     }
 
     internal static Argument<string> Dataset(Command command) =>
-        command.Argument<string>("DATASET", "A name (its newest version) or name@version.");
+        command.Argument<string>("DATASET", "The dataset, as name or name@version. If the version is omitted, the newest is used.");
 }

@@ -12,16 +12,16 @@ internal static class DoctorCommand
     {
         var command = new Command(
             "doctor",
-            "Check this machine using its silo's configuration. Tests the libraries, database and artifact store, and trains a small model on each slot. The silo may be running or stopped. Exits with 1 if a check fails."
+            "Check that this machine can run a silo with the silo's configuration. The command tests the libraries, database and artifact store, and trains a small model on each slot. The silo may be running or stopped. Exits with 1 if a check fails."
         );
         var data = command.Option<string?>(
             "--data DIR",
-            "The silo's data folder. If the silo is running, its arguments and environment are used. Default: oml-data if it exists, otherwise the installed service's data folder."
+            "The silo's data folder. If a silo is running in that folder, the checks use that silo's arguments and environment variables. Default: oml-data if it exists, otherwise the installed service's data folder."
         );
         var config = command.Option<string?>("--config FILE", "The silo's configuration file.");
         var rest = command.Argument<string[]>(
             "SILO-ARGUMENTS",
-            "After --: further arguments for the silo, for example -- --slots cuda:0.",
+            "Extra arguments for the silo. Put them after a double dash, as in '-- --slots cuda:0'.",
             arity: ArgumentArity.ZeroOrMore
         );
         command.Examples(

@@ -111,7 +111,7 @@ internal static class KeyCommand
         var id = Id(command);
         var grace = command.Option<double?>(
             "--grace-hours",
-            "Hours for which the old secret stays valid, 0 to 720. Default: 24."
+            "How long the old secret stays valid, in hours (0 to 720). Default: 24."
         );
         command.Examples("oml key rotate 4f7k2m9x --grace-hours 24");
         return command.Shows(
@@ -145,7 +145,7 @@ internal static class KeyCommand
     }
 
     public static Argument<string> Id(Command command) =>
-        command.Argument<string>("ID", "The key's id: the eight characters after oml_ in the key.");
+        command.Argument<string>("ID", "The ID of the API key: the eight characters that follow the key's 'oml_' prefix.");
 
     private static void Show(CliSession session, ApiKeyAnswer answer)
     {
@@ -174,5 +174,5 @@ internal static class KeyCommand
     private static (string? Project, AccessRole Role) ParseRole(string text) =>
         RoleText.TryParse(text, out var project, out var role)
             ? (project, role)
-            : throw new UnreachableException("The option's validator rejects invalid roles.");
+            : throw new UnreachableException("An invalid role should have been rejected when the option was validated.");
 }

@@ -21,7 +21,7 @@ internal static class TokenCommand
         var command = new Command("issue", "Print a token.");
         var roles = command.Option<AccessRole[]>(
             "--role",
-            "A role; repeatable. Default: all of the caller's roles."
+            "A role to grant to the token; repeatable. Default: all of the caller's roles."
         );
         var models = command.Option<string[]>(
             "--model PATTERN",

@@ -15,14 +15,14 @@ public sealed record PromoteDocument : EvaluateDocument
 
     /// <summary>How much better it must be.</summary>
     [Key(
-        "The comparison result required for promotion. With better, the version must be significantly better overall and on every slice. With not_worse, it must be better overall and not worse on any slice. With any, no comparison is required."
+        "The comparison result required for promotion. If set to 'better', the version must be significantly better overall and on every slice. If set to 'not_worse', the version must be better overall and not worse on any slice. If set to 'any', no comparison is required."
     )]
     [Words("better", "not_worse", "any")]
     public PromotionRequirement If { get; init; }
 
     /// <summary>Promotion rules; null if there are none.</summary>
     [Key(
-        "Rules over the metrics and warnings of the version's training, such as warnings.target_leakage == 0. Every rule must hold, and so must the requirement set by 'if'.",
+        "Conditions on the version's training metrics and warnings, such as 'warnings.target_leakage == 0'. Promotion requires all of these conditions to hold, in addition to the requirement in the 'if' key.",
         Unset = "none"
     )]
     [Form(typeof(PromotionRulesRule))]

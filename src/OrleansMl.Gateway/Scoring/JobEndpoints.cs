@@ -222,7 +222,7 @@ internal static class JobEndpoints
         var chunks = job.Chunks.Where(chunk => chunk.Artifact is not null).ToList();
         if (job.Spec.Dataset is null || part < 0 || part >= chunks.Count)
             throw new NotFoundException(
-                $"Job '{id}' has no result part {part}. It currently has {(job.Spec.Dataset is null ? 0 : chunks.Count)} parts, numbered from 0."
+                $"Job '{id}' has no result part {part}. The job's result currently has {(job.Spec.Dataset is null ? 0 : chunks.Count)} parts, numbered from 0."
             );
         return await ArtifactDownload.SendAsync(
             chunks[part].Artifact!.Value,

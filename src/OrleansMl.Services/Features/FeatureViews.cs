@@ -88,7 +88,7 @@ public sealed class FeatureViews(
         // A vector column cannot hold a missing value, which a row with an unknown key would need.
         if (names.Count == 0 || names.Any(name => view.IsArray(view.PlaceOf(name))))
             throw new InvalidInputException(
-                $"The array features of {view.Id} can be read online, but not joined to rows. Choose other features, or select a single array element, for example json_extract(NAME, '$[0]')."
+                $"The array features of {view.Id} can be read online, but not joined to the rows of a dataset. Choose other features, or select a single array element, for example json_extract(NAME, '$[0]')."
             );
         return
         [

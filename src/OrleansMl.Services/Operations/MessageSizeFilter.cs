@@ -21,7 +21,7 @@ internal sealed class MessageSizeFilter : IOutgoingGrainCallFilter
         return bytes <= MaxBytes
             ? context.Invoke()
             : throw new InvalidInputException(
-                $"{context.InterfaceName}.{context.MethodName} of {context.TargetId}: expected arguments of at most {MaxBytes} bytes, got {bytes}; send fewer rows at a time, or put large content into the artifact store and pass its id."
+                $"{context.InterfaceName}.{context.MethodName} of {context.TargetId}: expected arguments of at most {MaxBytes} bytes, got {bytes}; send fewer rows at a time. Alternatively, upload large content to the artifact store and pass the artifact's id."
             );
     }
 

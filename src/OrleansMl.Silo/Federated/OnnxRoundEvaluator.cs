@@ -34,7 +34,7 @@ internal sealed class OnnxRoundEvaluator(
     {
         if (!DatasetSplits.TryParse(split, out var wanted))
             throw new InvalidInputException(
-                $"'{split}' is not a valid split; expected a split such as test."
+                $"'{split}' is not a valid split. Use a split name such as 'test'."
             );
         var inputs = DatasetInputs.Of(signature, dataset.Schema);
         var targets = heads.Select(head => ScoredHead.Of(head, dataset.Schema)).ToList();

@@ -71,7 +71,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
             var target = Find(slot);
             if (_draining)
                 throw new UnavailableException(
-                    $"Slot '{slot}' accepts no attempts: its silo is leaving the cluster."
+                    $"Slot '{slot}' cannot accept new work, because its silo is leaving the cluster."
                 );
             if (Problem is { } problem)
                 throw new UnavailableException(

@@ -25,7 +25,7 @@ internal sealed record TypedProperty(
 
     /// <summary>Returns all mapped properties of a type.</summary>
     /// <exception cref="InvalidInputException">A property's type cannot be mapped to a tensor, or there are no properties.</exception>
-    [RequiresDynamicCode("Makes generic types of properties' types.")]
+    [RequiresDynamicCode("Constructs generic types from property types at run time.")]
     [RequiresUnreferencedCode("Reads a type's properties.")]
     public static IReadOnlyList<TypedProperty> Of(Type type)
     {

@@ -49,15 +49,15 @@ internal sealed record FederatedContent
     [Key("When the job ends.")]
     public required StoppingSpec Stop { get; init; }
 
-    [Key("When an alias moves to a version that the job registers.", Unset = "never")]
+    [Key("The conditions for moving an alias to a model version that this job registers.", Unset = "never")]
     public PromotionContent? Promotion { get; init; }
 
     [Key(
-        "When an accepted update is persisted: in a batch with concurrent updates, individually, or at the end of the round."
+        "Controls how accepted updates are persisted: in batches of concurrent updates, one at a time, or at the end of the round."
     )]
     public UpdateDurability Durability { get; init; } = UpdateDurability.Group;
 
-    [Key("Seed for cohort sampling; 0 uses a new seed for each round.")]
+    [Key("The random seed for sampling each round's devices. If set to 0, each round uses a new seed.")]
     [Range(0, MostSeed)]
     public long Seed { get; init; }
 }

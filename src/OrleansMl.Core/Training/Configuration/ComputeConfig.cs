@@ -22,7 +22,7 @@ public sealed record ComputeConfig
 
     /// <summary>Attempts that may fail before the run does.</summary>
     [Key(
-        "Number of attempts that may fail before the run fails. Attempts whose silo crashed or left the cluster don't count."
+        "The limit on failed attempts, after which the run itself fails. An attempt does not count if its silo crashed or left the cluster."
     )]
     [Range(1, 100)]
     public int MaxAttempts { get; init; } = 3;

@@ -45,7 +45,7 @@ public sealed record TrainingConfig : IUsesResources
     public string? Time { get; init; }
 
     /// <summary>What is put beside the rows.</summary>
-    [Key("Features joined to the rows point-in-time, as additional input columns.", Unset = "none")]
+    [Key("Features to add as extra input columns, using a point-in-time join.", Unset = "none")]
     [Form(typeof(ShortListRule), typeof(FeatureSelection), 1, TrainingSetDocument.MaxViews)]
     public IReadOnlyList<FeatureSelection> Features { get; init; } = [];
 
@@ -84,7 +84,7 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>How all rows judge the training; null: those that are set aside do.</summary>
     [Key(
-        "Cross-validation for small datasets: each fold is scored by a model trained on the other folds. If omitted, the held-out rows are used."
+        "Cross-validation for small datasets: each fold is scored by a model trained on the other folds. If this key is omitted, the model is evaluated on the dataset's held-out rows instead."
     )]
     [Form(typeof(ShorthandMappingRule), typeof(CrossValidationConfig))]
     public CrossValidationConfig? CrossValidation { get; init; }
@@ -110,7 +110,7 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>Earlier rows that are learnt again beside new ones; null: the data decides.</summary>
     [Key(
-        "Number of earlier rows replayed with the new ones, sampled equally from each class.",
+        "The number of earlier rows to replay alongside the new rows. The earlier rows are sampled equally from each class.",
         Unset = "the number of new rows, but at least 5,000; no rows are replayed if consolidation or distillation is used"
     )]
     [Range(0, 10_000_000)]
@@ -125,26 +125,26 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>How much the answers of the version that the training goes on from count beside the labels.</summary>
     [Key(
-        "Weight of the start_from version's predictions relative to the labels (knowledge distillation); 0 disables it."
+        "The knowledge distillation weight: how much the predictions of the model in 'start_from' count relative to the labels. A value of 0 disables distillation."
     )]
     [Range(0, 1_000)]
     public double Distillation { get; init; }
 
     /// <summary>How the model learns from events; null: it learns from the dataset's rows.</summary>
     [Key(
-        "Online learning from a topic's events, in order. The dataset then provides only the scaling statistics and the classes. If this key is omitted, the model is trained on the dataset's rows."
+        "Enables online learning: the model trains on a topic's events in order. In this mode, the dataset provides only the scaling statistics and the classes. If this key is omitted, the model is trained on the dataset's rows."
     )]
     public OnlineConfig? Online { get; init; }
 
     /// <summary>How the training is shared between slots; null: it runs on one.</summary>
     [Key(
-        "Data-parallel training on several slots, each with a shard of the rows. If omitted, one slot is used."
+        "Enables data-parallel training, in which each of several compute slots trains on a shard of the rows. If omitted, training uses one slot."
     )]
     [Form(typeof(ShorthandMappingRule), typeof(WorkersConfig))]
     public WorkersConfig? Workers { get; init; }
 
     /// <summary>When an alias moves; null: never.</summary>
-    [Key("When an alias moves to the version that the run registers. If omitted, no alias moves.")]
+    [Key("The conditions for moving an alias to the model version that this run registers. If omitted, no alias moves.")]
     public PromotionConfig? Promotion { get; init; }
 
     /// <summary>The YAML that it was read from.</summary>

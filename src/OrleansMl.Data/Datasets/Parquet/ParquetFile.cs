@@ -90,7 +90,7 @@ internal sealed class ParquetFile : IDisposable
             }
             if (parts.Count(p => p.Path.Length == 1) > 1)
                 throw new InvalidInputException(
-                    $"{Name}: expected unique column names, got '{column.Key}' {parts.Count} times."
+                    $"{Name}: expected unique column names, but '{column.Key}' appears {parts.Count} times."
                 );
             var reason =
                 parts.Count > 1

@@ -49,7 +49,7 @@ internal sealed class Workbook : IForeignTable
             var book =
                 document.WorkbookPart
                 ?? throw new InvalidInputException(
-                    $"{_file.Name}: expected an Excel workbook, got an Office document without one."
+                    $"{_file.Name}: expected an Excel workbook, got an Office document that contains no workbook."
                 );
             _texts = ReadTexts(book);
             _numbers = new SheetNumbers(
@@ -171,7 +171,7 @@ internal sealed class Workbook : IForeignTable
         return first
             ?? throw new InvalidInputException(
                 sheets.Exists(sheet => sheet.IsHidden)
-                    ? $"{_file.Name}: expected a table, got a workbook whose visible sheets are empty; choose one of {Describe(sheets)} with sheet=…."
+                    ? $"{_file.Name}: expected a table, got a workbook whose visible sheets are empty. Use the option sheet=… to choose one of {Describe(sheets)}."
                     : $"{_file.Name}: expected a table, got a workbook whose sheets are empty."
             );
     }

@@ -71,7 +71,7 @@ public static class RoundCombiner
                 );
             if (strategy.Sums > 1 || noise is not null)
                 throw new ArgumentException(
-                    $"Robust aggregation supports neither a second set of tensors (strategy: {strategy.Name}) nor noise added to sums.",
+                    $"Robust aggregation cannot be combined with noise added to sums, or with a strategy that needs a second set of tensors. The strategy is {strategy.Name}.",
                     nameof(rule)
                 );
             return;
@@ -84,7 +84,7 @@ public static class RoundCombiner
         foreach (var sum in input.Sums)
             if (sum.Elements != elements || sum.Sets != strategy.Sums)
                 throw new ArgumentException(
-                    $"A leaf has {sum.Sets} sums of {sum.Elements} elements; {strategy.Name} expects {strategy.Sums} of {elements}.",
+                    $"A leaf aggregator has {sum.Sets} sums of {sum.Elements} elements, but {strategy.Name} expects {strategy.Sums} sums of {elements} elements.",
                     nameof(input)
                 );
     }

@@ -42,7 +42,7 @@ public sealed class PipelinePlans(IModelSource source)
                 )
             )
                 throw new UnavailableException(
-                    $"Pipeline {version} is no longer compatible with its models: {Text(errors)} Save the pipeline again, or move the models' aliases back."
+                    $"Pipeline {version} is no longer compatible with its models: {Text(errors)} Save the pipeline again, or point the models' aliases back at their previous versions."
                 );
         }
         if (_plans.Count >= MaxRemembered)
