@@ -103,7 +103,7 @@ internal sealed class GatewayPath(GatewayTransport transport, string root)
                     ?? throw new OrleansMlException(
                         null,
                         OrleansMlErrorCodes.UnexpectedAnswer,
-                        $"'{item.Key}' has no summary in the list."
+                        $"The gateway's list response contains no summary for item '{item.Key}'."
                     );
             }
             // A page that doesn't go forward would be asked for again and again.

@@ -42,7 +42,7 @@ internal static class FeatureCommand
         var name = Name(command);
         var file = command.Argument<string>(
             "FILE",
-            "The view, YAML or JSON; '-' reads standard input."
+            "A YAML or JSON file that defines the view. Use '-' to read standard input."
         );
         command.Examples($"oml feature save {Example} examples/carriers.yaml");
         return command.Shows(
@@ -90,7 +90,7 @@ internal static class FeatureCommand
         );
         var feature = command.Argument<string>(
             "FEATURE",
-            "A view, or VIEW:FEATURE; separate several with commas."
+            "A feature view's name, or VIEW:FEATURE for a single feature. Separate multiple entries with commas."
         );
         var keys = command.Argument<string[]>(
             "KEY=VALUE",

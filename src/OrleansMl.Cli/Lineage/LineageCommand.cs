@@ -8,7 +8,7 @@ internal static class LineageCommand
 {
     public static Command Build()
     {
-        var command = new Command("lineage", "Show a version's upstream or downstream lineage.");
+        var command = new Command("lineage", "Show a version's sources, or what was derived from it.");
         var thing = command.Argument<string[]>(
             "THING",
             "A model version (fashion@7 or fashion@champion), a dataset version (data fashion@3), a feature view (feature carriers) or a task (work ID).",
@@ -16,7 +16,7 @@ internal static class LineageCommand
         );
         var from = command.Option<bool>(
             "--from",
-            "Show what was derived from the version instead of its sources."
+            "Show what was derived from the version. Default: show the version's sources."
         );
         command.Examples(
             "oml lineage fashion@7",

@@ -11,7 +11,7 @@ internal static class ModelCommand
     public static Command Build() =>
         new Command(
             "model",
-            "List, show, alias, approve, load, route, monitor, import and export model versions."
+            "Manage model versions: listing, details, aliases, approval, loading, routing, monitoring, import and export."
         )
         {
             List(),
@@ -82,7 +82,7 @@ internal static class ModelCommand
         );
         var model = command.Argument<string>(
             "MODEL",
-            "A model name shows its versions and aliases; name@reference shows one version."
+            "Pass a model name to show the model's versions and aliases, or name@reference to show one version."
         );
         command.Examples(
             "oml model show fashion",

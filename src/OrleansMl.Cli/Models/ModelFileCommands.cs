@@ -8,7 +8,7 @@ internal static class ModelFileCommands
 {
     public static Command Import()
     {
-        var command = new Command("import", "Register an external ONNX file as the next version.");
+        var command = new Command("import", "Import an ONNX file as a model's next version.");
         var model = command.Argument<string>("MODEL", "The name of a new or existing model.");
         var files = command.Argument<string[]>(
             "FILE",
@@ -86,7 +86,7 @@ internal static class ModelFileCommands
     {
         var command = new Command(
             "export",
-            "Download a version's ONNX file or weights, checked against its SHA-256."
+            "Download a version's ONNX file or weights, and verify the download's SHA-256."
         );
         var model = command.Argument<string>(
             "MODEL",
@@ -95,7 +95,7 @@ internal static class ModelFileCommands
         var file = command.Argument<string>("FILE", "The output file.");
         var weights = command.Option<bool>(
             "--weights",
-            "The weights (safetensors) instead of the ONNX file."
+            "Download the weights (safetensors) instead of the ONNX file."
         );
         command.Examples(
             "oml model export fashion@champion fashion.onnx",

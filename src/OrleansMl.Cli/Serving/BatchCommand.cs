@@ -15,7 +15,7 @@ internal static class BatchCommand
         );
         var follow = command.Option<bool>(
             "--follow",
-            "Watch the job until it ends; exit 1 unless it succeeds."
+            "Watch the job until it ends. Exit with code 1 if the job does not succeed."
         );
         var id = command.Option<string?>(
             "--job-id ID",

@@ -10,7 +10,7 @@ public sealed record CohortSpec
     /// <summary>The allowed values of each label. A device must match one value of every label; empty allows all devices.</summary>
     [Id(0)]
     [Key(
-        "Allowed values of each label. A device must match one value of every label.",
+        "The allowed values for each device label. To be eligible, a device must have one of the allowed values for every listed label.",
         Unset = "every device"
     )]
     [Count(1, 50, Keys = "labels", MostEach = 1_000)]
@@ -21,7 +21,7 @@ public sealed record CohortSpec
     /// <summary>How devices are chosen.</summary>
     [Id(1)]
     [Key(
-        "Selects devices in order of arrival, as a fixed-size sample, or by independent (Poisson) sampling."
+        "How devices are selected: in order of arrival, by drawing a sample of fixed size, or by sampling each device independently (Poisson sampling)."
     )]
     public CohortSelection Selection { get; init; }
 
@@ -33,7 +33,7 @@ public sealed record CohortSpec
 
     /// <summary>The sampling probability of each device, above 0 and at most 1; only for <see cref="CohortSelection.Poisson"/>.</summary>
     [Id(3)]
-    [Key("The sampling probability of each device; for selection: poisson.", Unset = "none")]
+    [Key("The probability that each device is sampled. Applies only when 'selection' is 'poisson'.", Unset = "none")]
     [Range(0, 1, Above = true)]
     public double Rate { get; init; }
 

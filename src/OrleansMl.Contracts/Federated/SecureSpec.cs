@@ -16,7 +16,7 @@ public sealed record SecureSpec
     /// <summary>The fraction of the starting devices whose updates must arrive, above 0.5 and at most 1. With fewer, the round fails and nothing is revealed.</summary>
     [Id(1)]
     [Key(
-        "The minimum fraction of a round's initial devices that must deliver an update. Below this fraction, the round fails and no update is revealed."
+        "Of the devices that start a round, the minimum fraction that must deliver an update. If fewer deliver one, the round fails and no update is revealed."
     )]
     [Range(0.5, 1, Above = true)]
     public double Threshold { get; init; } = 0.67;
@@ -35,7 +35,7 @@ public sealed record SecureSpec
 
     /// <summary>The largest absolute value; larger ones are clipped to it.</summary>
     [Id(4)]
-    [Key("The largest absolute value; larger values are clipped to it.")]
+    [Key("The clipping limit for the absolute value of each element of an update.")]
     [Range(0, 1_000_000, Above = true)]
     public double ValueRange { get; init; } = 1;
 

@@ -13,7 +13,7 @@ public sealed record FlowDocument
     public FlowTimetable? Schedule { get; init; }
 
     /// <summary>What else it runs for.</summary>
-    [Key("Other triggers that start the flow.", Unset = "none")]
+    [Key("Triggers that start the flow, in addition to its schedule.", Unset = "none")]
     [Count(1, 20)]
     public IReadOnlyList<FlowTrigger> Triggers { get; init; } = [];
 

@@ -109,7 +109,7 @@ internal sealed class EventReading(
     {
         if (group.Kind != GroupKind.Consumer)
             throw new ConflictException(
-                $"Group '{group.Group}' of topic '{group.Topic}' is consumed by the cluster itself ({group.Kind}). Create a separate consumer group."
+                $"Group '{group.Group}' of topic '{group.Topic}' is reserved for the cluster's own use (kind: {group.Kind}). Create a separate consumer group."
             );
     }
 

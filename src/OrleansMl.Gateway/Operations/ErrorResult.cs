@@ -153,7 +153,7 @@ internal sealed record ErrorResult(
             _ => Make(
                 500,
                 ErrorCodes.Internal,
-                "An internal error occurred while the gateway processed the request. Search its log for the trace ID."
+                "An internal error occurred while the gateway processed the request. Search the gateway's log for the trace ID."
             ),
         };
 

@@ -67,7 +67,7 @@ internal sealed class InferenceService(
                 await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             if (head > body.Length)
                 throw new InvalidInputException(
-                    $"{InferenceResponder.HeaderLength}: expected 0 to {body.Length}, the length of the body, got {head}."
+                    $"{InferenceResponder.HeaderLength}: expected 0 to {body.Length} (the length of the body), got {head}."
                 );
             var json = body[..(head ?? body.Length)];
             if (head != 0)

@@ -101,7 +101,7 @@ internal sealed class FeatureViewGrain(
         }
         if (kept.Count >= MaxVersions)
             throw new ConflictException(
-                $"Feature view '{Name}' already has the maximum of {kept.Count} versions in use. Create a new view."
+                $"Feature view '{Name}' already has {kept.Count} versions in use, which is the maximum. Create a new view."
             );
 
         // Record the lineage first, so that no version exists without it.

@@ -133,7 +133,7 @@ internal static class SafetensorsReader
         }
         if (type is null || shape is null || offsets is not [var begin, var end])
             throw new InvalidDataException(
-                $"'{name}' lacks its dtype, its shape or its two data_offsets."
+                $"The header entry for tensor '{name}' is incomplete: it lacks its dtype, its shape or its two data_offsets."
             );
         return new SafetensorsEntry(name, type.Value, shape, begin, end);
     }
@@ -146,18 +146,18 @@ internal static class SafetensorsReader
         {
             var number = json.GetInt64();
             if (number < 0)
-                throw new InvalidDataException($"'{what}' has the negative number {number}.");
+                throw new InvalidDataException($"'{what}' contains the negative number {number}; expected 0 or more.");
             numbers.Add(number);
         }
         if (json.TokenType is not JsonTokenType.EndArray)
-            throw new InvalidDataException($"'{what}' has a {json.TokenType} among its numbers.");
+            throw new InvalidDataException($"The array '{what}' has a {json.TokenType} among its numbers. Only integers are allowed.");
         return numbers;
     }
 
     private static void Expect(ref Utf8JsonReader json, JsonTokenType type, string what)
     {
         if (!json.Read() || json.TokenType != type)
-            throw new InvalidDataException($"'{what}' is a {json.TokenType}, expected a {type}.");
+            throw new InvalidDataException($"'{what}': expected a {type} JSON token, got {json.TokenType}.");
     }
 
     private static void Check(List<SafetensorsEntry> entries, long bytes)
@@ -168,7 +168,7 @@ internal static class SafetensorsReader
         {
             if (entry.Begin != place || entry.End < entry.Begin || entry.End > bytes)
                 throw new InvalidDataException(
-                    $"'{entry.Name}' spans bytes {entry.Begin} to {entry.End}; expected it to start at {place} and end by {bytes}."
+                    $"Tensor '{entry.Name}' spans bytes {entry.Begin} to {entry.End}; expected it to start at {place} and end by {bytes} (the end of the data)."
                 );
             place = entry.End;
             var size = entry.Bytes();

@@ -34,7 +34,7 @@ public sealed class QFedAvg(double q, double smoothness, double mostLoss) : ISer
         ArgumentNullException.ThrowIfNull(facts);
         if (!(facts.Loss >= 0))
             throw new InvalidDataException(
-                $"The update's loss is {facts.Loss}; {Type} expects the loss before training, which must be at least 0."
+                $"The update reports a loss of {facts.Loss}, but {Type} requires a loss of at least 0. Report the loss measured before training."
             );
         var loss = Math.Min(facts.Loss, mostLoss) + LeastLoss;
         var coefficient = Math.Pow(loss, q) * smoothness;

@@ -39,7 +39,7 @@ internal sealed class ClusterSequences(IGrainFactory grains) : ISequenceRunner
         catch (OrleansMessageRejectionException error) when (!SequenceRules.IsRepeatable(request))
         {
             throw new UnavailableException(
-                $"The silo that held sequence '{sequence}' failed during the request. The request may or may not have been applied. Restart the sequence. Requests with an id or sequence_step can be retried safely.",
+                $"The silo that held sequence '{sequence}' failed during the request. The request may or may not have been applied. Restart the sequence. To make future requests safe to retry, set 'id' or 'sequence_step' on each one.",
                 error
             );
         }

@@ -20,7 +20,7 @@ public sealed record ThresholdConfig
 
     /// <summary>The recall target.</summary>
     [Key(
-        "Tune for the best precision among the thresholds that reach this recall.",
+        "The minimum recall. Of the thresholds that reach it, the one with the highest precision is chosen.",
         Unset = "none"
     )]
     [Range(0, 1, Above = true)]
@@ -28,7 +28,7 @@ public sealed record ThresholdConfig
 
     /// <summary>The precision target.</summary>
     [Key(
-        "Tune for the best recall among the thresholds that reach this precision.",
+        "The minimum precision. Of the thresholds that reach it, the one with the highest recall is chosen.",
         Unset = "none"
     )]
     [Range(0, 1, Above = true)]

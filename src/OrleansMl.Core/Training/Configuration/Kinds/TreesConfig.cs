@@ -66,12 +66,12 @@ public sealed record TreesConfig
     public int MaxBin { get; init; } = 255;
 
     /// <summary>How strongly rare categories are taken for average ones.</summary>
-    [Key("Smoothing of rare categories toward the average.")]
+    [Key("How strongly the estimates for rare categories are shrunk toward the average.")]
     [Range(0, 1e9)]
     public double CatSmooth { get; init; } = 10;
 
     /// <summary>Rows of a group of categories.</summary>
-    [Key("Minimum number of training rows per group of categories.")]
+    [Key("Minimum number of training rows in each group of categories that a categorical split creates.")]
     [Range(1, 1_000_000_000)]
     public int MinDataPerGroup { get; init; } = 100;
 
