@@ -28,7 +28,7 @@ internal static class DatasetExportCommand
         format.AcceptOnlyFromAmong("parquet", "csv");
         var split = command.Option<string?>(
             "--split SPLIT",
-            "Export only train, validation or test. Default: all rows."
+            "The split to export: train, validation or test. Default: all rows."
         );
         var splitColumn = command.Option<string?>(
             "--split-column NAME",

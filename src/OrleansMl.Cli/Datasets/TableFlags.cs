@@ -47,7 +47,7 @@ internal static class TableFlags
         );
         var sheet = command.Option<string?>(
             "--sheet NAME",
-            "The sheet of a workbook. Default: the first with a table."
+            "The workbook sheet to read. Default: the first sheet that contains a table."
         );
         return session =>
         {

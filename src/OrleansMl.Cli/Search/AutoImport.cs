@@ -68,7 +68,7 @@ internal sealed class AutoImport(
 
         if (latest is not null)
             session.Note(
-                $"{manifest.Id} replaces {latest.Id} ({TextFormat.Count(latest.Rows)} rows) as the latest version and keeps the same split fractions. To import the file as a separate dataset, pass a different --name."
+                $"{manifest.Id} replaces {latest.Id} ({TextFormat.Count(latest.Rows)} rows) as the latest version. The split fractions are unchanged. To import the file as a separate dataset, pass a different --name."
             );
         return manifest;
     }
@@ -107,7 +107,7 @@ internal sealed class AutoImport(
             when (keepsColumns && error.Code == OrleansMlErrorCodes.InvalidInput)
         {
             throw new InvalidInputException(
-                $"The dataset '{dataset}' exists, and {Path.GetFileName(file)} cannot be imported with its columns: {error.Message} Pass --name with another name, or --name {dataset} to replace the existing dataset.",
+                $"The dataset '{dataset}' exists, and {Path.GetFileName(file)} cannot be imported with that dataset's columns: {error.Message} Pass --name with another name to create a separate dataset. To replace the existing dataset, pass --name {dataset}.",
                 error
             );
         }

@@ -14,7 +14,7 @@ internal static class FeedbackCommand
     {
         var command = new Command(
             "feedback",
-            "Report the actual outcomes of predictions, once per prediction."
+            "Report the actual outcomes of predictions. Each prediction accepts one outcome."
         );
         var model = command.Argument<string>("MODEL", "The model's name.");
         var prediction = command.Option<string?>(

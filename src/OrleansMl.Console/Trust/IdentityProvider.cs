@@ -107,9 +107,9 @@ internal sealed partial class IdentityProvider(
         var reason = failure switch
         {
             null or AuthenticationFailureException =>
-                "The response does not belong to a sign-in that this browser started (state). It may have expired or been used already, or cookies are blocked.",
+                "The sign-in identifier (state) in the provider's response does not match any sign-in started in this browser. The sign-in may have expired or already been completed, or the browser may be blocking cookies.",
             OpenIdConnectProtocolInvalidNonceException =>
-                "The ID token does not belong to a sign-in that this browser started (nonce).",
+                "The ID token's one-time value (nonce) does not match any sign-in started in this browser.",
             SecurityTokenInvalidAudienceException =>
                 $"The ID token's audience is not the console's client ID '{_options.ClientId}'.",
             _ when failure.Data["error"] is string code =>

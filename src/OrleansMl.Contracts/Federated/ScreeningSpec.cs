@@ -9,7 +9,7 @@ public sealed record ScreeningSpec
 {
     /// <summary>The maximum Euclidean norm of an update; 0 means unlimited.</summary>
     [Id(0)]
-    [Key("The maximum Euclidean norm of an update; 0: unlimited.")]
+    [Key("The maximum Euclidean norm of an update. Set to 0 for no limit.")]
     [Range(0, 1e9)]
     public double MaxNorm { get; init; }
 
@@ -21,7 +21,7 @@ public sealed record ScreeningSpec
     /// <summary>Rejects updates whose norm exceeds this multiple of the previous round's median; 0 disables the check.</summary>
     [Id(2)]
     [Key(
-        "Rejects updates whose norm exceeds this multiple of the previous round's median; 0: disabled."
+        "Rejects updates whose norm exceeds this multiple of the previous round's median. Set to 0 to disable the check."
     )]
     [Range(0, 1_000_000)]
     public double OutlierFactor { get; init; }
@@ -29,7 +29,7 @@ public sealed record ScreeningSpec
     /// <summary>Rejects updates whose cosine similarity to the previous round's result is below this value; −1 disables the check.</summary>
     [Id(3)]
     [Key(
-        "Rejects updates whose cosine similarity to the previous round's result is below this value; -1: disabled."
+        "Rejects updates whose cosine similarity to the previous round's result is below this value. Set to -1 to disable the check."
     )]
     [Range(-1, 1)]
     public double MinCosine { get; init; } = -1;
@@ -37,14 +37,14 @@ public sealed record ScreeningSpec
     /// <summary>Rejects an update that increases the loss on the central dataset by more than this factor; 0 disables the check.</summary>
     [Id(4)]
     [Key(
-        "Rejects an update that increases the loss on the central dataset by more than this factor; 0: disabled. Costs one pass over the dataset per update."
+        "Rejects an update that increases the loss on the central dataset by more than this factor. Set to 0 to disable the check. Costs one pass over the dataset per update."
     )]
     [Range(0, 1_000_000)]
     public double MaxLossRatio { get; init; }
 
     /// <summary>The number of content-based rejections within 30 days after which a device is blocked.</summary>
     [Id(5)]
-    [Key("A device is blocked once this many of its updates are rejected for their content within 30 days.")]
+    [Key("The number of rejected updates within 30 days after which a device is blocked. Only updates rejected because of their content count.")]
     [Range(1, 1_000)]
     public int QuarantineAfter { get; init; } = 3;
 }

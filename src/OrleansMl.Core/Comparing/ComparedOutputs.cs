@@ -44,7 +44,7 @@ internal static class ComparedOutputs
                 ],
             ]
             : throw new InvalidInputException(
-                $"Cannot compare the models: {models[0].Id} predicts {Describe(own)}, but {models[1].Id} predicts {Describe(others)}. They must have a target in common."
+                $"Cannot compare the models: {models[0].Id} predicts {Describe(own)}, but {models[1].Id} predicts {Describe(others)}. The models must have at least one target in common."
             );
     }
 

@@ -51,7 +51,7 @@ public sealed record FeatureDocument
 
     /// <summary>The distance between the end of the window and the time of the read.</summary>
     [Key(
-        "The delay between the end of the window and the lookup time, to allow for labels that arrive late.",
+        "How long before the lookup time the window ends. Use this gap to allow for labels that arrive late.",
         Unset = "the view's gap"
     )]
     [Form(typeof(DurationRule))]

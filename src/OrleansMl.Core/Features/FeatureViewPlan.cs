@@ -132,7 +132,7 @@ public sealed record FeatureViewPlan
             && mentioned.FirstOrDefault(column => column.Kind is ColumnKind.Vector) is { } vector
         )
             throw new InvalidInputException(
-                $"'{vector.Name}' of {table} holds vectors, which a view with a topic cannot read. Put this column in a separate view that reads only the dataset."
+                $"Column '{vector.Name}' of {table} holds vectors, and a view with a topic cannot read vector columns. Put this column in a separate view that reads only the dataset."
             );
         return new FeatureViewPlan
         {
@@ -181,7 +181,7 @@ public sealed record FeatureViewPlan
         return FeatureColumns.Holds(column.Kind)
             ? new RowExpression(feature.Name, column.Name, column.Kind)
             : throw new InvalidInputException(
-                $"'{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}. A view can serve only scalar values, or vectors with the aggregation 'last'. Remove the feature or its aggregation."
+                $"Column '{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}. A view can serve only scalars and vectors, and a vector requires the aggregation 'last'. Remove the feature or its aggregation."
             );
     }
 

@@ -74,7 +74,7 @@ internal sealed class DeviceAccess(
         }
         if (await barred.ContainsAsync(caller.Claims.Number))
             throw DeviceRejection.NotSelected(
-                $"Device {caller.Claims.Number} is quarantined or blocked; an operator may release it."
+                $"Device {caller.Claims.Number} is quarantined or blocked. An operator can restore its access."
             );
     }
 }

@@ -19,7 +19,7 @@ internal static class Loopback
         var host = context.Request.Host.Host;
         if (!IsName(host))
             throw RequestException.Forbidden(
-                $"When no API keys are configured, the Host header must be a loopback address, got '{host}'."
+                $"The Host header must be a loopback address because no API keys are configured. This request's Host header is '{host}'."
             );
         var origin = context.Request.Headers.Origin.ToString();
         if (
@@ -27,7 +27,7 @@ internal static class Loopback
             && !(Uri.TryCreate(origin, UriKind.Absolute, out var site) && IsName(site.Host))
         )
             throw RequestException.Forbidden(
-                $"When no API keys are configured, cross-origin requests are denied, got Origin '{origin}'."
+                $"Cross-origin requests are denied because no API keys are configured. This request's Origin header is '{origin}'."
             );
     }
 

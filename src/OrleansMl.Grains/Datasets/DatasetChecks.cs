@@ -16,7 +16,7 @@ internal static class DatasetChecks
     {
         if (!ResourceName.IsValid(name))
             throw new InvalidInputException(
-                $"'{name}' is not a dataset name: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{name}' is not a dataset name: expected 1 to {ResourceName.MaxLength} characters. Use only lower-case letters, digits, '.', '_' and '-', and begin with a letter or digit."
             );
         CommandIds.Check(commit.CommandId);
 

@@ -33,7 +33,7 @@ internal sealed class ScoredHead
             head,
             schema.FirstOrDefault(column => column.Name == head.Column)
                 ?? throw new InvalidInputException(
-                    $"The dataset has no column '{head.Column}' to compare the model's output '{head.Name}' with."
+                    $"The dataset has no column '{head.Column}'. This column is needed to evaluate the model's output '{head.Name}'."
                 )
         );
 

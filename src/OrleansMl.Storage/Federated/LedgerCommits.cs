@@ -62,7 +62,7 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
         {
             if (waiting > _maxWaitingBytes)
                 throw new OverloadedException(
-                    $"{_maxWaitingBytes >> 20} MiB of updates are waiting to be written, because they arrive faster than the database can store them. Send the update again later."
+                    $"Updates are arriving faster than the database can store them, and {_maxWaitingBytes >> 20} MiB are waiting to be written. Send the update again later."
                 );
             ObjectDisposedException.ThrowIf(!_queue.Writer.TryWrite(write), this);
             return await write.Answer.Task.WaitAsync(cancellationToken);

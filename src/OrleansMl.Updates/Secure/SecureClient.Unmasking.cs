@@ -24,7 +24,7 @@ public sealed partial class SecureClient
             || survivors.Concat(gone).Any(device => Array.BinarySearch(known, device) < 0)
         )
             throw new SecureFailedException(
-                $"The server lists {survivors.Length} neighbours whose updates arrived and {gone.Length} that dropped out in {_group.Name}; expected at least {neighbours.Threshold} updates and each neighbour listed once. This device will not reveal its secret shares."
+                $"In {_group.Name}, the server reports that {survivors.Length} neighbours sent updates and {gone.Length} dropped out. At least {neighbours.Threshold} updates are required, and each neighbour must be listed only once. This device will not reveal its secret shares."
             );
         const int width = SealedShares.NonceBytes + SealedShares.Bytes;
         var rows = received.Rows("shares", known.Length, width).Span;

@@ -50,11 +50,11 @@ internal sealed record StrategyParameters
     [Range(0, 1_000)]
     public double Proximal { get; init; } = 0.01;
 
-    [Key("Decay rate of the first moment (mean update).", For = Adaptive)]
+    [Key("Decay rate of the first moment (the moving average of the updates).", For = Adaptive)]
     [Range(0, 1, Below = true)]
     public double Beta1 { get; init; } = 0.9;
 
-    [Key("Decay rate of the second moment (squared update).", For = Adaptive)]
+    [Key("Decay rate of the second moment (the moving average of the squared updates).", For = Adaptive)]
     [Range(0, 1, Below = true)]
     public double Beta2 { get; init; } = 0.99;
 
@@ -66,7 +66,7 @@ internal sealed record StrategyParameters
     public double Tau { get; init; } = 0.001;
 
     [Key(
-        "Initialize the second moment to 0 and bias-correct the learning rate, as some frameworks do; otherwise follow the paper.",
+        "If true, the second moment starts at 0 and the learning rate is bias-corrected, as in some frameworks. If false, the second moment starts at tau squared and no correction is applied, as in the algorithm's original paper.",
         For = Adaptive
     )]
     public bool BiasCorrection { get; init; }
@@ -78,7 +78,7 @@ internal sealed record StrategyParameters
     [Range(0, 20)]
     public double Q { get; init; } = 0.2;
 
-    [Key("Upper limit to which losses are clipped.", For = QFedAvg.Type)]
+    [Key("The maximum loss. Larger losses are clipped to this value.", For = QFedAvg.Type)]
     [Range(0, 1_000, Above = true)]
     public double MaxLoss { get; init; } = 10;
 

@@ -29,7 +29,7 @@ public sealed class RequestBurst
     {
         if (_current != this)
             throw new InvalidOperationException(
-                "A burst must end on the thread that started it, with no await in between."
+                "A RequestBurst must end on the thread that started it. Do not use 'await' between its start and its end."
             );
         _current = null;
         try

@@ -50,7 +50,7 @@ internal sealed record PipelineStep : ModelCall
     [Text("an output's name", 200)]
     public IReadOnlyList<string> Outputs { get; init; } = [];
 
-    [Key("The members' values, of one datatype and shape.", For = "average vote", Required = true)]
+    [Key("The values to combine, one per ensemble member. All must have the same datatype and shape.", For = "average vote", Required = true)]
     [Count(2, PipelineLimits.MaxMembers)]
     [Text(Value, ValueLength)]
     public IReadOnlyList<string> Of { get; init; } = [];
@@ -65,7 +65,7 @@ internal sealed record PipelineStep : ModelCall
     public IReadOnlyList<double>? Weights { get; init; }
 
     [Key(
-        "Candidate values; each row uses the first value that is available for that row.",
+        "The values to merge, in order of preference. Each row gets the first value that was computed for that row.",
         For = "merge",
         Required = true
     )]
@@ -77,7 +77,7 @@ internal sealed record PipelineStep : ModelCall
     [Text(Value, ValueLength)]
     public string? Input { get; init; }
 
-    [Key("Strings to return instead of numbers, one per column.", For = "argmax")]
+    [Key("Labels to return instead of the column index. Give one label for each column of the input.", For = "argmax")]
     [Count(1, PipelineLimits.MaxValues)]
     [Text("a label", 1_000)]
     public IReadOnlyList<string>? Labels { get; init; }
@@ -111,7 +111,7 @@ internal sealed record PipelineStep : ModelCall
     [Words("FP32", "FP64", "INT32", "INT64")]
     public string Datatype { get; init; } = "FP32";
 
-    [Key("The constant values for every row.", For = "constant", Required = true)]
+    [Key("The values to output. Every row gets the same values.", For = "constant", Required = true)]
     [Count(1, PipelineLimits.MaxValues)]
     [Range(-1e30, 1e30)]
     public IReadOnlyList<double> Values { get; init; } = [];

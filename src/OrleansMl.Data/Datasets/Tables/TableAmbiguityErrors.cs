@@ -34,12 +34,12 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
 
     public Exception Percent(string column, long with, long without) =>
         Ask(
-            $"Column '{column}': {with} numbers have a percent sign and {without} do not. Use one format throughout the column. Alternatively, set column {column}=number to drop the sign, or column {column}=text to keep the values unchanged."
+            $"Column '{column}': {with} numbers have a percent sign and {without} do not. Use one format throughout the column. Alternatively, use the option 'column {column}=number' to drop the sign, or 'column {column}=text' to keep the values unchanged."
         );
 
     public Exception Unit(string column, string unit, long with, long without) =>
         Ask(
-            $"Column '{column}': {with} numbers have the unit '{unit}' and {without} values do not. Use one format throughout the column. Alternatively, set column {column}=number to drop the unit, or column {column}=text to keep the values unchanged."
+            $"Column '{column}': {with} numbers have the unit '{unit}' and {without} values do not. Use one format throughout the column. Alternatively, use the option 'column {column}=number' to drop the unit, or 'column {column}=text' to keep the values unchanged."
         );
 
     public Exception Stray(string column, CellPlace cell, long others, long values, string kind) =>

@@ -175,7 +175,7 @@ internal sealed class PipelineRun(
                 );
         }
         throw new InvalidInputException(
-            $"{response.Model}@{response.Version} has no output '{name}', which the model had when the pipeline was saved; save the pipeline again, or move the alias back."
+            $"{response.Model}@{response.Version} has no output '{name}'. The model had this output when the pipeline was saved. Save the pipeline again, or move the alias back to the earlier version."
         );
     }
 
@@ -225,7 +225,7 @@ internal sealed class PipelineRun(
             if (input.Slot == slot)
                 return input;
         }
-        throw new InvalidOperationException($"Step '{node.Step}' does not take value {slot}.");
+        throw new InvalidOperationException($"Step '{node.Step}' has no input that reads value slot {slot}.");
     }
 
     private InferenceTensor[] Inputs(PlannedNode node)

@@ -7,7 +7,7 @@ public sealed record TargetPreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>
     [Key(
-        "Target scaling during training: by the training mean and standard deviation, by the range, or none. Predictions are in the target's original unit."
+        "How the target is scaled during training. 'standardize' uses the mean and standard deviation of the training rows, 'min_max' uses their range, and 'none' disables scaling. Predictions are in the target's original unit."
     )]
     [Words("standardize", "min_max", "none")]
     public override ScalingKind Scaling { get; init; } = ScalingKind.Standardize;

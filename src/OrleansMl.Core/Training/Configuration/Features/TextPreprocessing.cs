@@ -7,7 +7,7 @@ public sealed record TextPreprocessing : PreprocessingConfig
 {
     /// <summary>Numbers of a text.</summary>
     [Key(
-        "Number of buckets that words are hashed into. More buckets mean fewer collisions and more memory per row.",
+        "Number of buckets that words are hashed into. A larger number reduces hash collisions but uses more memory per row.",
         Name = "hash_buckets",
         Alias = "places"
     )]
@@ -16,7 +16,7 @@ public sealed record TextPreprocessing : PreprocessingConfig
 
     /// <summary>Words in a row that count as one, too.</summary>
     [Key(
-        "Maximum length of the word n-grams hashed in addition to single words: 2 distinguishes 'not good' from 'good'."
+        "Maximum number of words per n-gram. N-grams are hashed in addition to single words. For example, a value of 2 lets the model distinguish 'not good' from 'good'."
     )]
     [Range(1, 3)]
     public int Ngrams { get; init; } = 1;
