@@ -13,11 +13,11 @@ internal static class FlSubmitCommand
         );
         var config = command.Argument<string>(
             "CONFIG",
-            "The job's configuration, YAML; - is standard input."
+            "The job's YAML configuration file. Use '-' to read standard input."
         );
         var follow = command.Option<bool>(
             "--follow",
-            "Watch the job until it ends; exit 1 unless it succeeds."
+            "Watch the job until it ends. Exit with code 1 if the job does not succeed."
         );
         follow.Aliases.Add("-f");
         command.Examples(

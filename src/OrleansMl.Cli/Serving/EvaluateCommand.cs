@@ -13,11 +13,11 @@ internal static class EvaluateCommand
     {
         var command = new Command(
             "evaluate",
-            "Evaluate a served model over HTTP. The results are compared with a baseline and with the metrics reported by training."
+            "Evaluate a served model by sending it HTTP requests. Its scores are compared with a baseline's scores and with those reported by training."
         );
         var model = command.Argument<string>(
             "MODEL",
-            "The model, as name or name@reference. A name alone selects the champion, or the newest version if there is no champion."
+            "The model, as name or name@reference. Without a reference, the champion is used. If there is no champion, the newest version is used."
         );
         var file = command.Argument<string?>(
             "FILE",
@@ -26,7 +26,7 @@ internal static class EvaluateCommand
         );
         var dataset = command.Option<string?>(
             "--dataset DATASET",
-            "Rows of a dataset on the cluster: name or name@version."
+            "Evaluate on this dataset from the cluster, given as name or name@version."
         );
         var split = command.Option(
             "--split",
@@ -36,7 +36,7 @@ internal static class EvaluateCommand
         split.AcceptOnlyFromAmong("train", "validation", "test");
         var target = command.Option<string?>(
             "--target COLUMN",
-            "The column with the true values, or the name of the output to score. Default: the model's first output."
+            "The name of either the ground-truth column or the model output to evaluate. Default: the model's first output."
         );
         var images = command.Option<string?>(
             "--images IDX",
@@ -48,7 +48,7 @@ internal static class EvaluateCommand
         );
         var classes = command.Option<string?>(
             "--class-names A,B,…",
-            "With --labels: names of the classes 0, 1, …, if the model predicts names."
+            "The class names for the labels 0, 1, … in the --labels file. Use this option if the model predicts class names."
         );
         var batch = command.Option(
             "--batch-size",
@@ -62,7 +62,7 @@ internal static class EvaluateCommand
         });
         var check = command.Option<bool>(
             "--check",
-            "Exit 1 unless the scores match those reported by training; the accuracy must match exactly."
+            "Exit with code 1 if the scores differ from those reported by training. The accuracy must match exactly."
         );
         var minimum = command.Option<double?>("--min-accuracy 0…1", "Exit 1 below this accuracy.");
         var table = TableFlags.AddTo(command);

@@ -10,7 +10,7 @@ internal static class PipelineCommand
     public static Command Build() =>
         new Command(
             "pipeline",
-            "Save, check, list and show pipelines of several models. Call a pipeline like a model: oml predict PIPELINE."
+            "Save, check, list and show multi-model pipelines. To call a pipeline, run 'oml predict PIPELINE', as for a model."
         )
         {
             Save(),
@@ -33,7 +33,7 @@ internal static class PipelineCommand
         var file = Document(command);
         var expected = command.Option<int?>(
             "--expected",
-            "Save only if this is the latest version; 0 means the pipeline must not exist."
+            "Save only if the pipeline's latest version has this number. Use 0 to save only if the pipeline does not exist yet."
         );
         command.Examples("oml pipeline save fashion-cascade examples/pipeline-cascade.yaml");
         return command.Runs(async session =>
@@ -113,7 +113,7 @@ internal static class PipelineCommand
     private static Argument<string> Name(Command command) =>
         command.Argument<string>(
             "PIPELINE",
-            "The pipeline: name, or name@reference to show a version."
+            "The pipeline's name. Use name@reference to show a specific version."
         );
 
     private static Argument<string> Document(Command command) =>

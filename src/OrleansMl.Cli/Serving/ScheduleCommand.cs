@@ -121,7 +121,7 @@ internal static class ScheduleCommand
         var name = Name(command);
         var id = command.Option<string?>(
             "--command-id ID",
-            "Idempotency key: repeating an ID returns the same firing. Default: a new ID."
+            "Idempotency key. If this ID was used before, the earlier result is returned and the schedule does not fire again. Default: a new ID."
         );
         command.Examples($"oml schedule run {Example}");
         return command.Runs(async session =>

@@ -22,7 +22,7 @@ public sealed record AdaptiveClipSpec
     /// <summary>The standard deviation of the noise added to the count of unclipped updates; 0 means 1/20 of the cohort size.</summary>
     [Id(2)]
     [Key(
-        "Standard deviation of the noise added to the count of unclipped updates; 0: 1/20 of the cohort size."
+        "Standard deviation of the noise added to the count of unclipped updates. If set to 0, the standard deviation is 1/20 of the cohort size."
     )]
     [Range(0, 1_000_000)]
     public double CountNoise { get; init; }

@@ -50,7 +50,7 @@ public static class DeviceNumbers
         return shift == 0
             ? [.. numbers]
             : throw new InvalidDataException(
-                "The packed device numbers end in the middle of a number."
+                "The packed list of device numbers is truncated: its last number is incomplete."
             );
     }
 }

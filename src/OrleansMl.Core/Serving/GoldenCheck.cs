@@ -77,6 +77,6 @@ public static class GoldenCheck
 
     private static InvalidInputException Differs(InferenceTensor expected, string what) =>
         new(
-            $"The exported model differs from the trained one: output '{expected.Name}' {what}. It was not registered; please report it with the run's configuration."
+            $"The exported model differs from the trained one: output '{expected.Name}' {what}. The model was not registered. Please report this error and include the run's configuration."
         );
 }

@@ -312,6 +312,6 @@ internal sealed partial class CallWatcher(
     )]
     private partial void LogNoProfile(Exception? error, ModelVersionId version);
 
-    [LoggerMessage(LogLevel.Error, "A copied request could not be recorded.")]
+    [LoggerMessage(LogLevel.Error, "A prediction request could not be recorded for monitoring.")]
     private partial void LogFailed(Exception error);
 }

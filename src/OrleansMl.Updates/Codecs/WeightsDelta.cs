@@ -161,7 +161,7 @@ public static class WeightsDelta
         var hash = file.GetHash();
         if (!expected.SequenceEqual(hash))
             throw new InvalidDataException(
-                $"The {which} weights have the SHA-256 {Convert.ToHexStringLower(hash)}, but the delta is for {Convert.ToHexStringLower(expected)}; request the full file."
+                $"The {which} weights have the SHA-256 {Convert.ToHexStringLower(hash)}, but the delta expects the SHA-256 {Convert.ToHexStringLower(expected)}. Request the full weights file instead of the delta."
             );
     }
 }

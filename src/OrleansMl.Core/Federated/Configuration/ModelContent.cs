@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Federated.Configuration;
 internal sealed record ModelContent
 {
     [Key(
-        "The version that provides the initial weights; an alias is resolved when the job is submitted.",
+        "The model version that provides the initial weights. If you give an alias, it is resolved to a version when the job is submitted.",
         Unset = "trained from the configuration in config"
     )]
     [Text(
@@ -27,19 +27,19 @@ internal sealed record ModelContent
     public string? Config { get; init; }
 
     [Key(
-        "The model under which the job registers its versions.",
+        "The model name under which the job registers new versions.",
         Unset = "the initial version's model"
     )]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? RegisterAs { get; init; }
 
     [Key(
-        "Number of rounds between registered versions. The last round is always registered. With 0, no other round is registered."
+        "Number of rounds between registrations of a new model version. A version is always registered after the last round. If set to 0, only that final version is registered."
     )]
     [Range(0, 1_000_000)]
     public int RegisterEvery { get; init; }
 
-    [Key("Parameters that stay on the devices, for example heads.*.")]
+    [Key("Names of the model parameters that stay on the devices. The wildcard * is allowed, as in 'heads.*'.")]
     [Count(0, 100)]
     [Text("a parameter name, optionally with the wildcard *", 500)]
     public IReadOnlyList<string> Personal { get; init; } = [];

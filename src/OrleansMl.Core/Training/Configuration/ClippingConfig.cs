@@ -11,7 +11,7 @@ public sealed record ClippingConfig
     public double? Norm { get; init; }
 
     /// <summary>Largest absolute gradient element.</summary>
-    [Key("Largest absolute value of a gradient's element.")]
+    [Key("Each gradient element is clipped to this maximum absolute value.")]
     [Range(0, 1e9, Above = true)]
     public double? Value { get; init; }
 }

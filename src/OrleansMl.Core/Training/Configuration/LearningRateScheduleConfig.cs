@@ -15,7 +15,7 @@ public sealed record LearningRateScheduleConfig
     public long WarmupSteps { get; init; }
 
     /// <summary>Linear and Cosine: share of the peak at the end.</summary>
-    [Key("Fraction of the peak learning rate at the last step.", For = "linear cosine")]
+    [Key("The final learning rate, as a fraction of the peak learning rate.", For = "linear cosine")]
     [Range(0, 1)]
     public double FinalFraction { get; init; }
 

@@ -8,13 +8,13 @@ namespace OrleansMl.Core.Training.Configuration;
 public sealed record PromotionConfig
 {
     /// <summary>The alias.</summary>
-    [Key("The alias that the rules move to the new version.")]
+    [Key("The alias to move to the new version if the promotion rules pass.")]
     [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
     public string Alias { get; init; } = "champion";
 
     /// <summary>Rules, all of which must hold.</summary>
     [Key(
-        "Rules over the new version's metrics and warnings, such as warnings.target_leakage == 0. All must hold."
+        "Rules that test the new version's metrics and warnings, such as 'warnings.target_leakage == 0'. The version is promoted only if all rules pass."
     )]
     [Count(1, 20)]
     [Text(

@@ -68,7 +68,7 @@ public static class FeedbackRules
             throw new InvalidInputException($"{place}: expected an object, got null.");
         if (outcome is { Value: null, Label: null, Actual: null })
             throw new InvalidInputException(
-                $"{place}: expected 'value', or the ground truth in 'label' or 'actual'."
+                $"{place}: expected an outcome in the field 'value', or the ground truth in the field 'label' or 'actual'."
             );
         // What is told of quality alone counts for nothing here.
         var value = outcome.Value ?? 0;

@@ -42,7 +42,7 @@ internal sealed class BatchScheduleGrain(
             return Snapshot();
         if (spec.SetBy.Length > MaxAuthorLength)
             throw new InvalidInputException(
-                $"Schedule '{Name}': set by: expected at most {MaxAuthorLength} characters, got {spec.SetBy.Length}."
+                $"Schedule '{Name}': expected at most {MaxAuthorLength} characters in the author's name, got {spec.SetBy.Length}."
             );
 
         await RequireSettableAsync(

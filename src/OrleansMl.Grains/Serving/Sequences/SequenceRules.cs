@@ -29,7 +29,7 @@ internal static class SequenceRules
         {
             if (parameters.SequenceStep > 1)
                 throw new InvalidInputException(
-                    $"{Name(state, request)}: expected sequence_step 1 with sequence_start, got {parameters.SequenceStep}."
+                    $"{Name(state, request)}: expected sequence_step 1 with sequence_start, got {parameters.SequenceStep}. A request that starts a sequence must be step 1."
                 );
             return DecideStart(state, request, isRepeat ? applied : null, now);
         }
@@ -38,7 +38,7 @@ internal static class SequenceRules
             return new(SequenceMove.Repeat, applied);
         if (applied is not null)
             throw new ConflictException(
-                $"{Name(state, request)}: step {applied.Step} already used this id or sequence_step with different content. Each request needs a unique id, and a retry must have identical content."
+                $"{Name(state, request)}: step {applied.Step} already used this id or sequence_step with different content. Give each new request a unique id. A retry must have the same content as the original request."
             );
 
         if (state.Runs(now))
@@ -256,7 +256,7 @@ internal static class SequenceRules
             var bytes = Bytes(response.Outputs);
             if (bytes > policy.MaxAnswerBytes)
                 throw new InvalidInputException(
-                    $"The request was not applied: its response has {bytes} bytes, but at most {policy.MaxAnswerBytes} can be stored for retries (sequences.maxAnswerBytes). Request fewer outputs, or omit id and sequence_step."
+                    $"The request was not applied: its response has {bytes} bytes, but at most {policy.MaxAnswerBytes} can be stored for retries (sequences.maxAnswerBytes). Request fewer outputs, or omit both 'id' and 'sequence_step'."
                 );
             answers.Add(
                 new AppliedStep

@@ -7,14 +7,14 @@ public sealed record NumberPreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>
     [Key(
-        "Scaling fitted on the training rows: to mean 0 and standard deviation 1, to [0, 1], or none."
+        "How values are scaled: 'standardize' gives mean 0 and standard deviation 1, 'min_max' maps to [0, 1], and 'none' leaves them unchanged. The scaling is fitted on the training rows."
     )]
     [Words("standardize", "min_max", "none")]
     public override ScalingKind Scaling { get; init; } = ScalingKind.Standardize;
 
     /// <inheritdoc/>
     [Key(
-        "How missing values are handled: impute the training mean, impute the value of fill, or reject the data."
+        "How missing values are handled. They can be replaced with the training mean, replaced with the value of the 'fill' key, or rejected."
     )]
     [Words("mean", "constant", "refuse")]
     public override MissingValueKind Missing { get; init; } = MissingValueKind.Mean;

@@ -7,7 +7,7 @@ public sealed record VectorPreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>
     [Key(
-        "Scaling fitted on all elements of the training rows together: to mean 0 and standard deviation 1, to [0, 1], or none."
+        "How elements are scaled: 'standardize' gives mean 0 and standard deviation 1, 'min_max' maps to [0, 1], and 'none' leaves them unchanged. All elements share one scaling, which is fitted on the training rows."
     )]
     [Words("standardize", "min_max", "none")]
     public override ScalingKind Scaling { get; init; } = ScalingKind.Standardize;
