@@ -19,7 +19,7 @@ internal static class ModelAliasCommand
         var remove = command.Option<bool>("--remove", "Remove the alias.");
         var expected = command.Option<int?>(
             "--expected VERSION",
-            "Move the alias only if it currently points at this version (0: unset); otherwise exit 4."
+            "Move the alias only if it currently points at this version; otherwise exit with code 4. Pass 0 to require that the alias is not set."
         );
         var reason = command.Option<string?>(
             "--reason",
@@ -44,7 +44,7 @@ internal static class ModelAliasCommand
             var (name, reference) = ModelReference.Parse(session.Get(model));
             if (reference is not null)
                 throw new InvalidInputException(
-                    $"'{session.Get(model)}': specify the model name without a version, and pass the version as the third argument."
+                    $"'{session.Get(model)}' includes a version or alias. Specify only the model name, and pass the version as the third argument."
                 );
             var moved = session.Get(version) is { } number
                 ? await session.Client.Models.MoveAliasAsync(

@@ -60,7 +60,7 @@ internal static class JobCommand
         var model = command.Argument<string>("MODEL", "name or name@reference.");
         var file = command.Argument<string>(
             "FILE",
-            "A request of the Open Inference Protocol, JSON."
+            "An Open Inference Protocol request in JSON format."
         );
         command.Examples("oml job submit fashion@champion request.json");
         return command.Runs(async session =>

@@ -31,9 +31,9 @@ internal static class PredictCommand
         );
         var output = command.Option<string?>(
             "--output CSV",
-            "Output file for a table's predictions. Default: standard output."
+            "The file to write predictions to when the input is a table. Default: standard output."
         );
-        var images = command.Option<string?>("--images IDX", "An IDX file of images, gzip or not.");
+        var images = command.Option<string?>("--images IDX", "An IDX file of images, optionally gzipped.");
         var index = command.Option<int[]>(
             "--index",
             "Zero-based index of an image; repeatable. Default: the first image."

@@ -14,7 +14,7 @@ internal static class TrainCommand
         );
         var config = command.Argument<string?>(
             "CONFIG",
-            "The training configuration, YAML; - is standard input.",
+            "The training configuration as a YAML file. Use - to read standard input.",
             arity: ArgumentArity.ZeroOrOne
         );
         var follow = command.Option<bool>(
@@ -36,15 +36,15 @@ internal static class TrainCommand
         );
         var check = command.Option<bool>(
             "--check",
-            "Show the resolved configuration (columns, types, rows, settings derived from the data) without training."
+            "Show the resolved configuration, but do not train. The output lists columns, types, rows and the settings derived from the data."
         );
         var template = command.Option<string?>(
             "--template DATASET",
-            "Print a configuration generated for this dataset instead of training; requires --target."
+            "Generate and print a configuration for this dataset, but do not train. Requires --target."
         );
         var target = command.Option<string[]>(
             "--target COLUMN",
-            "With --template: a column to predict; repeatable."
+            "A column to predict; repeatable. Applies only with --template."
         );
         command.Examples(
             "oml train --template iris --target species > iris.yaml",

@@ -23,7 +23,7 @@ internal static class AuditCommand
         );
         var from = command.Option<DateTimeOffset?>(
             "--from TIME",
-            "Not before this time, for example 2026-01-31T12:00:00Z."
+            "Only actions at or after this time, for example 2026-01-31T12:00:00Z."
         );
         var to = command.Option<DateTimeOffset?>("--to TIME", "Not after this time.");
         var before = command.Option<long?>("--before ID", "Records older than this one.");

@@ -27,14 +27,14 @@ public sealed record PrivacySpec
 
     /// <summary>The probability that the guarantee fails, above 0 and below 1.</summary>
     [Id(2)]
-    [Key("The probability that the guarantee fails.", For = "central local")]
+    [Key("The probability that the differential privacy guarantee fails.", For = "central local")]
     [Range(0, 1, Above = true, Below = true)]
     public double Delta { get; init; } = 1e-6;
 
     /// <summary>The standard deviation of the noise, as a multiple of <see cref="Clip"/>; 0 calibrates it to the budget before the job starts.</summary>
     [Id(3)]
     [Key(
-        "Standard deviation of the noise, as a multiple of clip; 0: calibrated to the budget before the job starts.",
+        "Standard deviation of the noise, as a multiple of the clipping norm (clip). If 0, the noise is calibrated to the privacy budget before the job starts.",
         For = "central local"
     )]
     [Range(0, 1_000_000)]
@@ -60,7 +60,7 @@ public sealed record PrivacySpec
     /// <summary>The privacy budget of a device across all jobs; 0 means unlimited.</summary>
     [Id(7)]
     [Key(
-        "The privacy budget of a device across all jobs. Requires a cohort selection that samples devices. 0: unlimited.",
+        "Each device's total privacy budget across all jobs; 0 means unlimited. A limit requires a cohort selection method that samples devices.",
         For = "central local"
     )]
     [Range(0, 1_000_000)]

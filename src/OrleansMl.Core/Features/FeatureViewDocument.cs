@@ -27,7 +27,7 @@ public sealed record FeatureViewDocument : IUsesResources
     ];
 
     /// <summary>What it is.</summary>
-    [Key("A description of the view, used in searches.", Unset = "none")]
+    [Key("A description of the view. Searching for feature views also matches this text.", Unset = "none")]
     [Text("a string of 1 to 2000 characters", 2_000)]
     public string Description { get; init; } = "";
 
@@ -38,7 +38,7 @@ public sealed record FeatureViewDocument : IUsesResources
 
     /// <summary>The table.</summary>
     [Key(
-        "The source dataset, with a new row each time an entity's values change.",
+        "The source dataset. It contains one row for each change to an entity's values.",
         Unset = "the source is set by topic, view or model"
     )]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
@@ -85,7 +85,7 @@ public sealed record FeatureViewDocument : IUsesResources
 
     /// <summary>The time at which a row became available.</summary>
     [Key(
-        "The column with the time at which a row became available; an empty cell means the event time.",
+        "The column that records when each row became available. If a cell is empty, the row's event time is used.",
         Name = "available_at",
         Alias = "known",
         Unset = "the event time; for a topic, the time of publication"
@@ -103,7 +103,7 @@ public sealed record FeatureViewDocument : IUsesResources
     public IReadOnlyList<string> EventId { get; init; } = [];
 
     /// <summary>Whether rows can correct earlier rows.</summary>
-    [Key("Whether rows can correct earlier rows; with false, every row is a separate event.")]
+    [Key("Whether a row can correct an earlier row. If false, every row is a separate event.")]
     public bool Corrections { get; init; } = true;
 
     /// <summary>The time to live.</summary>

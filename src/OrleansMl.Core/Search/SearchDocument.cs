@@ -24,7 +24,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>What to learn from, without a configuration.</summary>
     [Key(
-        "The dataset, if there is no training configuration.",
+        "The dataset to train on. Applies only when no training configuration is given.",
         Unset = "the training configuration's dataset"
     )]
     [Text(
@@ -36,7 +36,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>What to predict, without a configuration.</summary>
     [Key(
-        "The columns to predict, if there is no training configuration.",
+        "The columns to predict. Applies only when no training configuration is given.",
         Unset = "the training configuration's outputs"
     )]
     [Text("a column name", 200)]
@@ -45,7 +45,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>The time column, without a configuration.</summary>
     [Key(
-        "The time column, if there is no training configuration. Trials are validated on rows later than their training rows.",
+        "The time column. Each trial is validated on rows that are later than its training rows. Applies only when no training configuration is given.",
         Unset = "the dataset's time column, otherwise a date column along which the target is autocorrelated"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -53,21 +53,21 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>The group column, without a configuration.</summary>
     [Key(
-        "The group column, if there is no training configuration. Rows with the same value stay in one fold, and the column is not an input.",
+        "The group column. Rows with the same value stay in one fold, and the column is not an input. Applies only when no training configuration is given.",
         Unset = "the dataset's group column"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Group { get; init; }
 
     /// <summary>The columns that are not inputs, without a configuration.</summary>
-    [Key("Columns that are not inputs, if there is no training configuration.", Unset = "none")]
+    [Key("Columns to exclude from the inputs. Applies only when no training configuration is given.", Unset = "none")]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     [Count(0, 10_000)]
     public IReadOnlyList<string> Except { get; init; } = [];
 
     /// <summary>The feature views, without a configuration.</summary>
     [Key(
-        "Feature views that are joined to the rows point-in-time, if there is no training configuration.",
+        "Feature views to add to the rows with a point-in-time join. Applies only when no training configuration is given.",
         Unset = "none"
     )]
     [Form(typeof(ShortListRule), typeof(FeatureSelection), 1, TrainingSetDocument.MaxViews)]
@@ -83,7 +83,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>The positive class, without a configuration.</summary>
     [Key(
-        "The positive class of a category target with two classes, if there is no training configuration.",
+        "The positive class when the target is a category with two classes. Applies only when no training configuration is given.",
         Unset = "the class named true, yes or 1 if there is one; otherwise the rarer class"
     )]
     [Text("a label", 1_000)]
@@ -91,7 +91,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>Model that the best is registered under.</summary>
     [Key(
-        "The model under which the best result is registered.",
+        "The model name under which the best result is registered.",
         Unset = "the training configuration's model, or a name derived from the dataset and target"
     )]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
@@ -120,7 +120,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>Metrics that are to be good; several: none may get better without another getting worse.</summary>
     [Key(
-        "The metrics to optimize. Several metrics are weighted equally, and Pareto-optimal trials are marked.",
+        "The metrics to optimize. If you list several metrics, they are weighted equally and the Pareto-optimal trials are marked.",
         Unset = "log_loss; rmse for regression; loss for several outputs"
     )]
     [Text("a metric", 100, "^[A-Za-z0-9_]+$")]
@@ -152,13 +152,13 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>Whether the best configurations of earlier searches are tried first.</summary>
     [Key(
-        "Warm-start from the best configurations of earlier searches on similar datasets. Applies only if training is omitted.",
+        "Warm-start from the best configurations of earlier searches on similar datasets. Applies only when no training configuration is given.",
         Alias = "past"
     )]
     public bool WarmStart { get; init; } = true;
 
     /// <summary>The seed of the sampler.</summary>
-    [Key("The same seed samples the same trials.")]
+    [Key("The random seed. Searches with the same seed sample the same trials.")]
     [Range(0, int.MaxValue)]
     public long Seed { get; init; } = 42;
 

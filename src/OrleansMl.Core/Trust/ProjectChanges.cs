@@ -96,7 +96,7 @@ public static class ProjectChanges
         var shares = table.Find(ProjectSnapshot.DefaultName)!.Shares;
         if (shares.FirstOrDefault(share => HasPrefix(share.Name)) is { } shared)
             throw new ConflictException(
-                $"Project '{name}' cannot be created: {shared.Kind.Noun()} '{shared.Name}' is shared with project '{shared.With}'. Revoke the share, or choose another project name."
+                $"Project '{name}' cannot be created: {shared.Kind.Noun()} '{shared.Name}' is shared with project '{shared.With}'. Stop sharing it, or choose another project name."
             );
 
         return new ProjectSnapshot
@@ -146,7 +146,7 @@ public static class ProjectChanges
             throw NotFound(share.With);
         if (share.With == project.Name)
             throw new InvalidInputException(
-                $"'{share.Name}' already belongs to project '{share.With}'. Name another project to share it with."
+                $"'{share.Name}' already belongs to project '{share.With}'. Specify a different project to share this resource with."
             );
         if (project.Shares.Contains(share))
             return project;

@@ -102,7 +102,7 @@ internal sealed class FoldPlan
         var missing = Enumerable.Range(0, table.Rows).Count(row => LacksKey(table, row));
         if (missing > 0)
             notes.Add(
-                $"Rows with a missing '{config.Time ?? config.Group}' ({missing:N0}) are used for training in every fold."
+                $"Rows with no value in column '{config.Time ?? config.Group}' are used for training in every fold. Number of such rows: {missing:N0}."
             );
         return notes;
     }

@@ -120,7 +120,7 @@ internal static class ProjectEndpoints
         {
             if (await contents.ExistsAsync(kind, name, cancellationToken))
                 throw new ConflictException(
-                    $"Project '{name}' cannot be created: {kind.Noun()} '{name}' of the default project starts tasks whose IDs begin with '{name}.'. Choose another project name."
+                    $"Project '{name}' cannot be created: the prefix '{name}.' is already used for the task IDs of {kind.Noun()} '{name}' in the default project. Choose another project name."
                 );
         }
     }

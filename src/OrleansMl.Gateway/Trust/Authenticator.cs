@@ -112,7 +112,7 @@ internal sealed class Authenticator(
             throw RequestException.BadToken(
                 of.ExpiresAt == until
                     ? $"Key '{of.Name}' ({of.Id}) expired at {until:O}."
-                    : $"This secret of key '{of.Name}' ({of.Id}) was rotated and expired at {until:O}. Use the new secret."
+                    : $"Key '{of.Name}' ({of.Id}) was rotated, and its old secret expired at {until:O}. Use the new secret."
             );
         if (entry.Tag is Caller caller)
             return caller;

@@ -98,7 +98,7 @@ internal abstract partial class FlowGrainBase : Grain, IRemindable
             );
         if (expected is { } revision && revision != State.Revision)
             throw new ConflictException(
-                $"{Title} has revision {State.Revision}, not {revision}: reload it and try again."
+                $"{Title} has revision {State.Revision}, but the request expected revision {revision}. Reload it and try again."
             );
         if (
             timetable is not null
@@ -112,7 +112,7 @@ internal abstract partial class FlowGrainBase : Grain, IRemindable
         var counts = await _services.Catalog.CountAsync(_catalogKind, cancellationToken);
         if (counts.Values.Sum() >= Options.Limit)
             throw new OverloadedException(
-                $"The cluster has {counts.Values.Sum()} {_noun}s, the maximum allowed ({ScheduleOptions.Section}:{nameof(ScheduleOptions.Limit)}): delete one first."
+                $"The cluster has {counts.Values.Sum()} {_noun}s and has reached its limit ({ScheduleOptions.Section}:{nameof(ScheduleOptions.Limit)}). Delete a {_noun} first."
             );
     }
 

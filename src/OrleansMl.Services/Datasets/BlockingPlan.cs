@@ -87,7 +87,7 @@ internal sealed class BlockingPlan(
             .SetEquals(_shards.Select(part => part.Import));
         if (NeedsVersion && _shards.Count == 0)
             throw new ConflictException(
-                $"No rows would be left, so no new version can replace {newest!.Id}, which still contains the blocked rows. Delete that version first."
+                $"{newest!.Id} still contains the blocked rows. It cannot be replaced by a new version, because no rows would be left. Delete {newest.Id} first."
             );
     }
 
@@ -209,7 +209,7 @@ internal sealed class BlockingPlan(
                 return $"Its rows are already in the dataset: {Id(later.Key)} imported them again.";
             if (sharesFile || overlap.IsRepetition)
                 throw new ConflictException(
-                    $"{version.Id} was not unblocked: {Id(later.Key)} imported {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows again, so unblocking would duplicate those rows. Block {Id(later.Key)} first, or append only the missing rows."
+                    $"{version.Id} was not unblocked: {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows were imported again by {Id(later.Key)}, so unblocking would duplicate those rows. Block {Id(later.Key)} first, or append only the missing rows."
                 );
         }
         return null;
@@ -222,7 +222,7 @@ internal sealed class BlockingPlan(
             && version.Shards.All(shard => shard.GetImportVersion() != version.Id.Version)
         )
             throw new ConflictException(
-                $"{version.Id} imported no rows of its own: it is {version.Source}. Block or unblock the version that imported the rows."
+                $"{version.Id} imported no rows of its own (its source is: {version.Source}). Block or unblock the version that imported the rows."
             );
     }
 

@@ -144,7 +144,7 @@ public sealed partial class SearchWork(
                         Notes =
                         [
                             .. state.Notes,
-                            "The search exceeded its budget to finish its first trial. Give it a larger budget to compare more models.",
+                            "The search ran past its time budget so that the first trial could finish. Increase the budget to compare more models.",
                         ],
                     };
 

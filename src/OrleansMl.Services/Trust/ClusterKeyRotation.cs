@@ -56,7 +56,7 @@ public sealed class ClusterKeyRotation(
         var begins = read[0].CreatedAt + options.Value.ActivationDelay;
         if (read.Count > 1 && begins > time.GetUtcNow())
             throw new ConflictException(
-                $"Key '{read[0].Id}' was created at {read[0].CreatedAt:O} and starts signing at {begins:O}; rotate after that time."
+                $"Key '{read[0].Id}' was created at {read[0].CreatedAt:O} and will not be used for signing until {begins:O}. Wait until then before rotating the key again."
             );
         var made =
             await keys.AddAsync(read[0].Id, cancellationToken)

@@ -189,7 +189,7 @@ internal sealed partial class AttemptReporter
             Evaluations = outcome.Evaluations,
             Progress =
                 outcome.Progress
-                ?? throw new WorkerProtocolException("The worker's outcome lacks its progress."),
+                ?? throw new WorkerProtocolException("The outcome that the worker reported has no progress field."),
             TrainingSeconds = outcome.TrainingSeconds,
             Golden = golden?.Id,
             Notes = outcome.Notes,

@@ -32,7 +32,7 @@ internal sealed class OutputMapping<TRow>
 
     /// <summary>Makes the rows.</summary>
     /// <exception cref="InvalidOperationException">An output is not what the signature said.</exception>
-    [RequiresDynamicCode("Makes generic types of properties' types.")]
+    [RequiresDynamicCode("Constructs generic types from the property types at run time.")]
     public IReadOnlyList<TRow> Make(InferenceResponse response, int rows)
     {
         var columns = new OutputColumn[_outputs.Length];

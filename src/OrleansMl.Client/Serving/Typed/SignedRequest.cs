@@ -79,7 +79,7 @@ public sealed class SignedRequest
     private TensorSignature Find(string input) =>
         _model.Inputs.FirstOrDefault(i => i.Name == input)
         ?? throw new InvalidInputException(
-            $"'{_model.Model}@{_model.Version}' has no input '{input}', it takes {ModelText.Of(_model.Inputs)}."
+            $"'{_model.Model}@{_model.Version}' has no input '{input}'. The model's inputs are {ModelText.Of(_model.Inputs)}."
         );
 
     private static InvalidInputException Refused(TensorSignature tensor, string got) =>

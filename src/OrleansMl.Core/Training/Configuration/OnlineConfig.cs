@@ -28,7 +28,7 @@ public sealed record OnlineConfig
     public long? Events { get; init; }
 
     /// <summary>Events between two versions.</summary>
-    [Key("Number of events between registered versions.")]
+    [Key("A new model version is registered each time this many events have been processed.")]
     [Range(1, 1_000_000_000)]
     public long VersionEvery { get; init; } = 10_000;
 
