@@ -37,7 +37,7 @@ internal static class DatasetImportCommand
         format.AcceptOnlyFromAmong("idx", "csv", "xlsx", "json", "parquet", "exported-csv");
         var columns = command.Option<string[]>(
             "--column NAME=KIND",
-            "Override a column's inferred kind, for example zip=text."
+            "Override the data type that is inferred for a column, for example --column zip=text."
         );
         var table = TableFlags.AddTo(command);
         var classes = command.Option<string?>(

@@ -11,7 +11,7 @@ internal static class SplitOptions
     {
         var kind = command.Option<string?>(
             "--split-by hash|random|COLUMN",
-            "How rows are assigned to splits. hash (the default) hashes each row with the seed; random draws from the seed; a column name reads each row's split from that column."
+            "How rows are assigned to splits. With 'hash' (the default), a seeded hash of each row decides. With 'random', a seeded random draw decides. If you give a column name, that column specifies each row's split."
         );
         var seed = command.Option<long?>("--seed", "Seed of the split.");
         var validation = command.Option<double?>(

@@ -315,7 +315,7 @@ internal static class FlowCommand
     {
         var command = new Command(
             "watch",
-            "Watch a run until it ends; exit 1 unless it succeeds. Given a flow's name, watch that flow's newest run."
+            "Watch a run until it ends. The exit code is 1 if the run does not succeed. Pass a flow's name to watch its newest run."
         );
         var run = command.Argument<string>("RUN", "The run's id, or the flow's name.");
         command.Examples($"oml flow watch {Example}");

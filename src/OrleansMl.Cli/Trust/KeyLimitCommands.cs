@@ -29,11 +29,11 @@ internal static class KeyLimitCommands
         var rowsPerMonth = command.Option<long?>("--rows-per-month", "Rows per month (UTC).");
         var low = command.Option<bool>(
             "--low-priority",
-            "Reject the key's requests first when the gateway is near capacity."
+            "When the gateway is near capacity, reject this key's requests before those of normal-priority keys."
         );
         var none = command.Option<bool>(
             "--default",
-            "Reset the key's limits to the cluster default. Cannot be combined with other limits."
+            "Reset the key's limits to the cluster default. Do not combine this option with options that set a limit."
         );
         command.Examples(
             "oml key limit 4f7k2m9x --requests-per-second 50 --request-burst 200",

@@ -11,7 +11,7 @@ internal static class ProjectCommand
     private const string Unlimited = "unlimited";
 
     public static Command Build() =>
-        new Command("project", "Separate teams on one cluster with projects, quotas and shares.")
+        new Command("project", "Manage projects, their quotas and shared resources. Projects isolate teams on one cluster.")
         {
             Create(),
             List(),

@@ -21,7 +21,7 @@ public sealed record LocalWork
 
     /// <summary>The number of examples per step; 0 means full batch (FedSGD).</summary>
     [Id(2)]
-    [Key("Examples per step; 0: full batch (FedSGD).")]
+    [Key("Number of examples per step. Set to 0 to use the full batch (FedSGD).")]
     [Range(0, 1_000_000)]
     public int Batch { get; init; } = 32;
 

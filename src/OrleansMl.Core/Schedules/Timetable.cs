@@ -13,7 +13,7 @@ public record Timetable
     public required string Cron { get; init; }
 
     /// <summary>The time zone of <see cref="Cron"/>.</summary>
-    [Key("The time zone in which the expression is read.")]
+    [Key("The time zone of the cron expression.")]
     [Text("an IANA time zone", 100)]
     public string TimeZone { get; init; } = "UTC";
 
@@ -28,7 +28,7 @@ public record Timetable
     public TimeSpan MisfireAfter { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>The most by which a firing is put off.</summary>
-    [Key("Maximum delay added to each scheduled run.", Name = "jitter_seconds")]
+    [Key("Maximum jitter: each scheduled run is delayed by up to this many seconds.", Name = "jitter_seconds")]
     [Range(0, 3_600)]
     public TimeSpan Jitter { get; init; }
 

@@ -37,7 +37,7 @@ public static class TensorFile
     public static IReadOnlyList<InferenceTensor> Read(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length < sizeof(uint))
-            throw new InvalidDataException("The tensor file ends before its header.");
+            throw new InvalidDataException("The tensor file is too short to contain a header.");
         var length = BinaryPrimitives.ReadUInt32LittleEndian(bytes.Span);
         if (length > MaxHeader || length > bytes.Length - sizeof(uint))
             throw new InvalidDataException(

@@ -60,7 +60,7 @@ internal sealed class PixelConverter
     {
         if (destination.Length < pixels.Length)
             throw new ArgumentException(
-                $"{pixels.Length} pixels do not match a destination of {destination.Length} floats.",
+                $"The destination holds {destination.Length} floats, which is too few for {pixels.Length} pixels.",
                 nameof(destination)
             );
         ref var from = ref MemoryMarshal.GetReference(pixels);

@@ -70,7 +70,7 @@ public sealed class VersionBlocking(
                 return Describe(dataset, plan);
         }
         throw new ConflictException(
-            $"Dataset '{name}' got new versions during each of {MaxAttempts} attempts. Repeat the command."
+            $"All {MaxAttempts} attempts failed because versions were being added to dataset '{name}' at the same time. Repeat the command."
         );
 
         async Task<DatasetSnapshot> GetAsync() =>

@@ -73,7 +73,7 @@ internal sealed class SecurePacket(SafetensorsFile file)
         for (var i = 1; i < devices.Length; i++)
             if (devices[i] <= devices[i - 1])
                 throw new InvalidDataException(
-                    $"'{name}' has device {devices[i]} after {devices[i - 1]}; expected increasing device numbers."
+                    $"'{name}' lists device {devices[i]} after device {devices[i - 1]}; expected device numbers in increasing order."
                 );
         return devices;
     }

@@ -35,7 +35,7 @@ internal static class ColumnSort
         )
             throw new ArgumentOutOfRangeException(
                 nameof(column),
-                $"{count} rows of {stride} at column {column} don't fit {rows.Length} floats."
+                $"Cannot read a tile of {count} rows at column {column} from a buffer of {rows.Length} floats with a row stride of {stride}."
             );
         ref var source = ref Unsafe.As<float, int>(ref MemoryMarshal.GetReference(rows));
         ref var target = ref MemoryMarshal.GetReference(tile);

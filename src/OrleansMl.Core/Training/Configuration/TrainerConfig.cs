@@ -56,7 +56,7 @@ public sealed record TrainerConfig
     public long Seed { get; init; } = 42;
 
     /// <summary>Threads for tensor operations; part of what makes a run repeatable.</summary>
-    [Key("Threads for tensor operations. Reproducing a run requires the same number of threads.")]
+    [Key("Number of threads for tensor operations. To reproduce a run, use the same number.")]
     [Range(1, 64)]
     public int Threads { get; init; } = 1;
 

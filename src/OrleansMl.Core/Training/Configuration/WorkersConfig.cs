@@ -9,7 +9,7 @@ public sealed record WorkersConfig
     public const int Most = 256;
 
     /// <summary>Slots, of any silos.</summary>
-    [Key("Number of training slots, on any silos.")]
+    [Key("Number of training slots to use. The slots may be on different silos.")]
     [Range(1, Most)]
     public required int Count { get; init; }
 
@@ -26,7 +26,7 @@ public sealed record WorkersConfig
 
     /// <summary>How changes are sent.</summary>
     [Key(
-        "Update encoding: 32, 8 or 4 bits per weight. The quantization error is carried into the next update."
+        "How updates are encoded: with 32, 8 or 4 bits per weight. The quantization error is carried into the next update."
     )]
     [Words("float32", "int8", "int4")]
     public string Encoding { get; init; } = "int8";

@@ -129,7 +129,7 @@ public sealed class WorkerChannel(Stream stream) : IDisposable
         {
             return JsonSerializer.Deserialize(body, WorkerJsonContext.Default.WorkerMessage)
                 ?? throw new WorkerProtocolException(
-                    "The frame contains null: expected a JSON object with a type."
+                    "The frame contains the JSON value null; expected a JSON object with a message type."
                 );
         }
         catch (Exception e) when (e is JsonException or NotSupportedException)

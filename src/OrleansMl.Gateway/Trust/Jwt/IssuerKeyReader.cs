@@ -59,7 +59,7 @@ internal sealed class IssuerKeyReader : IDisposable
             );
         if (!IsLoopback(issuer.Authority) && IsLoopback(address))
             throw new InvalidDataException(
-                $"{discovery}: jwks_uri: expected an address outside this machine, got '{address}'."
+                $"{discovery}: jwks_uri: expected a non-loopback address because the issuer is remote, got '{address}'."
             );
         return await _http.GetStringAsync(address, cancellationToken);
     }
