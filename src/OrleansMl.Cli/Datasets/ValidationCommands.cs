@@ -17,7 +17,7 @@ internal static class ValidationCommands
     {
         var command = new Command(
             "expect",
-            "Infer expectations from a version, or set the expectations that new rows must meet."
+            "Infer validation rules (expectations) from a dataset version, or set the rules that new rows must meet."
         ).Examples(
             "oml dataset expect parcels > expected.yaml",
             "oml dataset expect parcels --set expected.yaml"

@@ -59,7 +59,7 @@ internal static class RepositoryCommands
         );
         var model = command.Argument<string?>(
             "MODEL",
-            "A name, or name@reference. Default: all versions that received requests.",
+            "The model, as name or name@reference. Default: all versions that received requests.",
             arity: ArgumentArity.ZeroOrOne
         );
         command.Examples("oml model stats", "oml model stats fashion@champion");
@@ -77,7 +77,7 @@ internal static class RepositoryCommands
     }
 
     private static Argument<string> Model(Command command) =>
-        command.Argument<string>("MODEL", "A model name (its served version) or name@reference.");
+        command.Argument<string>("MODEL", "The model, as name or name@reference. A name alone selects the served version.");
 
     private static void Table(CliSession session, IReadOnlyList<VersionStatistics> statistics) =>
         session.Table(

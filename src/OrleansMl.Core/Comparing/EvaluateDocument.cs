@@ -24,7 +24,7 @@ public record EvaluateDocument : IUsesResources
     public string? Dataset { get; init; }
 
     /// <summary>Which of them.</summary>
-    [Key("The split to evaluate; all means every row.")]
+    [Key("The split to evaluate. The value 'all' selects every row.")]
     [Words("test", "validation", "train", "all")]
     public string Split { get; init; } = "test";
 

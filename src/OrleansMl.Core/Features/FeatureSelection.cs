@@ -11,7 +11,7 @@ public sealed record FeatureSelection
     internal const string ReferencePattern = "^[a-z0-9][a-z0-9._-]{0,99}(@[1-9][0-9]{0,8})?$";
 
     /// <summary>The view.</summary>
-    [Key("The feature view; without a version, the newest.")]
+    [Key("The feature view. If no version is given, the newest version is used.")]
     [Text(Reference, ReferenceLength, ReferencePattern)]
     public required string View { get; init; }
 

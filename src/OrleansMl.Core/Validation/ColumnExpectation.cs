@@ -37,7 +37,7 @@ public sealed record ColumnExpectation
 
     /// <summary>Whether a single row is too much.</summary>
     [Key(
-        "If true, a single row that violates min, max, values or missing blocks the data. Otherwise, violations within sampling noise are only warnings."
+        "If true, the data is blocked as soon as one row violates 'min', 'max', 'values' or 'missing'. Otherwise, violations within sampling noise are only warnings."
     )]
     public bool Strict { get; init; }
 

@@ -133,7 +133,7 @@ public sealed record WorkStateMachine
             throw new ArgumentOutOfRangeException(
                 nameof(end),
                 end.Outcome,
-                "An attempt that ended without a result cannot have the outcome Running or Succeeded."
+                "The outcome cannot be 'Running' or 'Succeeded', because the attempt ended without a result."
             );
 
         var closed = this with

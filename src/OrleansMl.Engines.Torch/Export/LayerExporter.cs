@@ -96,7 +96,7 @@ internal sealed class LayerExporter(GraphWriter graph, Func<string, NamedParamet
             ActivationKind.Silu => graph.Node("Mul", [x, graph.Node("Sigmoid", [x])]),
             ActivationKind.Gelu => Gelu(x),
             _ => throw new NotSupportedException(
-                $"The activation {kind} cannot be exported to ONNX."
+                $"The activation function {kind} cannot be exported to ONNX."
             ),
         };
 

@@ -21,7 +21,7 @@ internal sealed record NetworkParameter(ParameterSpec Spec, torch.Tensor Tensor)
     {
         if (values.Length != Spec.Elements)
             throw new ArgumentException(
-                $"'{Spec.Name}' has {Spec.Elements} elements, got {values.Length}.",
+                $"Parameter '{Spec.Name}': expected {Spec.Elements} elements, got {values.Length}.",
                 nameof(values)
             );
         using var scope = torch.NewDisposeScope();

@@ -70,7 +70,7 @@ internal static class KeyEndpoints
 
         if (request.Roles?.Contains(AccessRole.Admin) == true || request.Limits is not null)
             throw RequestException.InsufficientScope(
-                $"'{caller.Name}' is not allowed to create a cluster administrator's key or to set a key's limits. For a project's administrator, use the role PROJECT:admin."
+                $"'{caller.Name}' is not allowed to create a cluster administrator's key or to set a key's limits. To create a key for a project administrator, use the role PROJECT:admin."
             );
         if (request.Roles is { Count: > 0 })
             Caller.RequireProject(context, ProjectSnapshot.DefaultName);

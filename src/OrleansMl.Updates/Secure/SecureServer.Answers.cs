@@ -19,7 +19,7 @@ public sealed partial class SecureServer
             return null;
         if (!Took(_steps[place - 1], device))
             throw new SecureFailedException(
-                $"Device {device} is excluded from {_group.Name} because it missed the step {_steps[place - 1]}."
+                $"Device {device} is excluded from {_group.Name} because it missed the protocol step '{_steps[place - 1]}'."
             );
         var own = _roster!.PlaceOf(device);
         return step switch

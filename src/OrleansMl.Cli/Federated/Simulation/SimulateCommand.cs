@@ -14,11 +14,11 @@ internal static class SimulateCommand
     {
         var command = new Command(
             "simulate",
-            "Run a federated job with simulated devices that use the device protocol; exit 1 unless it succeeds."
+            "Run a federated job with simulated devices that use the device protocol. Exit with 1 unless the job succeeds."
         );
         var config = command.Argument<string>(
             "CONFIG",
-            "The simulation, YAML: the job, the data and device behavior."
+            "A YAML file that describes the simulation: the job, the data and the devices' behavior."
         );
         var secret = command.Option<string?>(
             "--devices FILE",

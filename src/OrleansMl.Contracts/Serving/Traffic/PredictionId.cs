@@ -52,7 +52,7 @@ public readonly record struct PredictionId : IParsable<PredictionId>
         TryParse(s, provider, out var id)
             ? id
             : throw new FormatException(
-                $"'{s}' is not a prediction id: expected version-experiment-milliseconds-number, for example 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7."
+                $"'{s}' is not a prediction id: expected the format VERSION-EXPERIMENT-MILLISECONDS-NUMBER, for example 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7."
             );
 
     /// <summary>Parses an ID; returns false if the string is not a valid ID.</summary>

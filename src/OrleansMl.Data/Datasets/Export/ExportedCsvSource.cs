@@ -25,7 +25,7 @@ internal sealed class ExportedCsvSource : IRowSource
     {
         if (request.Files is not [var file] || request.Table != new TableOptions())
             throw new InvalidInputException(
-                $"Dataset '{request.Name}': the format {Format} takes one file and no table options."
+                $"Dataset '{request.Name}': the format '{Format}' requires exactly one file and does not accept table options."
             );
 
         (_file, _options) = (file, options);
@@ -57,7 +57,7 @@ internal sealed class ExportedCsvSource : IRowSource
                     letters += records[i].Length;
                     if (!TryStore(records, i, buffer.Columns[i], rows))
                         throw new InvalidInputException(
-                            $"{_file.Name}, line {records.Line}, column '{Schema[i].Name}': expected {Schema[i].Kind} in the export format, got '{CellPlace.Shorten(records[i])}'. Import the file with the format csv."
+                            $"{_file.Name}, line {records.Line}, column '{Schema[i].Name}': expected {Schema[i].Kind} in the export format, got '{CellPlace.Shorten(records[i])}'. Use the format 'csv' to import this file."
                         );
                 }
                 lines[rows++] = records.Line;
@@ -91,7 +91,7 @@ internal sealed class ExportedCsvSource : IRowSource
             names[i] = CsvText.RemoveGuard(records[i]).ToString();
         if (names.Distinct().Count() < names.Length || request.ColumnKinds.Keys.Except(names).Any())
             throw new InvalidInputException(
-                $"{_file.Name}: expected a header with distinct names, got '{CellPlace.Shorten(string.Join(',', names))}'. The header must also include every column whose kind is set."
+                $"{_file.Name}: expected a header with distinct names, got '{CellPlace.Shorten(string.Join(',', names))}'. Every column for which you specified a kind must also appear in the header."
             );
 
         var kinds = new ColumnKind?[names.Length];

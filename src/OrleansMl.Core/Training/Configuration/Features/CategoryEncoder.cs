@@ -7,7 +7,7 @@ public sealed record CategoryEncoder : EncoderConfig
 {
     /// <inheritdoc/>
     [Key(
-        "The encoder type. Models fitted by a solver (see trainer.optimizer) default to one_hot.",
+        "The encoder type. The default is 'one_hot' if the model is fitted by a solver (see trainer.optimizer).",
         Name = "type"
     )]
     [Words("embedding", "one_hot")]

@@ -13,14 +13,14 @@ public sealed record CategoryLoss : LossConfig
 
     /// <inheritdoc/>
     [Key(
-        "Class weights. With none, all weights are 1. With balanced, each is total rows / (number of classes × rows of the class). In an explicit mapping, an omitted label has weight 1.",
+        "Class weights. The value 'none' gives every class weight 1. The value 'balanced' gives each class the weight total rows / (number of classes × rows of the class). In an explicit mapping, an omitted label has weight 1.",
         For = "cross_entropy"
     )]
     [Form(typeof(ClassWeightsRule), "labels", 10_000)]
     public override ClassWeights ClassWeights { get; init; } = new();
 
     /// <inheritdoc/>
-    [Key("Fraction of the target probability spread over all classes.", For = "cross_entropy")]
+    [Key("Label smoothing: the fraction of the target probability that is distributed over all classes.", For = "cross_entropy")]
     [Range(0, 1, Below = true)]
     public override double LabelSmoothing { get; init; }
 }
