@@ -37,7 +37,7 @@ internal static class TrafficCommand
     {
         var command = new Command(
             "show",
-            "Show statistics by version, shadows, the canary and past decisions."
+            "Show per-version statistics, shadow results, the canary's status and past decisions."
         );
         var model = Model(command);
         command.Examples("oml model traffic show fashion");
@@ -60,11 +60,11 @@ internal static class TrafficCommand
         );
         var file = command.Option<string?>(
             "--file FILE",
-            "Use the 'traffic' section of this file, as in examples/serving-canary.json; - is standard input."
+            "A file with the 'traffic' section to apply, such as examples/serving-canary.json. '-' reads standard input."
         );
         var none = command.Option<bool>(
             "--none",
-            "Remove the traffic section: serve the champion alias, or else the latest version."
+            "Remove the traffic section. The model then serves its champion, or its latest version if it has no champion."
         );
         var force = command.Option<bool>(
             "--force",
@@ -140,7 +140,7 @@ internal static class TrafficCommand
         var model = Model(command);
         var reason = command.Option<string?>(
             "--reason",
-            "The reason, recorded in the alias history."
+            "The reason for this action. It is recorded in the alias history."
         );
         command.Examples($"oml model traffic {name} fashion --reason 'looks fine'");
         return command.Shows(

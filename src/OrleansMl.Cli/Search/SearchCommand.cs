@@ -74,14 +74,14 @@ internal static class SearchCommand
 
     private static Command Start()
     {
-        var command = new Command("start", "Start a search from a file and watch it.");
+        var command = new Command("start", "Start the search that a file defines, and watch its progress.");
         var file = command.Argument<string>(
             "FILE",
             "The search definition, YAML; '-' reads standard input."
         );
         var id = command.Option<string?>(
             "--search-id ID",
-            "Search ID; reusing an ID with the same file returns the same search. Default: a new ID."
+            "The ID of the search. If you submit the same ID and file again, the existing search is returned. Default: a new ID."
         );
         var detach = command.Option<bool>("--detach", "Don't wait for completion.");
         command.Examples("oml search start examples/search.yaml");

@@ -98,7 +98,7 @@ internal static class WorkCommand
         );
         var id = command.Option<string?>(
             "--work-id ID",
-            "Task ID; reusing an ID with the same file returns the same task. Default: a new ID."
+            "The ID of the task. If you submit the same ID and file again, the existing task is returned. Default: a new ID."
         );
         var priority = command.Option<int>(
             "--priority",
@@ -106,11 +106,11 @@ internal static class WorkCommand
         );
         var keep = command.Option<int?>(
             "--keep-seconds",
-            "Retention after the task ends, in seconds. Default: depends on the kind."
+            "How long to keep the task after it ends, in seconds. Default: depends on the kind of task."
         );
         var accelerator = command.Option<string?>(
             "--accelerator",
-            "Run on a training silo's compute slot with this accelerator. Default: a slot dedicated to this kind of task."
+            "Run the task on a training silo, in a compute slot that has this accelerator. Default: a slot dedicated to this kind of task."
         );
         accelerator.AcceptOnlyFromAmong("auto", "cpu", "cuda");
         var slots = command.Option(

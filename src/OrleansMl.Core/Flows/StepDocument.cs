@@ -7,13 +7,13 @@ namespace OrleansMl.Core.Flows;
 public sealed record StepDocument
 {
     /// <summary>The kind of step.</summary>
-    [Key("The kind of step, or a kind of task that users can submit.")]
+    [Key("The step's type: either a built-in step type or any task type that users can submit.")]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public required string Do { get; init; }
 
     /// <summary>Its document.</summary>
     [Key(
-        "The step's arguments, which depend on its kind; ${step.value} refers to a result of an earlier step.",
+        "The step's arguments, which depend on the step's type. To use a result of an earlier step, write ${step.value}.",
         Unset = "none"
     )]
     [Form(typeof(StepInputRule), "a mapping of the step's arguments")]
@@ -38,7 +38,7 @@ public sealed record StepDocument
 
     /// <summary>What it is done for, one by one.</summary>
     [Key(
-        "Run the step for each item of a list, available as ${item}. Either a literal list or ${step.value}.",
+        "A list of items, given as a literal list or as ${step.value}. The step runs once for each item, and ${item} holds the current item.",
         Unset = "the step runs once"
     )]
     [Form(typeof(StepInputRule), "a list, or ${step.value}")]
@@ -46,7 +46,7 @@ public sealed record StepDocument
 
     /// <summary>What the steps before it came to.</summary>
     [Key(
-        "When the step runs: after all preceding steps succeeded (succeeded), after one of them did not succeed (failed), or in both cases (ended)."
+        "When to run the step. With 'succeeded', it runs if all preceding steps succeeded. With 'failed', it runs if any of them did not succeed. With 'ended', it runs in both cases."
     )]
     [Words("succeeded", "failed", "ended")]
     public StepCase When { get; init; }

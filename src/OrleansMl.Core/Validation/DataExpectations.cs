@@ -30,7 +30,7 @@ public sealed record DataExpectations
 
     /// <summary>How far distributions may be from before.</summary>
     [Key(
-        "How far a column's distribution may differ from the earlier rows. Exceeding a non-default limit always blocks the data."
+        "How far a column's distribution in the new rows may differ from its distribution in the earlier rows. If you change a limit from its default, data that exceeds that limit is always blocked."
     )]
     public DistanceLimits Distances { get; init; } = new();
 
@@ -43,7 +43,7 @@ public sealed record DataExpectations
     public IReadOnlyList<AnomalyKind> Block { get; init; } = [];
 
     /// <summary>Kinds of anomalies that are only warnings.</summary>
-    [Key("Kinds of anomalies that are only warnings, unless they are also listed under 'block'.")]
+    [Key("Kinds of anomalies that produce a warning instead of blocking the data. If a kind is also listed under 'block', it blocks the data.")]
     [Count(0, 12)]
     public IReadOnlyList<AnomalyKind> Warn { get; init; } = [AnomalyKind.NewColumn];
 

@@ -106,5 +106,5 @@ internal sealed partial class TrainingRunGrain
     }
 
     private UnavailableException RunMovedError() =>
-        new($"Run '{Id}' is moving to another silo; watch it again.");
+        new($"Run '{Id}' is moving to another silo. Start watching the run again.");
 }

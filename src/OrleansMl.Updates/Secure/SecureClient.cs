@@ -55,7 +55,7 @@ public sealed partial class SecureClient : IDisposable
         ArgumentNullException.ThrowIfNull(group);
         if (group.Active && identity?.ProofBytes != group.ProofBytes)
             throw new ArgumentException(
-                $"{group.Name} uses secure aggregation in active mode: the device needs an identity whose proofs have {group.ProofBytes} bytes.",
+                $"{group.Name} uses secure aggregation in the mode 'active'. The device needs an identity that produces proofs of {group.ProofBytes} bytes.",
                 nameof(identity)
             );
         _group = group;
@@ -142,7 +142,7 @@ public sealed partial class SecureClient : IDisposable
     {
         if (_answers[(int)step] is { } before && !answer.Span.SequenceEqual(before))
             throw new SecureFailedException(
-                $"The server changed its response for the step {step} of {_group.Name}; this device aborts the protocol."
+                $"The server sent two different responses for step {step} of {_group.Name}, so this device is aborting secure aggregation."
             );
         return SecurePacket.Read(answer);
     }

@@ -31,7 +31,7 @@ public sealed class ExampleSet
     {
         if (outputs < 1 || targets.Length % outputs != 0)
             throw new ArgumentException(
-                $"{targets.Length} targets are not a multiple of {outputs} outputs.",
+                $"The number of target values ({targets.Length}) is not a multiple of the number of outputs ({outputs}).",
                 nameof(targets)
             );
         (_targets, Outputs) = (targets, outputs);

@@ -91,7 +91,7 @@ public sealed class PeerCertificateCheck
         return authority.Count > 0
             ? authority
             : throw new InvalidInputException(
-                $"The authority '{_authorityFile}' has no certificate: expected PEM."
+                $"The certificate authority file '{_authorityFile}' has no certificate: expected PEM format."
             );
     }
 

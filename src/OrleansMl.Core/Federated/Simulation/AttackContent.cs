@@ -32,7 +32,7 @@ internal sealed record AttackContent : IConvertibleSection
     public double BackdoorFactor { get; init; } = 5;
 
     [Key(
-        "Index of the class that examples with the backdoor trigger should be classified as.",
+        "Index of the attacker's target class. The attack aims to make the model predict this class for examples that contain the backdoor trigger.",
         For = "backdoor"
     )]
     [Range(0, 1_000_000)]

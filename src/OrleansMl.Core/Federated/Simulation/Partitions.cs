@@ -169,7 +169,7 @@ public static class Partitions
     {
         if (needed < 1 || needed > there)
             throw new ArgumentException(
-                $"Cannot split {there} {what} into {needed} partitions; expected 1 to {there} partitions.",
+                $"Cannot split {there} {what} into {needed} partitions. The number of partitions must be between 1 and {there}.",
                 nameof(needed)
             );
     }

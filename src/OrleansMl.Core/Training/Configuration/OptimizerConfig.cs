@@ -10,7 +10,7 @@ public sealed record OptimizerConfig
 
     /// <summary>Which.</summary>
     [Key(
-        "The optimizer type. newton solves linear and logistic models in double precision, independently of the seed; the others use gradient descent.",
+        "The optimizer type. 'newton' fits linear and logistic models in double precision, and its result does not depend on the seed. The other types use gradient descent.",
         Name = "type"
     )]
     [Words("sgd", "adam", "adamw", "newton")]

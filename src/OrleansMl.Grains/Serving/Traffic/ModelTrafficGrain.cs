@@ -140,7 +140,7 @@ internal sealed partial class ModelTrafficGrain(
         );
         if (watch?.Quality is null && outcomes.Any(outcome => outcome.Value is null))
             throw new ConflictException(
-                $"Cannot record ground-truth labels or numbers: the serving policy of model '{Model}' has no watch.quality section. Add that section first, or send a value with each outcome instead."
+                $"Cannot record ground truth ('label' or 'actual'): the serving policy of model '{Model}' has no watch.quality section. Add that section first, or set the field 'value' in each outcome instead."
             );
 
         var quality = await join.JoinAsync(Model, watch, groundTruth, cancellationToken);

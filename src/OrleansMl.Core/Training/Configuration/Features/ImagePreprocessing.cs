@@ -7,7 +7,7 @@ public sealed record ImagePreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>
     [Key(
-        "Scale to [0, 1], or standardize to mean 0 and standard deviation 1 over the training pixels."
+        "How pixel values are scaled. 'unit' scales them to [0, 1]. 'standardize' scales them so that the training pixels have mean 0 and standard deviation 1."
     )]
     [Words("unit", "standardize")]
     public override ScalingKind Scaling { get; init; } = ScalingKind.Unit;

@@ -9,13 +9,13 @@ public sealed record OutputFeatureConfig
     private const string Minimized = "The loss function.";
 
     /// <summary>Category, Ordinal, Tags, Binary, Number or Representation.</summary>
-    [Key("The type of the target, or representation for self-supervised learning on images.")]
+    [Key("The type of the target. For self-supervised learning on images, use the type 'representation'.")]
     [Words("category", "ordinal", "tags", "binary", "number", "representation")]
     public required FeatureType Type { get; init; }
 
     /// <summary>Its name. Metrics are named after it, and in a promotion rule '-' is a minus.</summary>
     [Key(
-        "The feature's name. It names the served model's output and is the prefix of the feature's parameter and metric names."
+        "The feature's name. The served model's output has the same name. The names of the feature's parameters and metrics use it as a prefix."
     )]
     [Text(
         "a name of 1 to 64 letters, digits and '_', beginning with a letter or '_'",
