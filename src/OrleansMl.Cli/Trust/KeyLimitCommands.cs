@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Limits;
 
 namespace OrleansMl.Cli.Trust;
@@ -42,11 +43,7 @@ internal static class KeyLimitCommands
         );
         return command.Runs(async session =>
         {
-            var answer = await session.Client.Keys.SetLimitsAsync(
-                session.Get(id),
-                session.Get(none)
-                    ? null
-                    : new LimitPolicy
+            var limits = new LimitPolicy
                     {
                         RequestsPerSecond = session.Get(requests),
                         RequestBurst = session.Get(requestBurst),
@@ -60,9 +57,11 @@ internal static class KeyLimitCommands
                         RowsPerDay = session.Get(rowsPerDay),
                         RowsPerMonth = session.Get(rowsPerMonth),
                         LowPriority = session.Get(low),
-                    },
-                session.Stopping
-            );
+                    };
+            if (session.Get(none) && limits != new LimitPolicy())
+                throw new InvalidInputException("--default removes all of the key's limits, so it cannot be combined with options that set a limit.");
+
+            var answer = await session.Client.Keys.SetLimitsAsync(session.Get(id), session.Get(none) ? null : limits, session.Stopping);
             session.Result(
                 answer,
                 () =>
