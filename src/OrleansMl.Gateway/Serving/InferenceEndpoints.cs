@@ -182,7 +182,7 @@ internal static class InferenceEndpoints
         )
             ? length
             : throw RequestException.Invalid(
-                $"{InferenceResponder.HeaderLength}: expected the length in bytes of the JSON at the start of the body, got '{header}'."
+                $"{InferenceResponder.HeaderLength}: expected a number of bytes, got '{header}'. This header gives the size of the JSON that begins the request body."
             );
     }
 

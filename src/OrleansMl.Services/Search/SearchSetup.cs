@@ -72,7 +72,7 @@ public sealed class SearchSetup(
                 ? []
                 :
                 [
-                    $"The search is validated by time, because '{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}). Random folds would overstate how well the model predicts later rows.",
+                    $"The search's trials are cross-validated by time, because '{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}). Random folds would overstate how well the model predicts later rows.",
                 ],
         };
         return await past.BeginAsync(ask, dataset, state, cancellationToken);
