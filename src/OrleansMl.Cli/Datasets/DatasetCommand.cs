@@ -121,5 +121,8 @@ internal static class DatasetCommand
     }
 
     internal static Argument<string> Dataset(Command command) =>
-        command.Argument<string>("DATASET", "The dataset, as name or name@version. If the version is omitted, the newest is used.");
+        command.Argument<string>(
+            "DATASET",
+            "The dataset, as name or name@version. If the version is omitted, the newest is used."
+        );
 }

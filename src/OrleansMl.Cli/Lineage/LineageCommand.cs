@@ -8,7 +8,10 @@ internal static class LineageCommand
 {
     public static Command Build()
     {
-        var command = new Command("lineage", "Show a version's sources, or what was derived from it.");
+        var command = new Command(
+            "lineage",
+            "Show a version's sources, or what was derived from it."
+        );
         var thing = command.Argument<string[]>(
             "THING",
             "A model version (fashion@7 or fashion@champion), a dataset version (data fashion@3), a feature view (feature carriers) or a task (work ID).",

@@ -77,7 +77,10 @@ internal static class RepositoryCommands
     }
 
     private static Argument<string> Model(Command command) =>
-        command.Argument<string>("MODEL", "The model, as name or name@reference. A name alone selects the served version.");
+        command.Argument<string>(
+            "MODEL",
+            "The model, as name or name@reference. A name alone selects the served version."
+        );
 
     private static void Table(CliSession session, IReadOnlyList<VersionStatistics> statistics) =>
         session.Table(

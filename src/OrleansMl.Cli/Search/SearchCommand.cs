@@ -74,7 +74,10 @@ internal static class SearchCommand
 
     private static Command Start()
     {
-        var command = new Command("start", "Start the search that a file defines, and watch its progress.");
+        var command = new Command(
+            "start",
+            "Start the search that a file defines, and watch its progress."
+        );
         var file = command.Argument<string>(
             "FILE",
             "The search definition, YAML; '-' reads standard input."

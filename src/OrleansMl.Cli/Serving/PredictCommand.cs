@@ -33,7 +33,10 @@ internal static class PredictCommand
             "--output CSV",
             "The file to write predictions to when the input is a table. Default: standard output."
         );
-        var images = command.Option<string?>("--images IDX", "An IDX file of images, optionally gzipped.");
+        var images = command.Option<string?>(
+            "--images IDX",
+            "An IDX file of images, optionally gzipped."
+        );
         var index = command.Option<int[]>(
             "--index",
             "Zero-based index of an image; repeatable. Default: the first image."

@@ -145,7 +145,10 @@ internal static class KeyCommand
     }
 
     public static Argument<string> Id(Command command) =>
-        command.Argument<string>("ID", "The ID of the API key: the eight characters that follow the key's 'oml_' prefix.");
+        command.Argument<string>(
+            "ID",
+            "The ID of the API key: the eight characters that follow the key's 'oml_' prefix."
+        );
 
     private static void Show(CliSession session, ApiKeyAnswer answer)
     {
@@ -174,5 +177,7 @@ internal static class KeyCommand
     private static (string? Project, AccessRole Role) ParseRole(string text) =>
         RoleText.TryParse(text, out var project, out var role)
             ? (project, role)
-            : throw new UnreachableException("An invalid role should have been rejected when the option was validated.");
+            : throw new UnreachableException(
+                "An invalid role should have been rejected when the option was validated."
+            );
 }

@@ -44,24 +44,30 @@ internal static class KeyLimitCommands
         return command.Runs(async session =>
         {
             var limits = new LimitPolicy
-                    {
-                        RequestsPerSecond = session.Get(requests),
-                        RequestBurst = session.Get(requestBurst),
-                        RowsPerSecond = session.Get(rows),
-                        RowBurst = session.Get(rowBurst),
-                        BytesPerSecond = session.Get(bytes),
-                        ByteBurst = session.Get(byteBurst),
-                        ConcurrentRequests = session.Get(concurrent),
-                        RequestsPerDay = session.Get(requestsPerDay),
-                        RequestsPerMonth = session.Get(requestsPerMonth),
-                        RowsPerDay = session.Get(rowsPerDay),
-                        RowsPerMonth = session.Get(rowsPerMonth),
-                        LowPriority = session.Get(low),
-                    };
+            {
+                RequestsPerSecond = session.Get(requests),
+                RequestBurst = session.Get(requestBurst),
+                RowsPerSecond = session.Get(rows),
+                RowBurst = session.Get(rowBurst),
+                BytesPerSecond = session.Get(bytes),
+                ByteBurst = session.Get(byteBurst),
+                ConcurrentRequests = session.Get(concurrent),
+                RequestsPerDay = session.Get(requestsPerDay),
+                RequestsPerMonth = session.Get(requestsPerMonth),
+                RowsPerDay = session.Get(rowsPerDay),
+                RowsPerMonth = session.Get(rowsPerMonth),
+                LowPriority = session.Get(low),
+            };
             if (session.Get(none) && limits != new LimitPolicy())
-                throw new InvalidInputException("--default removes all of the key's limits, so it cannot be combined with options that set a limit.");
+                throw new InvalidInputException(
+                    "--default removes all of the key's limits, so it cannot be combined with options that set a limit."
+                );
 
-            var answer = await session.Client.Keys.SetLimitsAsync(session.Get(id), session.Get(none) ? null : limits, session.Stopping);
+            var answer = await session.Client.Keys.SetLimitsAsync(
+                session.Get(id),
+                session.Get(none) ? null : limits,
+                session.Stopping
+            );
             session.Result(
                 answer,
                 () =>

@@ -11,7 +11,10 @@ internal static class ProjectCommand
     private const string Unlimited = "unlimited";
 
     public static Command Build() =>
-        new Command("project", "Manage projects, their quotas and shared resources. Projects isolate teams on one cluster.")
+        new Command(
+            "project",
+            "Manage projects, their quotas and shared resources. Projects isolate teams on one cluster."
+        )
         {
             Create(),
             List(),
@@ -28,7 +31,10 @@ internal static class ProjectCommand
 
     private static Command Create()
     {
-        var command = new Command("create", "Create a project; it owns all resources named 'NAME.…'.");
+        var command = new Command(
+            "create",
+            "Create a project; it owns all resources named 'NAME.…'."
+        );
         var name = Name(command);
         var description = command.Option<string?>("--description TEXT", "What the project is for.");
         var quotas = new QuotaOptions(command);
@@ -149,7 +155,10 @@ internal static class ProjectCommand
         var kind = command.Argument<string>("KIND", "dataset, feature-view, model or topic.");
         kind.AcceptOnlyFromAmong([.. ResourceKinds.Shareable.Keys]);
         var name = command.Argument<string>("NAME", "The resource's name, without a version.");
-        var project = command.Option<string>("--with PROJECT", "The project the resource is shared with.");
+        var project = command.Option<string>(
+            "--with PROJECT",
+            "The project the resource is shared with."
+        );
         project.Required = true;
         return session => new ProjectShare
         {

@@ -33,7 +33,10 @@ public sealed record CohortSpec
 
     /// <summary>The sampling probability of each device, above 0 and at most 1; only for <see cref="CohortSelection.Poisson"/>.</summary>
     [Id(3)]
-    [Key("The probability that each device is sampled. Applies only when 'selection' is 'poisson'.", Unset = "none")]
+    [Key(
+        "The probability that each device is sampled. Applies only when 'selection' is 'poisson'.",
+        Unset = "none"
+    )]
     [Range(0, 1, Above = true)]
     public double Rate { get; init; }
 

@@ -48,7 +48,11 @@ public sealed record PrivacySpec
 
     /// <summary>Adapts <see cref="Clip"/> to the received updates; null keeps it fixed.</summary>
     [Id(5)]
-    [Key("Adapts the clipping norm (clip) to the received updates.", For = "central", Unset = "clip is fixed")]
+    [Key(
+        "Adapts the clipping norm (clip) to the received updates.",
+        For = "central",
+        Unset = "clip is fixed"
+    )]
     public AdaptiveClipSpec? Adaptive { get; init; }
 
     /// <summary><c>rdp</c> or <c>pld</c>.</summary>

@@ -44,7 +44,9 @@ public sealed record ScreeningSpec
 
     /// <summary>The number of content-based rejections within 30 days after which a device is blocked.</summary>
     [Id(5)]
-    [Key("The number of rejected updates within 30 days after which a device is blocked. Only updates rejected because of their content count.")]
+    [Key(
+        "The number of rejected updates within 30 days after which a device is blocked. Only updates rejected because of their content count."
+    )]
     [Range(1, 1_000)]
     public int QuarantineAfter { get; init; } = 3;
 }

@@ -47,7 +47,9 @@ public sealed record SecureSpec
 
     /// <summary>The fraction of clients that may collude, which determines the number of neighbours.</summary>
     [Id(6)]
-    [Key("The fraction of devices that may collude. This fraction determines each device's number of neighbours.")]
+    [Key(
+        "The fraction of devices that may collude. This fraction determines each device's number of neighbours."
+    )]
     [Range(0, 0.5, Below = true)]
     public double Adversaries { get; init; } = 0.05;
 

@@ -14,7 +14,11 @@ public sealed record UpdateEncodingSpec
 
     /// <summary>The fraction of the values that is sent, above 0 and at most 1; for <see cref="UpdateEncoding.TopK"/> and <see cref="UpdateEncoding.RandomMask"/>.</summary>
     [Id(1)]
-    [Key("The fraction of an update's values that the device sends.", For = "top_k random_mask", Required = true)]
+    [Key(
+        "The fraction of an update's values that the device sends.",
+        For = "top_k random_mask",
+        Required = true
+    )]
     [Range(0, 1, Above = true)]
     public double Share { get; init; } = 1;
 }

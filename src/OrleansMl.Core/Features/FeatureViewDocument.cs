@@ -27,7 +27,10 @@ public sealed record FeatureViewDocument : IUsesResources
     ];
 
     /// <summary>What it is.</summary>
-    [Key("A description of the view. Searching for feature views also matches this text.", Unset = "none")]
+    [Key(
+        "A description of the view. Searching for feature views also matches this text.",
+        Unset = "none"
+    )]
     [Text("a string of 1 to 2000 characters", 2_000)]
     public string Description { get; init; } = "";
 

@@ -28,7 +28,10 @@ public record Timetable
     public TimeSpan MisfireAfter { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>The most by which a firing is put off.</summary>
-    [Key("Maximum jitter: each scheduled run is delayed by up to this many seconds.", Name = "jitter_seconds")]
+    [Key(
+        "Maximum jitter: each scheduled run is delayed by up to this many seconds.",
+        Name = "jitter_seconds"
+    )]
     [Range(0, 3_600)]
     public TimeSpan Jitter { get; init; }
 

@@ -17,7 +17,9 @@ public sealed record ScoringDocument
     public required ModelStepReference Model { get; init; }
 
     /// <summary>The dataset.</summary>
-    [Key("The dataset to score. If no version is given, the latest version at job submission is used.")]
+    [Key(
+        "The dataset to score. If no version is given, the latest version at job submission is used."
+    )]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public required DatasetReference Dataset { get; init; }
 

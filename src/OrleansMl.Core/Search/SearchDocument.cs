@@ -60,7 +60,10 @@ public sealed record SearchDocument : IUsesResources
     public string? Group { get; init; }
 
     /// <summary>The columns that are not inputs, without a configuration.</summary>
-    [Key("Columns to exclude from the inputs. Applies only when no training configuration is given.", Unset = "none")]
+    [Key(
+        "Columns to exclude from the inputs. Applies only when no training configuration is given.",
+        Unset = "none"
+    )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     [Count(0, 10_000)]
     public IReadOnlyList<string> Except { get; init; } = [];

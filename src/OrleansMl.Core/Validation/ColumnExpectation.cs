@@ -32,7 +32,9 @@ public sealed record ColumnExpectation
     public IReadOnlyList<string> Values { get; init; } = [];
 
     /// <summary>Whether all values differ.</summary>
-    [Key("Require unique values across both the new rows and the existing rows that they are appended to.")]
+    [Key(
+        "Require unique values across both the new rows and the existing rows that they are appended to."
+    )]
     public bool Unique { get; init; }
 
     /// <summary>Whether a single row is too much.</summary>

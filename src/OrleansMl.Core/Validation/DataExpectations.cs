@@ -43,7 +43,9 @@ public sealed record DataExpectations
     public IReadOnlyList<AnomalyKind> Block { get; init; } = [];
 
     /// <summary>Kinds of anomalies that are only warnings.</summary>
-    [Key("Kinds of anomalies that produce a warning instead of blocking the data. If a kind is also listed under 'block', it blocks the data.")]
+    [Key(
+        "Kinds of anomalies that produce a warning instead of blocking the data. If a kind is also listed under 'block', it blocks the data."
+    )]
     [Count(0, 12)]
     public IReadOnlyList<AnomalyKind> Warn { get; init; } = [AnomalyKind.NewColumn];
 

@@ -6,7 +6,10 @@ namespace OrleansMl.Core.Validation;
 public sealed record DistanceLimits
 {
     /// <summary>The largest difference of any one share.</summary>
-    [Key("Maximum amount by which the relative frequency of any category or bin may change.", Name = "l_infinity")]
+    [Key(
+        "Maximum amount by which the relative frequency of any category or bin may change.",
+        Name = "l_infinity"
+    )]
     [Range(0, 1)]
     public double LInfinity { get; init; } = 0.05;
 

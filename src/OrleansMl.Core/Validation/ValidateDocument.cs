@@ -9,7 +9,9 @@ namespace OrleansMl.Core.Validation;
 public sealed record ValidateDocument : IUsesResources
 {
     /// <summary>The version.</summary>
-    [Key("The dataset whose new rows are validated. If no version is given, the latest version is used.")]
+    [Key(
+        "The dataset whose new rows are validated. If no version is given, the latest version is used."
+    )]
     [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]
     public required string Dataset { get; init; }
 
@@ -26,7 +28,9 @@ public sealed record ValidateDocument : IUsesResources
     public DataExpectations? Expect { get; init; }
 
     /// <summary>Whether the version is marked by what is found.</summary>
-    [Key("Whether to mark the dataset version as blocked when validation finds a blocking anomaly. Requests for the latest version skip blocked versions.")]
+    [Key(
+        "Whether to mark the dataset version as blocked when validation finds a blocking anomaly. Requests for the latest version skip blocked versions."
+    )]
     public bool Mark { get; init; }
 
     /// <inheritdoc/>

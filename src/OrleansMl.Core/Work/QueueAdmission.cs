@@ -34,5 +34,6 @@ internal static class QueueAdmission
     // Tasks started by a search, a flow or a training run are exempt from the quota. Otherwise queued parents could use it up, while
     // the running parents that they wait behind cannot enqueue their children. API key names cannot contain a slash.
     private static bool IsChild(PooledWork work) =>
-        work.Owner.Split('/') is ["search" or "flow" or "training", _] || work.Or == "training-part";
+        work.Owner.Split('/') is ["search" or "flow" or "training", _]
+        || work.Or == "training-part";
 }

@@ -83,8 +83,14 @@ internal sealed class TableFiller
     public int Add(DatasetBatch batch, int row)
     {
         var split = batch.Splits[row];
-        if (split >= _counted.Count || _seen[split] >= _counted[split])
-            throw Mismatch($"more rows in split {split} than the dataset statistics record");
+        if (split >= _counted.Count)
+            throw Mismatch(
+                $"rows in split number {split}, which the dataset statistics do not record"
+            );
+        if (_seen[split] >= _counted[split])
+            throw Mismatch(
+                $"more rows in split {_tables[split].Split} than the dataset statistics record"
+            );
         _seen[split]++;
         _place++;
         for (var i = 0; i < _heads.Count; i++)

@@ -40,7 +40,9 @@ internal static class ExpectationEndpoints
             .MapPost("/{name}/versions/{version}/verdict", JudgeAsync)
             .Needs(Permission.Operate)
             .Audited("dataset.judge", "dataset", "name")
-            .WithSummary("Block or unblock a version, removing or restoring its rows in the latest version")
+            .WithSummary(
+                "Block or unblock a version, removing or restoring its rows in the latest version"
+            )
             .WithName("judgeDataset")
             .Accepts<VerdictRequest>("application/json");
     }

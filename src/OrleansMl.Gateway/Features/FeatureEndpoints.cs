@@ -72,7 +72,9 @@ internal static class FeatureEndpoints
             .Needs(Permission.Read | Permission.Predict)
             .ChecksProject()
             .WithName("getOnlineFeatures")
-            .WithSummary("Read features using the request and response format of Feast's feature server")
+            .WithSummary(
+                "Read features using the request and response format of Feast's feature server"
+            )
             .TakesBody(typeof(FeastBody));
     }
 

@@ -8,7 +8,9 @@ namespace OrleansMl.Services.Flows;
 public sealed record NotifyDocument
 {
     /// <summary>Where it goes.</summary>
-    [Key("The webhook URL. It must begin with one of the prefixes listed in the option OrleansMl:Flows:NotifyUrls.")]
+    [Key(
+        "The webhook URL. It must begin with one of the prefixes listed in the option OrleansMl:Flows:NotifyUrls."
+    )]
     [Text("a URL", 2_000, "^https?://")]
     public required string Url { get; init; }
 

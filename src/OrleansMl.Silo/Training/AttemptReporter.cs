@@ -189,7 +189,9 @@ internal sealed partial class AttemptReporter
             Evaluations = outcome.Evaluations,
             Progress =
                 outcome.Progress
-                ?? throw new WorkerProtocolException("The outcome that the worker reported has no progress field."),
+                ?? throw new WorkerProtocolException(
+                    "The outcome that the worker reported has no progress field."
+                ),
             TrainingSeconds = outcome.TrainingSeconds,
             Golden = golden?.Id,
             Notes = outcome.Notes,

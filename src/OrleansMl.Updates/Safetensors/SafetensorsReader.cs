@@ -146,18 +146,24 @@ internal static class SafetensorsReader
         {
             var number = json.GetInt64();
             if (number < 0)
-                throw new InvalidDataException($"'{what}' contains the negative number {number}; expected 0 or more.");
+                throw new InvalidDataException(
+                    $"'{what}' contains the negative number {number}; expected 0 or more."
+                );
             numbers.Add(number);
         }
         if (json.TokenType is not JsonTokenType.EndArray)
-            throw new InvalidDataException($"The array '{what}' has a {json.TokenType} among its numbers. Only integers are allowed.");
+            throw new InvalidDataException(
+                $"The array '{what}' has a {json.TokenType} among its numbers. Only integers are allowed."
+            );
         return numbers;
     }
 
     private static void Expect(ref Utf8JsonReader json, JsonTokenType type, string what)
     {
         if (!json.Read() || json.TokenType != type)
-            throw new InvalidDataException($"'{what}': expected a {type} JSON token, got {json.TokenType}.");
+            throw new InvalidDataException(
+                $"'{what}': expected a {type} JSON token, got {json.TokenType}."
+            );
     }
 
     private static void Check(List<SafetensorsEntry> entries, long bytes)

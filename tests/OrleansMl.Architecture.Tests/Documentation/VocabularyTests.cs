@@ -45,9 +45,11 @@ public sealed partial class VocabularyTests
     public void The_manual_has_no_nonstandard_terms()
     {
         var openApi = File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "openapi.json"));
-        var found = Manual.Pages.Append((Path: "docs/openapi.json", Text: openApi)).SelectMany(page =>
-            page.Text.Split('\n').SelectMany(line => Nonstandard(page.Path, line))
-        );
+        var found = Manual
+            .Pages.Append((Path: "docs/openapi.json", Text: openApi))
+            .SelectMany(page =>
+                page.Text.Split('\n').SelectMany(line => Nonstandard(page.Path, line))
+            );
 
         AssertNone(found);
     }
@@ -109,14 +111,19 @@ public sealed partial class VocabularyTests
         const byte LoadString = 0x72;
         var bodies = metadata
             .TypeDefinitions.Select(metadata.GetTypeDefinition)
-            .Where(type => metadata.GetString(type.Name).EndsWith("XmlCommentCache", StringComparison.Ordinal))
+            .Where(type =>
+                metadata.GetString(type.Name).EndsWith("XmlCommentCache", StringComparison.Ordinal)
+            )
             .SelectMany(type => type.GetMethods().Select(metadata.GetMethodDefinition))
             .Select(method => file.GetMethodBody(method.RelativeVirtualAddress).GetILBytes()!);
 
         return
         [
             .. bodies.SelectMany(code =>
-                Enumerable.Range(0, code.Length - 4).Where(at => code[at] == LoadString).Select(at => BitConverter.ToInt32(code, at + 1))
+                Enumerable
+                    .Range(0, code.Length - 4)
+                    .Where(at => code[at] == LoadString)
+                    .Select(at => BitConverter.ToInt32(code, at + 1))
             ),
         ];
     }

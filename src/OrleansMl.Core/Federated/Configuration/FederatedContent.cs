@@ -49,7 +49,10 @@ internal sealed record FederatedContent
     [Key("When the job ends.")]
     public required StoppingSpec Stop { get; init; }
 
-    [Key("The conditions for moving an alias to a model version that this job registers.", Unset = "never")]
+    [Key(
+        "The conditions for moving an alias to a model version that this job registers.",
+        Unset = "never"
+    )]
     public PromotionContent? Promotion { get; init; }
 
     [Key(
@@ -57,7 +60,9 @@ internal sealed record FederatedContent
     )]
     public UpdateDurability Durability { get; init; } = UpdateDurability.Group;
 
-    [Key("The random seed for sampling each round's devices. If set to 0, each round uses a new seed.")]
+    [Key(
+        "The random seed for sampling each round's devices. If set to 0, each round uses a new seed."
+    )]
     [Range(0, MostSeed)]
     public long Seed { get; init; }
 }

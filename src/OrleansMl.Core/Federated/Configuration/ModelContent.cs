@@ -39,7 +39,9 @@ internal sealed record ModelContent
     [Range(0, 1_000_000)]
     public int RegisterEvery { get; init; }
 
-    [Key("Names of the model parameters that stay on the devices. The wildcard * is allowed, as in 'heads.*'.")]
+    [Key(
+        "Names of the model parameters that stay on the devices. The wildcard * is allowed, as in 'heads.*'."
+    )]
     [Count(0, 100)]
     [Text("a parameter name, optionally with the wildcard *", 500)]
     public IReadOnlyList<string> Personal { get; init; } = [];

@@ -11,7 +11,10 @@ public sealed record SimulationPartition
     public PartitionKind Kind { get; init; }
 
     /// <summary>Of sorted examples for each device, with <see cref="PartitionKind.Shards"/>.</summary>
-    [Key("Number of shards per device. The examples are sorted by class and then cut into shards.", For = "shards")]
+    [Key(
+        "Number of shards per device. The examples are sorted by class and then cut into shards.",
+        For = "shards"
+    )]
     [Range(1, 1_000)]
     public int Pieces { get; init; } = 2;
 

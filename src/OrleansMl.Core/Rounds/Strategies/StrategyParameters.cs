@@ -54,7 +54,10 @@ internal sealed record StrategyParameters
     [Range(0, 1, Below = true)]
     public double Beta1 { get; init; } = 0.9;
 
-    [Key("Decay rate of the second moment (the moving average of the squared updates).", For = Adaptive)]
+    [Key(
+        "Decay rate of the second moment (the moving average of the squared updates).",
+        For = Adaptive
+    )]
     [Range(0, 1, Below = true)]
     public double Beta2 { get; init; } = 0.99;
 
@@ -82,7 +85,10 @@ internal sealed record StrategyParameters
     [Range(0, 1_000, Above = true)]
     public double MaxLoss { get; init; } = 10;
 
-    [Key("Maximum staleness of an update: how many versions its base weights may lag behind the current weights.", For = FedBuff.Type)]
+    [Key(
+        "Maximum staleness of an update: how many versions its base weights may lag behind the current weights.",
+        For = FedBuff.Type
+    )]
     [Range(0, 1_000_000)]
     public int MaxStaleness { get; init; } = 10;
 }

@@ -18,7 +18,9 @@ internal sealed record PipelineContent
     [Count(1, PipelineLimits.MaxSteps)]
     public required IReadOnlyList<PipelineStep> Steps { get; init; }
 
-    [Key("The pipeline's outputs. Each entry maps an output name to a step's output or a pipeline input.")]
+    [Key(
+        "The pipeline's outputs. Each entry maps an output name to a step's output or a pipeline input."
+    )]
     [Count(1, 100)]
     [Text("a value reference (step.output or inputs.name)", 500)]
     public required IReadOnlyDictionary<string, string> Outputs { get; init; }

@@ -23,7 +23,9 @@ internal sealed record PipelineInput
     )]
     public required string Datatype { get; init; }
 
-    [Key("The input's shape, excluding the batch dimension. Use -1 for a dimension of variable size.")]
+    [Key(
+        "The input's shape, excluding the batch dimension. Use -1 for a dimension of variable size."
+    )]
     [Count(0, 8)]
     [Range(-1, int.MaxValue)]
     public required IReadOnlyList<long> Shape { get; init; }

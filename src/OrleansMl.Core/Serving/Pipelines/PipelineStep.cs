@@ -24,7 +24,9 @@ internal sealed record PipelineStep : ModelCall
     [Text("a condition", ConditionLength)]
     public string? When { get; init; }
 
-    [Key("The name of a conditional step. This step runs only on the rows that the named step skipped.")]
+    [Key(
+        "The name of a conditional step. This step runs only on the rows that the named step skipped."
+    )]
     [Text("a step's name", 64)]
     public string? Otherwise { get; init; }
 
@@ -50,7 +52,11 @@ internal sealed record PipelineStep : ModelCall
     [Text("an output's name", 200)]
     public IReadOnlyList<string> Outputs { get; init; } = [];
 
-    [Key("The values to combine, one per ensemble member. All must have the same datatype and shape.", For = "average vote", Required = true)]
+    [Key(
+        "The values to combine, one per ensemble member. All must have the same datatype and shape.",
+        For = "average vote",
+        Required = true
+    )]
     [Count(2, PipelineLimits.MaxMembers)]
     [Text(Value, ValueLength)]
     public IReadOnlyList<string> Of { get; init; } = [];
@@ -77,7 +83,10 @@ internal sealed record PipelineStep : ModelCall
     [Text(Value, ValueLength)]
     public string? Input { get; init; }
 
-    [Key("Labels to return instead of the column index. Give one label for each column of the input.", For = "argmax")]
+    [Key(
+        "Labels to return instead of the column index. Give one label for each column of the input.",
+        For = "argmax"
+    )]
     [Count(1, PipelineLimits.MaxValues)]
     [Text("a label", 1_000)]
     public IReadOnlyList<string>? Labels { get; init; }
@@ -111,7 +120,11 @@ internal sealed record PipelineStep : ModelCall
     [Words("FP32", "FP64", "INT32", "INT64")]
     public string Datatype { get; init; } = "FP32";
 
-    [Key("The values to output. Every row gets the same values.", For = "constant", Required = true)]
+    [Key(
+        "The values to output. Every row gets the same values.",
+        For = "constant",
+        Required = true
+    )]
     [Count(1, PipelineLimits.MaxValues)]
     [Range(-1e30, 1e30)]
     public IReadOnlyList<double> Values { get; init; } = [];

@@ -10,12 +10,17 @@ public sealed record LearningRateScheduleConfig
     public ScheduleKind Kind { get; init; }
 
     /// <summary>Steps of a linear rise from 0 to the peak.</summary>
-    [Key("Number of warm-up steps, during which the learning rate rises linearly from 0 to its peak.")]
+    [Key(
+        "Number of warm-up steps, during which the learning rate rises linearly from 0 to its peak."
+    )]
     [Range(0, 1_000_000_000)]
     public long WarmupSteps { get; init; }
 
     /// <summary>Linear and Cosine: share of the peak at the end.</summary>
-    [Key("The final learning rate, as a fraction of the peak learning rate.", For = "linear cosine")]
+    [Key(
+        "The final learning rate, as a fraction of the peak learning rate.",
+        For = "linear cosine"
+    )]
     [Range(0, 1)]
     public double FinalFraction { get; init; }
 

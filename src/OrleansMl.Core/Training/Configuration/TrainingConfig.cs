@@ -31,7 +31,9 @@ public sealed record TrainingConfig : IUsesResources
     public required string Model { get; init; }
 
     /// <summary>What to train on.</summary>
-    [Key("The training dataset. If no version is given, the latest version at run submission is used.")]
+    [Key(
+        "The training dataset. If no version is given, the latest version at run submission is used."
+    )]
     [Text(
         "a dataset name, optionally with a version: fashion, fashion@3 or fashion@latest",
         ResourceName.MaxLength + 12,
@@ -144,7 +146,9 @@ public sealed record TrainingConfig : IUsesResources
     public WorkersConfig? Workers { get; init; }
 
     /// <summary>When an alias moves; null: never.</summary>
-    [Key("The conditions for moving an alias to the model version that this run registers. If omitted, no alias moves.")]
+    [Key(
+        "The conditions for moving an alias to the model version that this run registers. If omitted, no alias moves."
+    )]
     public PromotionConfig? Promotion { get; init; }
 
     /// <summary>The YAML that it was read from.</summary>

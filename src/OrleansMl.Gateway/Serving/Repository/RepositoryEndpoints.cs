@@ -34,7 +34,9 @@ internal static class RepositoryEndpoints
             .Needs(Permission.Operate, ModelScope.Route)
             .Audited("model.load", "model", "model")
             .WithName("loadModel")
-            .WithSummary("Load a version (parameters.version, or else the served one) on every serving silo")
+            .WithSummary(
+                "Load a version (parameters.version, or else the served one) on every serving silo"
+            )
             .TakesBody(typeof(JsonElement))
             .Produces<JsonElement>();
         v2.MapPost("/repository/models/{model}/unload", UnloadAsync)

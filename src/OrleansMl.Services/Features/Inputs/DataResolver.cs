@@ -34,7 +34,11 @@ public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = nul
         var rows =
             config.Features.Count == 0
                 ? source
-                : await Joins.GetAsync(JoinOf(config, source), "training/features", cancellationToken);
+                : await Joins.GetAsync(
+                    JoinOf(config, source),
+                    "training/features",
+                    cancellationToken
+                );
         return new TrainingData(rows, source.Id, JoinedRows.TimeOf(rows) ?? TimeOf(config, source));
     }
 

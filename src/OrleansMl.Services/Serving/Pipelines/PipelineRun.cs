@@ -225,7 +225,9 @@ internal sealed class PipelineRun(
             if (input.Slot == slot)
                 return input;
         }
-        throw new InvalidOperationException($"Step '{node.Step}' has no input that reads value slot {slot}.");
+        throw new InvalidOperationException(
+            $"Step '{node.Step}' has no input that reads value slot {slot}."
+        );
     }
 
     private InferenceTensor[] Inputs(PlannedNode node)

@@ -29,7 +29,12 @@ internal static class Release020
     public static SearchState RetryCancelledTrials(SearchState state) =>
         state with
         {
-            Trials = [.. state.Trials.Select(trial => trial.Error == "it was cancelled" ? trial with { Error = null } : trial)],
+            Trials =
+            [
+                .. state.Trials.Select(trial =>
+                    trial.Error == "it was cancelled" ? trial with { Error = null } : trial
+                ),
+            ],
         };
 
     /// <summary>Replaces <see cref="IWaitableRun"/>: returns the last event before the run ended or moved, or null if it does not exist.</summary>

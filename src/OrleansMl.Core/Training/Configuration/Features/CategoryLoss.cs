@@ -20,7 +20,10 @@ public sealed record CategoryLoss : LossConfig
     public override ClassWeights ClassWeights { get; init; } = new();
 
     /// <inheritdoc/>
-    [Key("Label smoothing: the fraction of the target probability that is distributed over all classes.", For = "cross_entropy")]
+    [Key(
+        "Label smoothing: the fraction of the target probability that is distributed over all classes.",
+        For = "cross_entropy"
+    )]
     [Range(0, 1, Below = true)]
     public override double LabelSmoothing { get; init; }
 }

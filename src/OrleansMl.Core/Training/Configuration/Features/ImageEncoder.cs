@@ -63,12 +63,18 @@ public sealed record ImageEncoder : EncoderConfig
     public bool GlobalPooling { get; init; }
 
     /// <summary>ResNet: blocks in each stage.</summary>
-    [Key("Number of residual blocks in each stage. Each block has two convolutions.", For = "resnet")]
+    [Key(
+        "Number of residual blocks in each stage. Each block has two convolutions.",
+        For = "resnet"
+    )]
     [Range(1, 50)]
     public int Blocks { get; init; } = 2;
 
     /// <inheritdoc/>
     [Key("Widths of the dense layers at the end.", For = "cnn")]
-    [Key("Widths of the dense layers. The first layer takes the flattened image as its input.", For = "mlp")]
+    [Key(
+        "Widths of the dense layers. The first layer takes the flattened image as its input.",
+        For = "mlp"
+    )]
     public override IReadOnlyList<int> Hidden { get; init; } = [128];
 }

@@ -13,7 +13,9 @@ public sealed record InputFeatureConfig
     public required FeatureType Type { get; init; }
 
     /// <summary>Its name.</summary>
-    [Key("The feature's name. The served model uses this name for the corresponding input. The names of the feature's parameters also start with this name.")]
+    [Key(
+        "The feature's name. The served model uses this name for the corresponding input. The names of the feature's parameters also start with this name."
+    )]
     [Text(
         "a name of 1 to 64 letters, digits, '_' and '-', beginning with a letter or '_'",
         64,

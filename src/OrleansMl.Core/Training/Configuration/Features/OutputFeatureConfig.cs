@@ -9,7 +9,9 @@ public sealed record OutputFeatureConfig
     private const string Minimized = "The loss function.";
 
     /// <summary>Category, Ordinal, Tags, Binary, Number or Representation.</summary>
-    [Key("The type of the target. For self-supervised learning on images, use the type 'representation'.")]
+    [Key(
+        "The type of the target. For self-supervised learning on images, use the type 'representation'."
+    )]
     [Words("category", "ordinal", "tags", "binary", "number", "representation")]
     public required FeatureType Type { get; init; }
 

@@ -71,7 +71,9 @@ public sealed record TreesConfig
     public double CatSmooth { get; init; } = 10;
 
     /// <summary>Rows of a group of categories.</summary>
-    [Key("Minimum number of training rows in each group of categories that a categorical split creates.")]
+    [Key(
+        "Minimum number of training rows in each group of categories that a categorical split creates."
+    )]
     [Range(1, 1_000_000_000)]
     public int MinDataPerGroup { get; init; } = 100;
 
