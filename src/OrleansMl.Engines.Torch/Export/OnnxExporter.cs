@@ -46,7 +46,7 @@ internal static class OnnxExporter
     {
         var plan = models[0].Plan;
         var bytes = models
-            .SelectMany(learnt => learnt.Parameters)
+            .SelectMany(trained => trained.Parameters)
             .Sum(p => (long)p.Values.Length * sizeof(float));
         if (bytes > MaxParameterBytes)
             throw new InvalidInputException(
@@ -61,7 +61,7 @@ internal static class OnnxExporter
             Graph = new GraphProto { Name = "orleansml" },
         };
         model.OpsetImport.Add(new OperatorSetIdProto { Domain = "", Version = Opset });
-        var hasTrees = models.Any(learnt => learnt.Trees.Count > 0);
+        var hasTrees = models.Any(trained => trained.Trees.Count > 0);
         if (hasTrees || plan.Inputs.Any(i => i.Transform is CategoryTransform or TagsTransform))
             model.OpsetImport.Add(
                 new OperatorSetIdProto
@@ -116,15 +116,15 @@ internal static class OnnxExporter
     }
 
     private static void WriteNodes(
-        TrainedModelParameters learnt,
+        TrainedModelParameters trained,
         string prefix,
         GraphWriter graph,
         Action<HeadPlan, string> end
     )
     {
-        var plan = learnt.Plan;
+        var plan = trained.Plan;
         var transforms = new TransformExporter(graph);
-        if (learnt.Trees.Count > 0)
+        if (trained.Trees.Count > 0)
         {
             var trees = new TreesExporter(graph);
             var row = trees.Join([
@@ -133,11 +133,11 @@ internal static class OnnxExporter
             foreach (var head in plan.Heads)
                 end(
                     head,
-                    trees.Write(learnt.Trees[head.Name], Math.Max(1, head.Classes.Count), row)
+                    trees.Write(trained.Trees[head.Name], Math.Max(1, head.Classes.Count), row)
                 );
             return;
         }
-        var byName = learnt.Parameters.ToDictionary(p => prefix + p.Name);
+        var byName = trained.Parameters.ToDictionary(p => prefix + p.Name);
         var layers = new LayerExporter(
             graph,
             name =>

@@ -13,7 +13,7 @@ internal sealed class FittedNetwork(TrainingAttempt training, double epochs) : I
 
     public double Length => epochs;
 
-    public TrainedModelParameters Learnt =>
+    public TrainedModelParameters Trained =>
         new(training.Network.Plan, training.Network.Parameters.ToNamed());
 
     public IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows)

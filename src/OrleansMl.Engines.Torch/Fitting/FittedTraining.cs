@@ -180,7 +180,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             [
                 .. _models.Select(
                     (model, i) =>
-                        model.Learnt with
+                        model.Trained with
                         {
                             Weight = _members[i].Weight,
                             Plan = ThresholdTuning.CopyTo(_members[i].Plan.Model, Model),

@@ -11,7 +11,7 @@ internal interface IFittedModel : IDisposable
     double Length { get; }
 
     /// <summary>What an exported graph is made of.</summary>
-    TrainedModelParameters Learnt { get; }
+    TrainedModelParameters Trained { get; }
 
     /// <summary>Answers some rows of a table that was loaded for its plan, an output after the other.</summary>
     IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows);

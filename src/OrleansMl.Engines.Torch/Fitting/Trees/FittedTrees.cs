@@ -22,7 +22,7 @@ internal sealed class FittedTrees(
     public double Length =>
         heads.Average(head => head.Trees.Count / (double)Math.Max(1, head.Begin.Length));
 
-    public TrainedModelParameters Learnt =>
+    public TrainedModelParameters Trained =>
         new(plan, [])
         {
             Trees = plan

@@ -24,7 +24,7 @@ internal sealed class WarmStartTrees : IFittedModel
     public double Length => 0;
 
     /// <inheritdoc/>
-    public TrainedModelParameters Learnt => new(_plan, []) { Trees = Trees };
+    public TrainedModelParameters Trained => new(_plan, []) { Trees = Trees };
 
     /// <summary>Reads it; null where the training begins with nothing.</summary>
     public static WarmStartTrees? Read(
