@@ -79,7 +79,9 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         || (Calls(block, Oml) && (block.Page == Quickstart || PagesWithOml.Contains(block.Page)));
 
     private static bool Calls(ManualBlock? block, string word) =>
-        block is { IsShell: true } && block.Has(word) && !UncheckedBlocks.Lists(block);
+        block is { IsShell: true, IsOnPythonPage: false }
+        && block.Has(word)
+        && !UncheckedBlocks.Lists(block);
 
     private async Task<string> RunAsync(string page, string word)
     {

@@ -16,6 +16,13 @@ internal sealed record ManualBlock(
 {
     private const string Fence = "```";
 
+    private static readonly string[] PythonPages = File.ReadAllLines(
+        Path.Combine(DocumentedWorld.Root(), "tests/python/manual_pages.txt")
+    );
+
+    /// <summary>Whether <c>tests/python/test_manual.py</c> runs the block's page and compares its output.</summary>
+    public bool IsOnPythonPage => PythonPages.Contains(Page);
+
     public bool IsShell => Mark is "sh" or "bash" or "shell";
 
     /// <summary>Whether <see cref="ShownOutput"/> compares the block with what its commands print.</summary>

@@ -57,6 +57,8 @@ public sealed class ManualCoverageTests
 
     private static bool IsUnchecked(ManualBlock block)
     {
+        if (block.IsOnPythonPage && (block.IsShell || block.IsOutput))
+            return false;
         if (block.IsShell)
             return !IsRun(block);
         if (block.IsOutput)

@@ -1,0 +1,86 @@
+"""Fixtures of the tests that need Python. Run them with `scripts/test --only python`.
+
+The tests share one silo, which requires API keys, so give your resources names of their own.
+To use a silo that is already running, set OML_TEST_URL and OML_TEST_KEY (an administrator's key).
+"""
+
+import os
+import sys
+from pathlib import Path
+
+import pytest
+from silos import ROOT, Silo
+
+PACKAGE = str(ROOT / "src/python")
+
+# Set before any test imports MLflow or a training library. Child processes inherit them.
+os.environ.update(
+    MLFLOW_DISABLE_TELEMETRY="true",
+    DO_NOT_TRACK="1",
+    ORT_DISABLE_TELEMETRY="1",
+    AWS_EC2_METADATA_DISABLED="true",
+    HF_HUB_OFFLINE="1",
+    MPLBACKEND="Agg",
+    OMP_NUM_THREADS="1",
+    OPENBLAS_NUM_THREADS="1",
+    PYTHONPATH=PACKAGE,
+)
+sys.path.insert(0, PACKAGE)
+
+
+@pytest.fixture(scope="session")
+def silo(tmp_path_factory):
+    """The shared silo: see `Silo` for `url`, `key`, `oml`, `http`, `project_key` and `environment`."""
+    if url := os.environ.get("OML_TEST_URL"):
+        yield Silo(url.rstrip("/"), os.environ["OML_TEST_KEY"])
+        return
+
+    started = Silo.start(tmp_path_factory.mktemp("silo") / "data")
+    yield started
+    started.stop()
+
+
+@pytest.fixture(scope="session")
+def url(silo):
+    return silo.url
+
+
+@pytest.fixture(scope="session")
+def admin_key(silo):
+    return silo.key
+
+
+@pytest.fixture(scope="session")
+def oml(silo):
+    """`oml("model", "ls", key=None, check=True, cwd=None)` returns a CompletedProcess."""
+    return silo.oml
+
+
+@pytest.fixture(scope="session")
+def project_key(silo):
+    """`project_key("shop", role="trainer")` returns a new key, and creates the project if needed."""
+    return silo.project_key
+
+
+@pytest.fixture
+def silo_environment(silo, monkeypatch, tmp_path):
+    """Points this process's MLflow and orleansml at the shared silo, in an empty working directory."""
+    variables = silo.environment()
+    for name, value in variables.items():
+        monkeypatch.setenv(name, value)
+    monkeypatch.chdir(tmp_path)
+    return variables
+
+
+@pytest.fixture
+def start_silo(tmp_path_factory):
+    """`start_silo(settings=None, data=None, key=None, url=…)` starts another silo, which stops with the test."""
+    started = []
+
+    def start(settings=None, data: Path | None = None, **options):
+        started.append(Silo.start(data or tmp_path_factory.mktemp("silo") / "data", settings, **options))
+        return started[-1]
+
+    yield start
+    for other in started:
+        other.stop()
