@@ -1,9 +1,11 @@
+using OrleansMl.Contracts.Datasets;
+
 namespace OrleansMl.Gateway.Models;
 
 /// <summary>Caller-supplied metadata for an imported ONNX file.</summary>
 /// <param name="CommandId">Makes the registration happen once.</param>
-/// <param name="Labels">Class labels by index; may be empty.</param>
-/// <param name="Task">As in a model's signature.</param>
+/// <param name="Labels">Class labels by index; empty: those in the graph, if any.</param>
+/// <param name="Task">As in a model's signature; <c>unknown</c>: the task that the graph shows, if any.</param>
 /// <param name="Source">Where the file came from.</param>
 /// <param name="Missing">Inputs that may have missing values, in addition to those the file declares; <c>all</c>: every input that supports them.</param>
 /// <param name="By">The caller.</param>
@@ -14,4 +16,14 @@ internal sealed record ModelImportOptions(
     string Source,
     IReadOnlyList<string> Missing,
     string By
-);
+)
+{
+    /// <summary>The table columns that fill the model's inputs, in the model's order; may be empty.</summary>
+    public IReadOnlyList<string> Columns { get; init; } = [];
+
+    /// <summary>The column with the true values of what the model predicts.</summary>
+    public string? Target { get; init; }
+
+    /// <summary>The dataset version that the model was trained on. The caller's right to read it has been checked.</summary>
+    public DatasetVersionId? Dataset { get; init; }
+}
