@@ -190,7 +190,13 @@ internal sealed partial class ErrorMiddleware(
             response.Headers.WWWAuthenticate = challenge;
         response.ContentType = "application/json; charset=utf-8";
         response.Headers.XContentTypeOptions = "nosniff";
-        var body = JsonSerializer.SerializeToUtf8Bytes(Shorten(answer.Body), Readable);
+        var error = Shorten(answer.Body);
+        var body = MlflowDialect.IsCall(context)
+            ? JsonSerializer.SerializeToUtf8Bytes(
+                MlflowDialect.BodyOf(context.Request, answer.Status, error),
+                Readable
+            )
+            : JsonSerializer.SerializeToUtf8Bytes(error, Readable);
         response.ContentLength = body.Length;
         if (!HttpMethods.IsHead(context.Request.Method))
             await response.Body.WriteAsync(body, context.RequestAborted);

@@ -28,6 +28,7 @@ internal sealed class FrontMiddleware(RequestDelegate next, IOptions<GatewayOpti
                 request.Path = rest;
             request.PathBase = _base;
         }
+        MlflowDialect.NormalizePath(request);
         if (request.PathBase.HasValue)
             context.Response.OnStarting(LeadBelow, context);
         if (request.ContentType?.StartsWith(FormType, StringComparison.OrdinalIgnoreCase) == true)

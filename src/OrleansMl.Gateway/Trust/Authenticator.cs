@@ -1,4 +1,6 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
@@ -24,6 +26,7 @@ internal sealed class Authenticator(
     public const string KeyHeader = "X-Api-Key";
 
     private const string BearerPrefix = "Bearer ";
+    private const string BasicPrefix = "Basic ";
     private readonly bool _required = options.Value.IsConfigured();
 
     /// <summary>The caller.</summary>
@@ -60,7 +63,9 @@ internal sealed class Authenticator(
     {
         if (_required)
             throw RequestException.Unauthorized(
-                $"An API key is required. Send it as '{HeaderNames.Authorization}: Bearer KEY' or '{KeyHeader}: KEY'."
+                MlflowDialect.IsCall(context)
+                    ? "An API key is required. Set the environment variable MLFLOW_TRACKING_TOKEN to the key."
+                    : $"An API key is required. Send it as '{HeaderNames.Authorization}: Bearer KEY' or '{KeyHeader}: KEY'."
             );
         Loopback.Require(context);
         return Caller.Local;
@@ -132,6 +137,23 @@ internal sealed class Authenticator(
         if (authorization.StartsWith(BearerPrefix, StringComparison.OrdinalIgnoreCase))
             return authorization[BearerPrefix.Length..].Trim();
         var key = request.Headers[KeyHeader].ToString();
-        return key.Length > 0 ? key : null;
+        if (key.Length > 0)
+            return key;
+
+        return
+            authorization.StartsWith(BasicPrefix, StringComparison.OrdinalIgnoreCase)
+            && MlflowDialect.IsCall(request.HttpContext)
+            ? ReadPassword(authorization[BasicPrefix.Length..])
+            : null;
+    }
+
+    // MLflow's client sends MLFLOW_TRACKING_USERNAME and MLFLOW_TRACKING_PASSWORD this way. The key is the password.
+    private static string ReadPassword(string credentials)
+    {
+        if (!Base64.IsValid(credentials))
+            throw RequestException.BadToken("The Basic credentials are not valid Base64.");
+
+        var text = Encoding.UTF8.GetString(Convert.FromBase64String(credentials));
+        return text[(text.IndexOf(':', StringComparison.Ordinal) + 1)..];
     }
 }

@@ -1,0 +1,17 @@
+namespace OrleansMl.Core.Tracking;
+
+/// <summary>The tags that have a meaning to MLflow's clients.</summary>
+public static class TrackingTags
+{
+    /// <summary>A run's display name.</summary>
+    public const string RunName = "mlflow.runName";
+
+    /// <summary>The ID of a nested run's parent.</summary>
+    public const string ParentRunId = "mlflow.parentRunId";
+
+    /// <summary>What a run used a dataset for.</summary>
+    public const string DatasetContext = "mlflow.data.context";
+
+    /// <summary>The JSON list of the models that an MLflow 2 client logged to a run.</summary>
+    public const string ModelHistory = "mlflow.log-model.history";
+}
