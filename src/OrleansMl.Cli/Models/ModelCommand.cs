@@ -67,7 +67,7 @@ internal static class ModelCommand
                 : session.ListAsync(
                     session.Client.Models.ListAsync(session.Get(limit), session.Stopping),
                     ("model", m => m.Name),
-                    ("latest", m => $"{m.LatestVersion}"),
+                    ("latest", m => m.LatestVersion > 0 ? $"{m.LatestVersion}" : "not served"),
                     ("aliases", m => Aliases(m.Aliases)),
                     ("updated", m => TextFormat.Time(m.UpdatedAt))
                 )
@@ -117,7 +117,9 @@ internal static class ModelCommand
             PromotionPolicy.ChampionAlias,
             model.LatestVersion
         );
-        foreach (var number in new[] { served, model.LatestVersion }.Distinct())
+        foreach (
+            var number in new[] { served, model.LatestVersion }.Distinct().Where(model.IsServable)
+        )
         {
             var version = await session.Client.Models.GetVersionAsync(
                 model.Name,

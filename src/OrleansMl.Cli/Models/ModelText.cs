@@ -12,7 +12,17 @@ internal static class ModelText
 
     public static void Show(CliSession session, ModelSnapshot model)
     {
-        session.Line($"model {model.Name}: the latest version is {model.LatestVersion}");
+        session.Line(
+            model.LatestVersion > 0
+                ? $"model {model.Name}: the latest version is {model.LatestVersion}"
+                : $"model {model.Name}: no version can be served"
+        );
+        if (model.StoredVersions is { Count: > 0 } stored)
+            session.Table(
+                stored.OrderByDescending(pair => pair.Key).Take(ShownMoves),
+                ("stored, not served", pair => $"{model.Name}@{pair.Key}"),
+                ("format", pair => pair.Value)
+            );
         if (model.Aliases.Count > 0)
             session.Table(
                 model.Aliases.OrderBy(a => a.Key, StringComparer.Ordinal),

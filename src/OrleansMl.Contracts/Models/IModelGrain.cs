@@ -15,12 +15,30 @@ public interface IModelGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
+    /// <summary>Assigns the next number to a version that is stored but not served, and returns it; durable when this returns.</summary>
+    [Alias("RegisterStoredVersion")]
+    Task<int> RegisterStoredVersionAsync(
+        string commandId,
+        string format,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Returns the number that the next version will get; 1 if the name is unused.</summary>
+    [Alias("GetNextVersion")]
+    Task<int> GetNextVersionAsync(CancellationToken cancellationToken);
+
+    /// <summary>Deletes a version with its aliases, or all versions if the version is null. Repeating the call has no effect.</summary>
+    /// <exception cref="ConflictException">The model requires approval, and its champion would be deleted.</exception>
+    [Alias("Delete")]
+    Task DeleteAsync(int? version, string by, CancellationToken cancellationToken);
+
     /// <summary>Returns the model, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read, ClientScope.Key)]
     [Alias("Get")]
     Task<ModelSnapshot?> GetAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns a version by number, or null if it does not exist.</summary>
+    /// <exception cref="NotFoundException">The version is one of <see cref="ModelSnapshot.StoredVersions"/>.</exception>
     [ClientAccess(Permission.Read, ClientScope.Key)]
     [Alias("GetVersion")]
     Task<ModelVersionSnapshot?> GetVersionAsync(int version, CancellationToken cancellationToken);

@@ -12,6 +12,10 @@ public interface IModelVersionGrain : IGrainWithStringKey
     [Alias("Create")]
     Task CreateAsync(ModelVersionSnapshot version, CancellationToken cancellationToken);
 
+    /// <summary>Deletes the record; repeating the call has no effect.</summary>
+    [Alias("Delete")]
+    Task DeleteAsync(CancellationToken cancellationToken);
+
     /// <summary>Returns the record, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read, ClientScope.Key)]
     [Alias("Get")]

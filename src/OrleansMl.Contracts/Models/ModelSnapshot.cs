@@ -11,7 +11,7 @@ public sealed record ModelSnapshot
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The latest version.</summary>
+    /// <summary>The latest version that can be served; 0 if the model has only <see cref="StoredVersions"/>.</summary>
     [Id(1)]
     public required int LatestVersion { get; init; }
 
@@ -42,6 +42,45 @@ public sealed record ModelSnapshot
     /// <summary>Versions that were proposed, one entry each, newest first; at most the last 100.</summary>
     [Id(8)]
     public IReadOnlyList<VersionProposal> Proposals { get; init; } = [];
+
+    /// <summary>The format of each version that MLflow's client registered without an ONNX file, such as <c>sklearn</c>. These versions are not served. Null if there are none.</summary>
+    [Id(9)]
+    public IReadOnlyDictionary<int, string>? StoredVersions { get; init; }
+
+    /// <summary>The numbers of deleted versions, which are not reused. Null if there are none.</summary>
+    [Id(10)]
+    public IReadOnlyList<int>? DeletedVersions { get; init; }
+
+    /// <summary>Returns the number that the next version will get.</summary>
+    public int NextVersion() =>
+        (StoredVersions?.Keys ?? []).Concat(DeletedVersions ?? []).Append(LatestVersion).Max() + 1;
+
+    /// <summary>Lists the versions in ascending order, whether or not they can be served.</summary>
+    public IEnumerable<int> Versions() => Enumerable.Range(1, NextVersion() - 1).Where(HasVersion);
+
+    /// <summary>Checks whether a version exists, whether or not it can be served.</summary>
+    public bool HasVersion(int version) =>
+        IsServable(version) || StoredVersions?.ContainsKey(version) == true;
+
+    /// <summary>Checks whether a version exists and can be served.</summary>
+    public bool IsServable(int version) =>
+        version >= 1
+        && version <= LatestVersion
+        && StoredVersions?.ContainsKey(version) != true
+        && DeletedVersions?.Contains(version) != true;
+
+    /// <summary>Explains why a version cannot be served. Version 0 stands for the latest one.</summary>
+    public string ExplainNotServable(int version)
+    {
+        if (version == 0 && LatestVersion == 0)
+            version = Versions().LastOrDefault();
+        if (StoredVersions?.GetValueOrDefault(version) is { } format)
+            return $"Model version {Name}@{version} cannot be served: only ONNX is served, and its format is '{format}'. MLflow's client can still load it. To serve it, convert it in Python: orleansml.deploy(model, \"{Name}\", sample).";
+
+        return DeletedVersions?.Contains(version) == true
+            ? $"Model version {Name}@{version} was deleted."
+            : $"Model version {Name}@{version} was not found; the latest is {LatestVersion}.";
+    }
 
     /// <summary>Returns the review stage of a version.</summary>
     public VersionStage StageOf(int version) =>

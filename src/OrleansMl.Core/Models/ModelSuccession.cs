@@ -49,7 +49,7 @@ public sealed record ModelSuccession(
         ArgumentNullException.ThrowIfNull(signatures);
         if (model.LatestVersion == 0)
             return new(promotion, null, false, []);
-        var version = model.LatestVersion + 1;
+        var version = model.NextVersion();
         List<string> notes = [];
         if (
             promotion is { Promoted: true }
@@ -103,11 +103,16 @@ public sealed record ModelSuccession(
 
     private static int Served(ModelSnapshot model) =>
         model.Aliases.TryGetValue(PromotionPolicy.ChampionAlias, out var champion)
+        && model.IsServable(champion)
             ? champion
             : model.LatestVersion;
 
     private static int? Holder(ModelSnapshot model, string alias) =>
-        model.Aliases.TryGetValue(alias, out var version) ? version
-        : alias == PromotionPolicy.ChampionAlias && model.LatestVersion > 0 ? model.LatestVersion
-        : null;
+        model.Aliases.TryGetValue(alias, out var version) switch
+        {
+            true => model.IsServable(version) ? version : null,
+            false => alias == PromotionPolicy.ChampionAlias && model.LatestVersion > 0
+                ? model.LatestVersion
+                : null,
+        };
 }

@@ -27,9 +27,12 @@ internal static class HistoryReading
             await grain.GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
         var versions = await Task.WhenAll(
-            Enumerable
-                .Range(0, Math.Min(limit, snapshot.LatestVersion))
-                .Select(i => grain.GetVersionAsync(snapshot.LatestVersion - i, cancellationToken))
+            snapshot
+                .Versions()
+                .Where(snapshot.IsServable)
+                .Reverse()
+                .Take(limit)
+                .Select(number => grain.GetVersionAsync(number, cancellationToken))
         );
         return ModelHistories.Of(model, [.. versions.OfType<ModelVersionSnapshot>()]);
     }

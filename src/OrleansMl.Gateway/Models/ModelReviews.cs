@@ -17,7 +17,8 @@ internal sealed class ModelReviews(IGrainFactory grains, VersionWarmUp warmUp, M
     )
     {
         var grain = grains.GetGrain<IModelGrain>(version.Name);
-        if (!ask.KeepsAlias)
+        var stored = (await grain.GetAsync(cancellationToken))?.StoredVersions;
+        if (!ask.KeepsAlias && stored?.ContainsKey(version.Version) != true)
             await warmUp.WarmAsync(version, cancellationToken);
         var model = await grain.DecideAsync(
             version.Version,

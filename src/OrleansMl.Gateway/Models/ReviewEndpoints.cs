@@ -99,14 +99,16 @@ internal static class ReviewEndpoints
             );
     }
 
-    private static async Task<int> NumberAsync(
-        string model,
-        string reference,
-        HttpContext context
-    ) =>
-        await Grain(model, context).GetAsync(context.RequestAborted) is { } there
-            ? ModelRoutes.Resolve(there, reference).Version
-            : throw new NotFoundException($"Model '{model}' was not found.");
+    private static async Task<int> NumberAsync(string model, string reference, HttpContext context)
+    {
+        var snapshot =
+            await Grain(model, context).GetAsync(context.RequestAborted)
+            ?? throw new NotFoundException($"Model '{model}' was not found.");
+        var version = ModelRoutes.NumberOf(snapshot, reference);
+        return snapshot.HasVersion(version)
+            ? version
+            : throw new NotFoundException(snapshot.ExplainNotServable(version));
+    }
 
     private static IModelGrain Grain(string model, HttpContext context) =>
         context.Grain<IModelGrain>(QueryReading.Name(model, "model"));

@@ -21,10 +21,7 @@ internal static class ModelChecks
         int maxBytes
     )
     {
-        if (!ResourceName.IsValid(name))
-            throw new InvalidInputException(
-                $"'{name}' is not a model name: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
-            );
+        CheckName(name);
         CommandIds.Check(registration.CommandId);
         CheckTensors(name, "input", registration.Signature.Inputs);
         CheckTensors(name, "output", registration.Signature.Outputs);
@@ -44,12 +41,21 @@ internal static class ModelChecks
         return PromotionPolicy.Parse(registration.PromotionRules);
     }
 
+    /// <exception cref="InvalidInputException">The name is invalid.</exception>
+    public static void CheckName(string name)
+    {
+        if (!ResourceName.IsValid(name))
+            throw new InvalidInputException(
+                $"'{name}' is not a model name: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+            );
+    }
+
     /// <summary>Validates a registration against the existing versions.</summary>
     /// <exception cref="ConflictException">It would mix pipelines and models, or the latest version is not the expected one.</exception>
     public static void CheckNext(string name, ModelState state, ModelRegistration registration)
     {
         var pipeline = registration.Pipeline is not null;
-        if (state.LastVersion > 0 && state.IsPipeline != pipeline)
+        if (state.Exists() && state.IsPipeline != pipeline)
             throw new ConflictException(
                 pipeline
                     ? $"'{name}' is already the name of a model; choose another name for the pipeline."

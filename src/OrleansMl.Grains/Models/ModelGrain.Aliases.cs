@@ -21,12 +21,10 @@ internal sealed partial class ModelGrain
             return ReplayAliasMove(command, move);
 
         var state = _state.Current;
-        if (state.LastVersion == 0)
+        if (!state.Exists())
             throw new NotFoundException($"Model '{Name}' was not found.");
-        if (move.Version is { } version && (version < 1 || version > state.LastVersion))
-            throw new NotFoundException(
-                $"Model '{Name}' has no version {version}; its versions are 1 to {state.LastVersion}."
-            );
+        if (move.Version is { } version)
+            RequireVersion(version);
 
         var from = FindAlias(state.Aliases, move.Alias);
         if (move.Expected is { } expected && expected != (from ?? 0))

@@ -37,7 +37,7 @@ internal sealed partial class ModelGrain
     {
         await CompletePendingAsync(cancellationToken);
         var state = _state.Current;
-        if (state.LastVersion > 0 && PinChampion(state, reason, by) is var next && next != state)
+        if (state.Exists() && PinChampion(state, reason, by) is var next && next != state)
             await CommitReviewAsync(next, reason);
     }
 
@@ -48,7 +48,8 @@ internal sealed partial class ModelGrain
         if (FindAlias(state.Aliases, PromotionPolicy.ChampionAlias) is not null)
             return next;
 
-        var serving = state.Shared ?? state.LastVersion;
+        var serving =
+            state.LastVersion > 0 ? state.Shared ?? state.LastVersion : state.Stored!.Keys.Max();
         return WithAliasMoved(next, PromotionPolicy.ChampionAlias, serving, reason, by);
     }
 
@@ -60,10 +61,7 @@ internal sealed partial class ModelGrain
     )
     {
         var state = await GetExistingStateAsync();
-        if (version < 1 || version > state.LastVersion)
-            throw new NotFoundException(
-                $"Model '{Name}' has no version {version}; its versions are 1 to {state.LastVersion}."
-            );
+        RequireVersion(version);
         if (FindProposal(version) is { IsApproved: not false })
             return Snapshot();
 
@@ -128,7 +126,7 @@ internal sealed partial class ModelGrain
     private async Task<ModelState> GetExistingStateAsync()
     {
         await CompletePendingAsync(CancellationToken.None);
-        return _state.Current.LastVersion > 0
+        return _state.Current.Exists()
             ? _state.Current
             : throw new NotFoundException($"Model '{Name}' was not found.");
     }

@@ -9,7 +9,10 @@ internal sealed partial class ModelGrain
 {
     private async Task<PromotionChampion?> FindChampionAsync(CancellationToken cancellationToken)
     {
-        if (FindAlias(_state.Current.Aliases, PromotionPolicy.ChampionAlias) is not { } number)
+        if (
+            FindAlias(_state.Current.Aliases, PromotionPolicy.ChampionAlias) is not { } number
+            || !Snapshot().IsServable(number)
+        )
             return null;
         var champion = await ReadVersionAsync(number, cancellationToken);
         return new PromotionChampion(number, champion.Evaluations, champion.Warnings);

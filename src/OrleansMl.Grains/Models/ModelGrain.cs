@@ -46,7 +46,7 @@ internal sealed partial class ModelGrain(
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        if (_state.Current.LastVersion > 0)
+        if (_state.Current is { Deleted: not null } || _state.Current.Exists())
             await _catalog.PublishAsync(BuildCatalogChange);
     }
 
@@ -67,7 +67,7 @@ internal sealed partial class ModelGrain(
             await quota.RequireSpaceForAsync(Name, [registration.Onnx], cancellationToken);
 
         var now = time.GetUtcNow();
-        var id = new ModelVersionId(Name, state.LastVersion + 1);
+        var id = new ModelVersionId(Name, Snapshot().NextVersion());
         var decision = PromotionPolicy.Decide(
             registration.PromotionAlias,
             FindAlias(state.Aliases, registration.PromotionAlias),
@@ -137,7 +137,7 @@ internal sealed partial class ModelGrain(
 
     public Task<ModelSnapshot?> GetAsync(CancellationToken cancellationToken)
     {
-        if (_state.Current.LastVersion > 0)
+        if (_state.Current.Exists())
             return Task.FromResult<ModelSnapshot?>(Snapshot());
 
         // Callers can query arbitrary names, so do not keep activations of nonexistent models in memory.
@@ -148,27 +148,37 @@ internal sealed partial class ModelGrain(
     public Task<ModelVersionSnapshot?> GetVersionAsync(
         int version,
         CancellationToken cancellationToken
-    ) =>
-        version < 1 || version > _state.Current.LastVersion
-            ? Task.FromResult<ModelVersionSnapshot?>(null)
-            : VersionGrain(version).GetAsync(cancellationToken);
+    )
+    {
+        var model = Snapshot();
+        if (model.IsServable(version))
+            return VersionGrain(version).GetAsync(cancellationToken);
+
+        return model.HasVersion(version)
+            ? throw new NotFoundException(model.ExplainNotServable(version))
+            : Task.FromResult<ModelVersionSnapshot?>(null);
+    }
 
     public Task<int?> ResolveAsync(string reference, CancellationToken cancellationToken)
     {
-        var state = _state.Current;
-        int? newest = state.LastVersion == 0 ? null : state.LastVersion;
+        var model = Snapshot();
+        // A stored version resolves too, so that reading it explains why it cannot be used.
+        int? newest =
+            model.LatestVersion > 0
+                ? model.LatestVersion
+                : model.Versions().Max(number => (int?)number);
         return Task.FromResult(
             reference switch
             {
-                null or "" => FindAlias(state.Aliases, PromotionPolicy.ChampionAlias) ?? newest,
+                null or "" => FindAlias(model.Aliases, PromotionPolicy.ChampionAlias) ?? newest,
                 Latest => newest,
                 _ when int.TryParse(
                         reference,
                         NumberStyles.None,
                         CultureInfo.InvariantCulture,
                         out var number
-                    ) => number >= 1 && number <= state.LastVersion ? number : null,
-                _ => FindAlias(state.Aliases, reference),
+                    ) => model.HasVersion(number) ? number : null,
+                _ => FindAlias(model.Aliases, reference),
             }
         );
     }
@@ -176,6 +186,7 @@ internal sealed partial class ModelGrain(
     /// <summary>Finishes the pending registration, if any. Every step is idempotent.</summary>
     private async Task CompletePendingAsync(CancellationToken cancellationToken)
     {
+        await ReleaseDeletedAsync(cancellationToken);
         if (_state.Current.Pending is not { } pending)
             return;
 
@@ -187,7 +198,7 @@ internal sealed partial class ModelGrain(
         var next = state with
         {
             LastVersion = version.Id.Version,
-            CreatedAt = state.LastVersion == 0 ? version.CreatedAt : state.CreatedAt,
+            CreatedAt = state.Exists() ? state.CreatedAt : version.CreatedAt,
             UpdatedAt = version.CreatedAt,
             Pending = null,
             IsPipeline = version.Pipeline is not null,
@@ -331,12 +342,17 @@ internal sealed partial class ModelGrain(
             Shared = state.Shared,
             Review = state.Review,
             Proposals = state.Proposals,
+            StoredVersions = state.Stored,
+            DeletedVersions = state.Deleted,
         };
     }
 
     private CatalogChange BuildCatalogChange()
     {
         var state = _state.Current;
+        if (!state.Exists())
+            return CatalogChange.Remove(CatalogKinds.Model, Name);
+
         return CatalogChange.Upsert(
             CatalogPublisher.Row(
                 CatalogKinds.Model,

@@ -7,6 +7,7 @@ namespace OrleansMl.Grains.Models;
 [Alias("oml.ModelState")]
 internal sealed record ModelState
 {
+    /// <summary>The latest version that can be served; 0 if there is none.</summary>
     [Id(0)]
     public int LastVersion { get; init; }
 
@@ -55,4 +56,20 @@ internal sealed record ModelState
     /// <summary>At most one per version, newest first.</summary>
     [Id(12)]
     public IReadOnlyList<VersionProposal> Proposals { get; init; } = [];
+
+    /// <summary>The format of each version that is stored but not served.</summary>
+    [Id(13)]
+    public IReadOnlyDictionary<int, string>? Stored { get; init; }
+
+    [Id(14)]
+    public IReadOnlyList<int>? Deleted { get; init; }
+
+    /// <summary>Deleted versions whose files and records may not have been released yet.</summary>
+    [Id(15)]
+    public IReadOnlyList<int>? Releasing { get; init; }
+
+    [Id(16)]
+    public bool HasDeletedServable { get; init; }
+
+    public bool Exists() => LastVersion > 0 || Stored is { Count: > 0 };
 }

@@ -51,6 +51,14 @@ internal sealed class ModelVersionGrain(
         await _catalog.PublishAsync(() => BuildCatalogChange(version));
     }
 
+    public async Task DeleteAsync(CancellationToken cancellationToken)
+    {
+        await _state.CommitAsync(new ModelVersionState());
+        await _catalog.PublishAsync(() =>
+            CatalogChange.Remove(CatalogKinds.ModelVersion, this.GetPrimaryKeyString())
+        );
+    }
+
     public Task<ModelVersionSnapshot?> GetAsync(CancellationToken cancellationToken) =>
         Task.FromResult(_state.Current.Version);
 

@@ -9,4 +9,6 @@ namespace OrleansMl.Grains.Operations;
 internal sealed record CatalogChange(string Kind, string Key, CatalogEntry? Row)
 {
     public static CatalogChange Upsert(CatalogEntry row) => new(row.Kind, row.Key, row);
+
+    public static CatalogChange Remove(string kind, string key) => new(kind, key, null);
 }

@@ -17,6 +17,7 @@ public static class ProjectServiceCollectionExtensions
             provider.GetRequiredService<IArtifactStore>
         ));
         services.TryAddSingleton<ProjectStorage>();
+        services.TryAddSingleton<TrackedFiles>();
         services.TryAddSingleton<IStorageUsage>(provider =>
             provider.GetRequiredService<ProjectStorage>()
         );

@@ -28,6 +28,7 @@ public sealed class ProjectStorage(
         "run/",
         "job/",
         "federated/",
+        ITrackedFiles.OwnerPrefix,
     ];
 
     // An artifact is named by its content, so its size never changes.
@@ -71,13 +72,33 @@ public sealed class ProjectStorage(
     /// <param name="files">The version's files.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ConflictException">The files do not fit.</exception>
-    public async Task RequireSpaceForAsync(
+    public Task RequireSpaceForAsync(
         string name,
+        IEnumerable<ArtifactId> files,
+        CancellationToken cancellationToken
+    ) =>
+        RequireSpaceAsync(
+            projects.OwnerOf(name),
+            $"the new version of '{name}'",
+            files,
+            cancellationToken
+        );
+
+    /// <summary>Rejects files of a run or logged model that would exceed a project's quota.</summary>
+    /// <exception cref="ConflictException">The files do not fit.</exception>
+    public Task RequireSpaceForFilesAsync(
+        string project,
+        IEnumerable<ArtifactId> files,
+        CancellationToken cancellationToken
+    ) => RequireSpaceAsync(project, "the artifact", files, cancellationToken);
+
+    private async Task RequireSpaceAsync(
+        string project,
+        string subject,
         IEnumerable<ArtifactId> files,
         CancellationToken cancellationToken
     )
     {
-        var project = projects.OwnerOf(name);
         if (projects.QuotasOf(project).StoredBytes is not { } quota)
             return;
 
@@ -89,7 +110,7 @@ public sealed class ProjectStorage(
                 project,
                 used,
                 quota,
-                $"the new version of '{name}', which needs {added:N0} more, was not created"
+                $"{subject}, which needs {added:N0} more, was not created"
             );
     }
 

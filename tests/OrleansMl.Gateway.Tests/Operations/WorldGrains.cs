@@ -139,6 +139,18 @@ internal sealed class WorldModelGrain(ClusterWorld world) : Grain, IModelGrain
     public Task<int?> ResolveAsync(string reference, CancellationToken cancellationToken) =>
         throw new NotSupportedException("The gateway resolves references itself.");
 
+    public Task<int> RegisterStoredVersionAsync(
+        string commandId,
+        string format,
+        CancellationToken cancellationToken
+    ) => throw new NotSupportedException("The model's own grain is tested with MLflow's registry.");
+
+    public Task<int> GetNextVersionAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(world.Models.GetValueOrDefault(Name)?.NextVersion() ?? 1);
+
+    public Task DeleteAsync(int? version, string by, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("The model's own grain is tested with MLflow's registry.");
+
     public Task KeepChampionAsync(string reason, string by, CancellationToken cancellationToken) =>
         throw new NotSupportedException("The model's own grain is tested with flows.");
 

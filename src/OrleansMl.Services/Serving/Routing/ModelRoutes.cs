@@ -84,23 +84,26 @@ public sealed partial class ModelRoutes(
     {
         ArgumentNullException.ThrowIfNull(model);
         ArgumentNullException.ThrowIfNull(reference);
+        var version = NumberOf(model, reference);
+        return model.IsServable(version)
+            ? new(model.Name, version)
+            : throw new NotFoundException(model.ExplainNotServable(version));
+    }
+
+    /// <summary>Returns the number that a reference stands for, whether or not that version can be served.</summary>
+    /// <exception cref="NotFoundException">No such alias.</exception>
+    public static int NumberOf(ModelSnapshot model, string reference)
+    {
+        ArgumentNullException.ThrowIfNull(model);
+        ArgumentNullException.ThrowIfNull(reference);
         if (reference.Length == 0)
-            return new(
-                model.Name,
-                model.Aliases.TryGetValue("champion", out var champion)
-                    ? champion
-                    : model.LatestVersion
-            );
+            return model.Aliases.GetValueOrDefault("champion", model.LatestVersion);
         if (reference == "latest")
-            return new(model.Name, model.LatestVersion);
+            return model.LatestVersion;
         if (int.TryParse(reference, out var number))
-            return number >= 1 && number <= model.LatestVersion
-                ? new(model.Name, number)
-                : throw new NotFoundException(
-                    $"Model version {model.Name}@{reference} was not found; the latest is {model.LatestVersion}."
-                );
+            return number;
         return model.Aliases.TryGetValue(reference, out var aliased)
-            ? new(model.Name, aliased)
+            ? aliased
             : throw new NotFoundException(
                 $"Model '{model.Name}' has no version or alias '{reference}'; its aliases: {(model.Aliases.Count == 0 ? "none" : string.Join(", ", model.Aliases.Keys.Order()))}."
             );
@@ -249,8 +252,9 @@ public sealed partial class ModelRoutes(
 
     private static HashSet<int> Targets(RouteSnapshot snapshot) =>
         [
-            Resolve(snapshot.Model, "").Version,
-            .. snapshot.Model.Aliases.Values,
+            .. snapshot
+                .Model.Aliases.Values.Prepend(NumberOf(snapshot.Model, ""))
+                .Where(snapshot.Model.IsServable),
             .. snapshot.Traffic?.Versions ?? [],
         ];
 
