@@ -5,11 +5,13 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
 {
     private const string Curl = "curl ";
     private const string Oml = "oml ";
+    private const string Certs = "scripts/certs ";
     private const string Quickstart = "docs/getting-started/quickstart.md";
 
     private static readonly string[] PagesWithOml =
     [
         "README.md",
+        "docs/concepts/background-tasks.md",
         "docs/concepts/datasets-and-lineage.md",
         "docs/concepts/model-inputs.md",
         "docs/concepts/model-registry.md",
@@ -25,6 +27,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/guides/deployment/import-onnx.md",
         "docs/guides/deployment/promotion-and-approval.md",
         "docs/guides/serving/batch-scoring.md",
+        "docs/guides/serving/inference-pipelines.md",
         "docs/guides/serving/predictions.md",
         "docs/guides/training/data-leakage.md",
         "docs/guides/training/distributed-training.md",
@@ -34,8 +37,10 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/guides/training/incremental-and-online.md",
         "docs/guides/training/self-supervised.md",
         "docs/guides/training/train-a-model.md",
+        "docs/operations/projects.md",
         "docs/operations/security.md",
         "docs/reference/cli.md",
+        "docs/reference/sql-expressions.md",
     ];
 
     /// <summary>Every page with a call of curl.</summary>
@@ -80,7 +85,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
 
     private static bool Calls(ManualBlock? block, string word) =>
         block is { IsShell: true, IsOnPythonPage: false }
-        && block.Has(word)
+        && (block.Has(word) || (word == Oml && block.Has(Certs)))
         && !UncheckedBlocks.Lists(block);
 
     private async Task<string> RunAsync(string page, string word)

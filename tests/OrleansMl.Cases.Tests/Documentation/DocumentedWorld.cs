@@ -2,12 +2,13 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using OrleansMl.Cli;
 
 namespace OrleansMl.Cases.Tests.Documentation;
 
 /// <summary>A silo with keys and with all that the pages' commands name: models, a data set, topics, a key. Pages run on it as they stand, in a folder where <c>examples</c> is.</summary>
-public sealed class DocumentedWorld : IAsyncLifetime
+public sealed partial class DocumentedWorld : IAsyncLifetime
 {
     private const string Key = "the-administrators-key-of-the-pages";
 
@@ -61,7 +62,10 @@ public sealed class DocumentedWorld : IAsyncLifetime
             "--json"
         );
         var id = key.Json.GetProperty("key").GetProperty("id").GetString()!;
-        var start = new ProcessStartInfo("bash", ["-c", Prelude + Placed(commands, id)])
+        var start = new ProcessStartInfo(
+            "bash",
+            ["-c", Prelude + RequireExitCodes(Placed(commands, id))]
+        )
         {
             WorkingDirectory = _folder,
             UseShellExecute = false,
@@ -121,6 +125,14 @@ public sealed class DocumentedWorld : IAsyncLifetime
                             : $"6.{i % 8},2.9,5.1,1.8,virginica"
                     ),
             ],
+            TestContext.Current.CancellationToken
+        );
+        await File.WriteAllLinesAsync(
+            Path.Combine(_folder, "visits.csv"),
+            Enumerable
+                .Range(0, 400)
+                .Select(i => $"P{i / 5},{20 + i / 5 * 7 % 60},{i * 37 % 101},{i / 5 % 3 == 0}")
+                .Prepend("patient,age,pulse,sick"),
             TestContext.Current.CancellationToken
         );
         await File.WriteAllLinesAsync(
@@ -301,6 +313,13 @@ public sealed class DocumentedWorld : IAsyncLifetime
 
     private async Task<OmlRun> OmlAsync(params string[] args) =>
         (await CasesSilo.OmlAt(_http.ToString(), [.. args, "--api-key", Key])).Done();
+
+    /// <summary>A line whose comment begins with "exits with N" must end with that exit code.</summary>
+    private static string RequireExitCodes(string commands) =>
+        ExpectedFailure().Replace(commands, "code=0; ${command} || code=$$?; [ $$code = ${code} ]");
+
+    [GeneratedRegex(@"^(?<command>.+?) +# exits with (?<code>\d)(?::.*)?$", RegexOptions.Multiline)]
+    private static partial Regex ExpectedFailure();
 
     // Where the pages' own addresses and ids are, as they say themselves that these are examples.
     private string Placed(string commands, string key) =>
