@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 
@@ -45,7 +46,16 @@ internal sealed class FashionMnist : IDatasetReader
                 },
                 new DatasetColumn { Name = "label", Kind = ColumnKind.Integer },
             ],
-            Shards = [],
+            Shards =
+            [
+                new DatasetShard
+                {
+                    Artifact = ArtifactId.Of("fashion"u8),
+                    Rows = _labels.Length,
+                    Bytes = _pixels.Length,
+                    SinceVersion = 1,
+                },
+            ],
             Splits = new SplitPolicy(),
             Statistics = [Statistics("train", 0), Statistics("validation", 1)],
             Rows = _labels.Length,
