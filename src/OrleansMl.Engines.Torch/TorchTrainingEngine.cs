@@ -106,6 +106,8 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 : plan.Model.Trees is null
         )
             _ = batcher.Value;
+        else if (job.IsTrial)
+            TorchOpenMp.Load();
         var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         var loader = new TableLoader(_reader, (long)(memory * _options.DatasetMemoryShare));
         Directory.CreateDirectory(job.ScratchDirectory);
@@ -146,6 +148,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 Evaluations = trainer is FittedTraining { IsPaused: true }
                     ? trainer.Evaluate()
                     : [],
+                FoldScores = (trainer as FittedTraining)?.FoldScores ?? [],
                 Progress = trainer.Progress,
                 TrainingSeconds = trainer.Seconds,
             };
@@ -159,6 +162,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             GoldenPath = There(files.GoldenPath),
             HeldOutPath = There(files.HeldOutPath),
             Length = (trainer as FittedTraining)?.Length ?? 0,
+            FoldScores = (trainer as FittedTraining)?.FoldScores ?? [],
             Signature = PlanSignature.Of(trainer.Model),
             Evaluations = evaluations,
             Progress = trainer.Progress,

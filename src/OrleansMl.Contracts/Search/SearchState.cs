@@ -45,6 +45,15 @@ public sealed record SearchState
     > Past { get; init; } =
         new Dictionary<string, IReadOnlyList<IReadOnlyDictionary<string, string>>>();
 
+    /// <summary>Whether the search starts with a quick default of every model family. A search that release 0.2.0 may run keeps that release's trials.</summary>
+    public bool IsAnytime { get; init; }
+
+    /// <summary>The model families of an automatic search that no trial scored, such as <c>network</c>. Set when the trials end.</summary>
+    public IReadOnlyList<string> UntriedFamilies { get; init; } = [];
+
+    /// <summary>An estimate of the budget in seconds that would cover <see cref="UntriedFamilies"/>; null if time was not the limit.</summary>
+    public long? SuggestedBudgetSeconds { get; init; }
+
     /// <summary>The trials, ordered by number.</summary>
     public IReadOnlyList<SearchTrial> Trials { get; init; } = [];
 
@@ -88,7 +97,7 @@ public sealed record SearchState
     /// <summary>Notes about the search.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>The findings of the leakage and sanity checks of the final model; null until it is trained.</summary>
+    /// <summary>The search's own warnings, and the findings of the final model's leakage and sanity checks once it is trained.</summary>
     public IReadOnlyList<Training.TrainingWarning>? Warnings { get; init; }
 
     /// <summary>Whether trials are validated on rows later than their training rows.</summary>

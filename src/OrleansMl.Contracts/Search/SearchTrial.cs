@@ -34,12 +34,18 @@ public sealed record SearchTrial
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool IsLeft { get; init; }
 
+    /// <summary>Whether the time budget ended the trial after some of its folds.</summary>
+    public bool IsStoppedAtDeadline { get; init; }
+
     /// <summary>The reason why the trial failed.</summary>
     public string? Error { get; init; }
 
     /// <summary>The trial's scores, averaged over the folds.</summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
+
+    /// <summary>The trial's score on each fold, by the search's primary metric; empty for trials of release 0.2.0.</summary>
+    public IReadOnlyList<double> FoldScores { get; init; } = [];
 
     /// <summary>The spread of the scores across folds.</summary>
     public IReadOnlyDictionary<string, double> Spread { get; init; } =
@@ -70,7 +76,7 @@ public sealed record SearchTrial
     /// <summary>The checkpoint from which the trial resumes.</summary>
     public ArtifactId? Checkpoint { get; init; }
 
-    /// <summary>Whether the trial has completed, been pruned or failed.</summary>
+    /// <summary>Whether the trial has completed, been pruned, been stopped or failed.</summary>
     [JsonIgnore]
-    public bool IsEnded => IsDone || IsPruned || Error is not null;
+    public bool IsEnded => IsDone || IsPruned || IsStoppedAtDeadline || Error is not null;
 }

@@ -91,6 +91,10 @@ public sealed class Leaderboard
                 && TrialRanking.IsUnbeaten(trial, State.Trials, State.Metrics)
                     ? "Pareto-optimal"
                     : null,
+                trial.IsPruned ? $"pruned after {trial.Folds} of {State.Folds} folds" : null,
+                trial.IsStoppedAtDeadline
+                    ? $"out of time after {trial.Folds} of {State.Folds} folds"
+                    : null,
             }.OfType<string>()
         );
     }

@@ -3,13 +3,19 @@ namespace OrleansMl.Core.Search;
 /// <summary>A space with a name, and what is tried in it before anything is known.</summary>
 /// <param name="Name">For people: <c>trees</c>.</param>
 /// <param name="Space">What is tried.</param>
-/// <param name="First">Values by key, in their order.</param>
+/// <param name="First">Values by key, in their order. They may also override keys that are otherwise fixed.</param>
 public sealed record NamedSpace(
     string Name,
     SearchSpace Space,
     IReadOnlyList<IReadOnlyDictionary<string, string>> First
 )
 {
+    /// <summary>The model family, which the spaces with and without the time column share.</summary>
+    public string Family { get; init; } = Name;
+
+    /// <summary>How many trials of this space must be known before the sampler learns from them. A good portfolio needs few.</summary>
+    internal int StartupTrials { get; init; } = ParzenSampler.Beginning;
+
     /// <summary>Whether the time column is left out of the inputs. The members of an ensemble must agree in this.</summary>
     public bool OmitsTime { get; init; }
 
@@ -23,9 +29,10 @@ public sealed record NamedSpace(
             First =
             [
                 .. First.Take(1),
-                .. past.Where(values =>
-                    keys.SetEquals(values.Keys) && !First.Any(own => !own.Except(values).Any())
-                ),
+                .. past.Select(values => values.Where(v => keys.Contains(v.Key)).ToDictionary())
+                    .Where(values =>
+                        values.Count == keys.Count && !First.Any(own => !own.Except(values).Any())
+                    ),
                 .. First.Skip(1),
             ],
         };

@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Search;
 internal static class ParzenSampler
 {
     /// <summary>Trials before which nothing is known.</summary>
-    private const int Beginning = 8;
+    public const int Beginning = 8;
 
     // Few candidates and wide bells: more of either and it never looks away from the first good place (measured on a sum of three keys).
     private const int Candidates = 8;
@@ -21,10 +21,12 @@ internal static class ParzenSampler
     /// <param name="space">The keys.</param>
     /// <param name="known">Earlier values, the best first; empty: anything may be good.</param>
     /// <param name="random">Drawn from.</param>
+    /// <param name="beginning">With fewer known trials than this, the values are random; at least 2.</param>
     public static Dictionary<string, string> Draw(
         SearchSpace space,
         IReadOnlyList<IReadOnlyDictionary<string, string>> known,
-        ref SplitMix64 random
+        ref SplitMix64 random,
+        int beginning = Beginning
     )
     {
         var values = new Dictionary<string, string>();
@@ -40,7 +42,7 @@ internal static class ParzenSampler
                 ),
             ];
             values[dimension.Path] = dimension.ValueAt(
-                known.Count < Beginning
+                known.Count < beginning
                     ? Next(ref random)
                     : Draw(places[..good], places[good..], ref random)
             );

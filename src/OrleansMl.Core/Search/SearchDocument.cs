@@ -17,7 +17,7 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>What is trained, with what is tried.</summary>
     [Key(
         "A training configuration in which any value may be a range such as { from: 4, to: 64, scale: log } or a list of options such as { choices: [...] }. Alternatively, omit this key and set dataset and targets.",
-        Unset = "linear models, boosted trees and networks, with their main hyperparameters"
+        Unset = "boosted trees, extra trees, linear models and networks, with their main hyperparameters"
     )]
     [Form(typeof(SearchSpaceRule))]
     public SearchSpace? Training { get; init; }
@@ -116,7 +116,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>Whether trials are pruned.</summary>
     [Key(
-        "Prune trials: score each trial on one fold first, and continue only the best third of the trials (asynchronous successive halving).",
+        "Prune trials: score each trial on one fold first, and continue only the best third of the trials (asynchronous successive halving). If unset, trials on smaller tables are pruned after any fold at which an earlier trial clearly leads.",
         Unset = "true for 5,000 rows or more"
     )]
     public bool? Halving { get; init; }

@@ -16,18 +16,38 @@ internal static class SearchFolds
     /// <summary>With more rows than this per second of budget, time is better spent on trials than on folds.</summary>
     private const double RowsPerSecond = 100;
 
+    /// <summary>If five folds of quick trees take more of the budget than this, as with many classes, one fold is used.</summary>
+    private const double MaxQuickTrialFraction = 0.15;
+
+    /// <summary>Up to this budget, even small tables get five folds.</summary>
+    private static readonly TimeSpan ShortBudget = TimeSpan.FromMinutes(1);
+
     /// <summary>Chooses the folds for a dataset, a budget and the search's time and group columns.</summary>
-    public static CrossValidationConfig For(SearchDocument ask, DatasetManifest dataset)
+    /// <param name="ask">The search.</param>
+    /// <param name="dataset">Its rows.</param>
+    /// <param name="cost">The cost of the default models, which a short budget saves folds for; null if the models are others.</param>
+    public static CrossValidationConfig For(
+        SearchDocument ask,
+        DatasetManifest dataset,
+        TableCost? cost = null
+    )
     {
         var rows = DefaultSpaces.LearntRows(dataset);
         var (time, group) = (ask.Time ?? dataset.Splits.Time, ask.Group ?? dataset.Splits.Group);
         var isLarge =
             rows >= Math.Max(FewRows, Math.Min(ManyRows, RowsPerSecond * ask.Budget.TotalSeconds));
+        if (cost is not null && rows >= FewRows)
+        {
+            var quickTrial = 5 * ModelFamilies.QuickIterations * cost.IterationSeconds;
+            isLarge |= quickTrial > MaxQuickTrialFraction * TableCost.NominalSeconds(ask.Budget);
+        }
+
+        var isShort = cost is not null && ask.Budget <= ShortBudget;
         var wanted = (isLarge, time, rows) switch
         {
             (true, _, _) => 5,
             (_, not null, _) => 9,
-            (_, _, < FewRows) => 10,
+            (_, _, < FewRows) when !isShort => 10,
             _ => 5,
         };
 

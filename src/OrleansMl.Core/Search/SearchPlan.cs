@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Search;
+using OrleansMl.Core.Training;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Search;
@@ -55,7 +56,8 @@ internal sealed class SearchPlan(
                         .. Rank(known.Where(trial => trial.Space == space.Name))
                             .Select(trial => trial.Values),
                     ],
-                ref random
+                ref random,
+                space.StartupTrials
             );
             if (
                 !trials.Any(trial =>
@@ -84,14 +86,37 @@ internal sealed class SearchPlan(
         var before = trials.Take(trial.Number).ToList();
         if (before.Any(other => other.Folds == 0 && other.Error is null))
             return null;
-        var ranked = Rank(before).ToList();
+        var ranked = Rank(before.Select(AtFirstFold)).ToList();
         return ranked.FindIndex(other => other.Number == trial.Number)
             < Math.Max(Halving, (ranked.Count + Halving - 1) / Halving);
+    }
+
+    /// <summary>Returns the fold scores that a trial must keep up with: those of the best much earlier trial of its space.</summary>
+    public FoldRival? FindRival(SearchTrial trial, IReadOnlyList<SearchTrial> trials)
+    {
+        var earlier = trials
+            .Take(Math.Max(0, trial.Number - _window))
+            .Where(other => other.Space == trial.Space && other.IsDone);
+        return
+            metrics is [var metric]
+            && Rank(earlier).FirstOrDefault() is { FoldScores.Count: > 0 } best
+            ? new FoldRival(metric, best.FoldScores)
+            : null;
     }
 
     /// <summary>Trials with scores, the best first.</summary>
     public IEnumerable<SearchTrial> Rank(IEnumerable<SearchTrial> trials) =>
         TrialRanking.Order(trials, metrics);
+
+    /// <summary>Returns a trial as it was after one fold, so that a decision does not depend on how far other trials have advanced.</summary>
+    private SearchTrial AtFirstFold(SearchTrial trial) =>
+        metrics is [var metric] && trial.FoldScores is [var first, ..]
+            ? trial with
+            {
+                IsPruned = false,
+                Metrics = new Dictionary<string, double> { [metric] = first },
+            }
+            : trial;
 
     /// <summary>Each space's first values, in turns.</summary>
     private IEnumerable<(NamedSpace Space, IReadOnlyDictionary<string, string> Values)> Begin() =>

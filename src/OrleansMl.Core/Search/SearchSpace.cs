@@ -61,7 +61,7 @@ public sealed class SearchSpace
     }
 
     /// <summary>The configuration with one value for each key.</summary>
-    /// <param name="values">By path; what is left out has the middle of its range.</param>
+    /// <param name="values">By path; what is left out has the middle of its range, and other paths override fixed keys.</param>
     internal string Write(IReadOnlyDictionary<string, string> values)
     {
         DocumentNode root = _root;
@@ -71,6 +71,12 @@ public sealed class SearchSpace
                 dimension.Path,
                 Value(values.GetValueOrDefault(dimension.Path) ?? dimension.ValueAt(0.5))
             );
+        foreach (
+            var path in values
+                .Keys.Except(Dimensions.Select(d => d.Path))
+                .Order(StringComparer.Ordinal)
+        )
+            root = DocumentWriter.Put(root, path, Value(values[path]));
         return DocumentWriter.Write((MappingNode)root);
     }
 

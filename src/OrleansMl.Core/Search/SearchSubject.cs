@@ -42,12 +42,18 @@ public static class SearchSubject
     /// <param name="ask">What was asked for.</param>
     /// <param name="dataset">The exact data.</param>
     /// <param name="slots">Slots that train.</param>
-    public static SearchState Begin(SearchDocument ask, DatasetManifest dataset, int slots)
+    /// <param name="isAnytime">False plans the trials of release 0.2.0.</param>
+    public static SearchState Begin(
+        SearchDocument ask,
+        DatasetManifest dataset,
+        int slots,
+        bool isAnytime = true
+    )
     {
         ArgumentNullException.ThrowIfNull(ask);
         ArgumentNullException.ThrowIfNull(dataset);
         var model = ModelOf(ask, dataset);
-        var spaces = SpacesOf(ask, dataset, model);
+        var spaces = SpacesOf(ask, dataset, model, isAnytime: isAnytime);
         // What can't be trained is said before anything waits for it.
         var config = ConfigOf(spaces[0].Space);
         SearchThreshold.Check(ask, TrainingPlanner.Plan(config, dataset).Model);
@@ -60,6 +66,7 @@ public static class SearchSubject
         {
             Dataset = dataset.Id,
             Model = model,
+            IsAnytime = isAnytime,
             Metrics =
                 ask.Optimize.Count > 0 ? ask.Optimize
                 : config.Outputs is not [{ Type: not FeatureType.Tags }] ? [MetricNames.Loss]
@@ -79,11 +86,14 @@ public static class SearchSubject
     /// <param name="dataset">The exact data.</param>
     /// <param name="model">Registered under.</param>
     /// <param name="past">By space, what was best elsewhere.</param>
+    /// <param name="isAnytime">False returns the spaces of release 0.2.0.</param>
     public static IReadOnlyList<NamedSpace> SpacesOf(
         SearchDocument ask,
         DatasetManifest dataset,
         string model,
-        IReadOnlyDictionary<string, IReadOnlyList<IReadOnlyDictionary<string, string>>>? past = null
+        IReadOnlyDictionary<string, IReadOnlyList<IReadOnlyDictionary<string, string>>>? past =
+            null,
+        bool isAnytime = true
     )
     {
         ArgumentNullException.ThrowIfNull(ask);
@@ -92,7 +102,7 @@ public static class SearchSubject
             return
             [
                 .. DefaultSpaces
-                    .Of(ask, dataset, model)
+                    .Of(ask, dataset, model, isAnytime)
                     .Select(own => own.After(past?.GetValueOrDefault(own.Name) ?? [])),
             ];
         // Trials are compared by rows that they haven't learnt.

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Kinds;
 
 namespace OrleansMl.Core.Search;
 
@@ -15,11 +16,13 @@ internal sealed class SharedKeys
     private readonly List<ColumnChoice> _inputs;
     private readonly string? _time;
 
-    public SharedKeys(SearchDocument ask, DatasetManifest dataset, string model)
+    public SharedKeys(SearchDocument ask, DatasetManifest dataset, string model, bool isAnytime)
     {
         (_ask, _dataset, _model) = (ask, dataset, model);
         _time = ask.Time ?? dataset.Splits.Time;
         Outputs = [.. TargetChooser.Choose(dataset, ask.Targets, findsTags: true)];
+        Cost = TableCost.Of(dataset, Outputs);
+        Folds = SearchFolds.For(ask, dataset, isAnytime ? Cost : null);
 
         // Every validated group is new to the model, so its identifier can only be memorized.
         _except =
@@ -41,6 +44,10 @@ internal sealed class SharedKeys
 
     public IReadOnlyList<(string Column, string Name, FeatureType Type)> Outputs { get; }
 
+    public TableCost Cost { get; }
+
+    public CrossValidationConfig Folds { get; }
+
     /// <summary>Whether the time column is an input, but not the only one.</summary>
     public bool CanOmitTime => _inputs.Count > 1 && _inputs.Exists(input => input.Column == _time);
 
@@ -61,7 +68,7 @@ internal sealed class SharedKeys
 
         lines.Add($"input_features: {WriteInputs(omitsTime ? [.. _except, _time!] : _except)}");
         lines.Add($"output_features: [{string.Join(", ", Outputs.Select(Write))}]");
-        lines.Add($"cross_validation: {SearchFolds.Write(SearchFolds.For(_ask, _dataset))}");
+        lines.Add($"cross_validation: {SearchFolds.Write(Folds)}");
         return string.Join('\n', lines) + '\n';
     }
 

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Search;
@@ -20,6 +21,9 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
 
     /// <summary>Where it goes on from; null: it begins.</summary>
     public ArtifactId? Checkpoint { get; init; }
+
+    /// <summary>The trial is pruned once this rival clearly leads; null scores every fold.</summary>
+    public FoldRival? Rival { get; init; }
 
     /// <summary>Whether a model is made, too, and measured in the engine that serves.</summary>
     public bool Measures { get; init; }

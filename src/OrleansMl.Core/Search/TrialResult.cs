@@ -12,6 +12,12 @@ public sealed record TrialResult
     /// <summary>Trees or epochs that were enough; 0: the configuration said how many.</summary>
     public double Length { get; init; }
 
+    /// <summary>The metrics of each fold scored so far. A running trial's checkpoint has them too.</summary>
+    public IReadOnlyList<IReadOnlyDictionary<string, double>> FoldScores { get; init; } = [];
+
+    /// <summary>Whether the trial stopped before its last fold because its rival clearly led.</summary>
+    public bool IsPruned { get; init; }
+
     /// <summary>Seconds that it took.</summary>
     public double Seconds { get; init; }
 

@@ -33,6 +33,9 @@ public sealed record AttemptInput
     /// <summary>Whether this is a search trial. Trials skip the leakage checks, which the search's final model gets.</summary>
     public bool IsTrial { get; init; }
 
+    /// <summary>The cross-validation pauses without a checkpoint once this rival clearly leads; null scores every fold.</summary>
+    public FoldRival? Rival { get; init; }
+
     /// <summary>Seconds of training that led to that checkpoint.</summary>
     public double TrainingSecondsBefore { get; init; }
 

@@ -27,6 +27,13 @@ public sealed record TrainingOutcome
     /// <summary>Trees or epochs that were enough, on average over a cross-validation's parts; 0: the configuration said how many.</summary>
     public double Length { get; init; }
 
+    /// <summary>The metrics of each cross-validation fold that was scored, before any threshold tuning.</summary>
+    public IReadOnlyList<IReadOnlyDictionary<string, double>> FoldScores
+    {
+        get => field ?? [];
+        init;
+    }
+
     /// <summary>What the ONNX file takes and gives.</summary>
     public ModelSignature? Signature { get; init; }
 

@@ -33,6 +33,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private readonly int _tried;
     private readonly WarmStartTrees? _start;
     private readonly List<double> _lengths = [];
+    private readonly List<IReadOnlyDictionary<string, double>> _foldScores = [];
     private readonly List<IFittedModel> _models = [];
     private readonly List<string> _warnings = [];
     private TrainingPlan _plan;
@@ -108,6 +109,9 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <summary>Whether it ended where the job says that it is to pause.</summary>
     public bool IsPaused { get; private set; }
 
+    /// <summary>The metrics of each fold scored so far.</summary>
+    public IReadOnlyList<IReadOnlyDictionary<string, double>> FoldScores => _foldScores;
+
     /// <summary>How long it learnt on average where rows told when it was enough; 0: they didn't.</summary>
     public double Length =>
         _members is [{ Plan: var plan }]
@@ -128,11 +132,14 @@ internal sealed class FittedTraining : ITrainingAttempt
         while (_foldsDone < _tried)
         {
             AnswerFold(_foldsDone);
-            _foldsDone++;
-            _observer.OnProgress(
-                Progress,
-                [Point(OutOfFoldPredictions.Split, _held!.ScoresOf(_foldsDone - 1))]
-            );
+            _foldScores.Add(_held!.ScoresOf(_foldsDone++));
+            _observer.OnProgress(Progress, [Point(OutOfFoldPredictions.Split, _foldScores[^1])]);
+            if (_foldsDone < _tried && CannotWin())
+            {
+                IsPaused = true;
+                return false;
+            }
+
             IsPaused = _foldsDone < _tried && _job.Pauses.Contains(_foldsDone);
             if (IsPaused || IsDue())
                 WriteCheckpoint(new TreesState());
@@ -204,6 +211,12 @@ internal sealed class FittedTraining : ITrainingAttempt
         _plan.CrossValidation is null || _tables[member].Validation.Rows == 0
             ? _tables[member].Train
             : _tables[member].Train.Then(_tables[member].Validation);
+
+    private bool CannotWin() =>
+        _job.Rival is { } rival
+        && rival.ClearlyBeats(
+            _foldScores.Select(scores => scores.GetValueOrDefault(rival.Metric, double.NaN))
+        );
 
     private void AnswerFold(int fold)
     {
@@ -429,6 +442,8 @@ internal sealed class FittedTraining : ITrainingAttempt
         _done = checkpoint.Folds * _members.Count;
         _lengths.AddRange(checkpoint.Lengths);
         _held?.Restore(file);
+        for (var fold = 0; fold < _foldsDone; fold++)
+            _foldScores.Add(_held!.ScoresOf(fold));
         _trees = checkpoint.ToTrees(file);
     }
 }

@@ -6,7 +6,6 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
-using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Search;
 
@@ -19,45 +18,55 @@ public sealed class SearchFinalizer(
     TimeProvider time
 )
 {
-    /// <summary>Trials that may become part of the model.</summary>
-    private const int Candidates = 12;
+    /// <summary>The fraction of the budget by which the final training may be expected to overrun it.</summary>
+    private const double Tolerance = 0.05;
 
     /// <summary>How many folds by time score the final model if the trials used only one.</summary>
     private const int FinalPeriods = 3;
 
-    private const string Answers = "answers.";
-
-    /// <summary>What it takes to train models as long as they took before, and once more on all rows.</summary>
-    internal static double SecondsOf(IEnumerable<SearchTrial> trials) =>
-        trials.Sum(trial => trial.Seconds * (1 + (1.0 / Math.Max(1, trial.Folds))));
+    /// <summary>Starts the selection of a search's final model.</summary>
+    internal MemberSelection CreateSelection(
+        SearchDocument ask,
+        IReadOnlyList<NamedSpace> spaces
+    ) => new(artifacts, ask, spaces);
 
     /// <summary>Chooses the trials that become the model, and writes its configuration.</summary>
     /// <exception cref="InvalidInputException">No trial came to anything.</exception>
-    internal async Task<SearchState> ChooseAsync(
+    internal static async Task<SearchState> ChooseAsync(
         SearchState state,
         SearchDocument ask,
         IReadOnlyList<NamedSpace> spaces,
-        SearchPlan plan,
+        MemberSelection selection,
         TimeSpan left,
         CancellationToken cancellationToken
     )
     {
-        var ranked = plan.Rank(state.Trials.Where(trial => trial.IsDone)).ToList();
-        if (ranked.Count == 0)
-            ranked = [.. plan.Rank(state.Trials.Where(trial => trial.Folds > 0))];
+        var ranked = Finalists.Of(state, ask.Constraints.Count > 0);
         if (ranked.Count == 0)
             throw new InvalidInputException(
                 state.Trials.FirstOrDefault(trial => trial.Error is not null) is { } failed
                     ? $"No trial produced a model. The first error was: {failed.Error}"
                     : $"No trial finished within {ask.Budget.TotalSeconds:0} s; give the search a larger budget."
             );
-        var most =
-            FoundConfiguration.CanJoin(spaces) && ask.Constraints.Count == 0 ? ask.Ensemble : 1;
-        // The members of an ensemble share their inputs.
-        var alike = ranked.FindAll(trial =>
-            SpaceOf(trial).OmitsTime == SpaceOf(ranked[0]).OmitsTime
-        );
-        var chosen = await JoinAsync(state, alike, most, left, cancellationToken);
+
+        var seconds =
+            (left + (ask.Budget * Tolerance)).TotalSeconds
+            - FinalTrainingCost.OverheadSeconds(state, ask.Budget);
+        var chosen = await selection.SelectInTimeAsync(ranked, state, seconds, cancellationToken);
+        if (
+            chosen is [var (only, _)]
+            && only != ranked[0]
+            && FinalTrainingCost.Seconds([ranked[0]], folds: 1) > seconds
+        )
+            state = state with
+            {
+                Notes =
+                [
+                    .. state.Notes,
+                    $"Trial {ranked[0].Number} ({ranked[0].Space}) scored best, but there was no time left to train it on all rows. Increase the budget.",
+                ],
+            };
+
         var members = chosen
             .Select(choice => (SpaceOf(choice.Trial), choice.Trial, choice.Weight))
             .ToList();
@@ -65,7 +74,7 @@ public sealed class SearchFinalizer(
             state,
             ask,
             spaces[0],
-            left.TotalSeconds / SecondsOf(chosen.Select(choice => choice.Trial))
+            seconds / FinalTrainingCost.Seconds(chosen.Select(choice => choice.Trial), state.Folds)
         );
         return state with
         {
@@ -123,7 +132,7 @@ public sealed class SearchFinalizer(
             IntervalMethod = judged.IntervalMethod,
             Baseline = judged.Baseline,
             Notes = [.. state.Notes, .. run.Notes],
-            Warnings = run.Warnings,
+            Warnings = state.Warnings is { } own ? [.. own, .. run.Warnings ?? []] : run.Warnings,
         };
     }
 
@@ -147,76 +156,5 @@ public sealed class SearchFinalizer(
         return state.IsValidatedByTime && ask.Training is null && headroom >= 2
             ? SearchFolds.Write(folds with { Tried = Math.Min(FinalPeriods, folds.Folds) })
             : null;
-    }
-
-    /// <summary>The least that training it again takes: on a part of all rows, and on all.</summary>
-    private static double LeastSecondsOf(SearchTrial trial) =>
-        trial.Seconds * 2 / Math.Max(1, trial.Folds);
-
-    private static bool IsFlags(float[] answers, float[] truths) =>
-        answers.Length == truths.Length && truths.All(truth => truth is 0 or 1);
-
-    private async Task<IReadOnlyList<(SearchTrial Trial, int Weight)>> JoinAsync(
-        SearchState state,
-        List<SearchTrial> ranked,
-        int most,
-        TimeSpan left,
-        CancellationToken cancellationToken
-    )
-    {
-        // Those that could be trained in time, and of each kind the best: models that err alike help little.
-        var candidates = ranked
-            .Take(Candidates)
-            .Concat(ranked.GroupBy(trial => trial.Space).SelectMany(kind => kind.Take(2)))
-            .Distinct()
-            .Where(trial => trial.HeldOut is not null)
-            .ToList();
-        if (most == 1 || candidates.Count < 2)
-            return [(BestInTime(), 1)];
-        var answers = new List<float[]>();
-        float[] truths = [];
-        foreach (var candidate in candidates)
-        {
-            using var lease = await artifacts.AcquireAsync(
-                candidate.HeldOut!.Value,
-                cancellationToken
-            );
-            var file = SafetensorsFile.Read(lease.Path);
-            var outputs = file
-                .Tensors.Where(tensor => tensor.Name.StartsWith(Answers, StringComparison.Ordinal))
-                .Select(tensor => tensor.Name[Answers.Length..])
-                .Select(name =>
-                    (
-                        Answers: file.Get(Answers + name).AsSingles().ToArray(),
-                        Truths: file.Get($"truths.{name}").AsSingles().ToArray()
-                    )
-                )
-                .ToList();
-            // Yes and no can be counted together, as those of many tags are; else the first output counts.
-            var counted = outputs
-                .TakeWhile(output => IsFlags(output.Answers, output.Truths))
-                .ToList();
-            if (counted.Count == 0)
-                counted = [outputs[0]];
-            answers.Add([.. counted.SelectMany(output => output.Answers)]);
-            truths = [.. counted.SelectMany(output => output.Truths)];
-        }
-        var choice = new EnsembleChoice(answers, truths, state.HasNumbers);
-        for (; most > 1; most--)
-        {
-            var counts = choice.Choose(most);
-            var chosen = candidates
-                .Zip(counts)
-                .Where(pair => pair.Second > 0)
-                .Select(pair => (pair.First, pair.Second))
-                .ToList();
-            if (chosen.Sum(pair => LeastSecondsOf(pair.First)) <= left.TotalSeconds)
-                return chosen;
-        }
-        return [(BestInTime(), 1)];
-
-        SearchTrial BestInTime() =>
-            ranked.Find(trial => LeastSecondsOf(trial) <= left.TotalSeconds)
-            ?? ranked.MinBy(LeastSecondsOf)!;
     }
 }

@@ -63,7 +63,8 @@ public sealed class SearchSetup(
                 Time = time?.Column ?? ask.Time,
             },
             dataset,
-            slots + pool.WorkSlots.GetValueOrDefault(TrialDocument.Kind)
+            slots + pool.WorkSlots.GetValueOrDefault(TrialDocument.Kind),
+            isAnytime: await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken)
         ) with
         {
             TrainingSet = data.Rows.Id == source.Id ? null : data.Rows.Id,
@@ -79,13 +80,20 @@ public sealed class SearchSetup(
     }
 
     /// <summary>Returns whether trials may request a GPU. Silos of release 0.2.0 run every trial on a CPU.</summary>
-    /// <exception cref="ConflictException">The configuration has <c>accelerator: auto</c>, which those silos cannot read.</exception>
+    /// <exception cref="ConflictException">The configuration has <c>accelerator: auto</c> or <c>extra_trees</c>, which those silos cannot read.</exception>
     internal async Task<bool> MayUseGpusAsync(
         IReadOnlyList<NamedSpace> spaces,
         CancellationToken cancellationToken
     )
     {
-        if (SearchSubject.ConfigOf(spaces[0].Space).HasExplicitAuto)
+        var config = SearchSubject.ConfigOf(spaces[0].Space);
+        if (config.HasExtraTreesKey)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Configurations with 'extra_trees'",
+                cancellationToken
+            );
+        if (config.HasExplicitAuto)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
                 "Configurations with 'accelerator: auto'",
@@ -142,7 +150,8 @@ public sealed class SearchSetup(
             },
             dataset,
             state.Model,
-            state.Past
+            state.Past,
+            state.IsAnytime
         );
     }
 }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Search;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Work;
 
@@ -28,9 +29,13 @@ internal sealed class SearchTrials(
         ask.Halving ?? state.Rows >= SearchSetup.HalvingRows && state.Folds > 1;
 
     /// <summary>Does a trial up to its next rung. What fails is a trial with an error.</summary>
-    public async Task<SearchTrial> RunAsync(SearchTrial trial, CancellationToken cancellationToken)
+    public async Task<SearchTrial> RunAsync(
+        SearchTrial trial,
+        FoldRival? rival,
+        CancellationToken cancellationToken
+    )
     {
-        var until = _halves && trial.Folds == 0 ? 1 : state.Folds;
+        var until = NextRung(trial);
         var space = spaces.Single(space => space.Name == trial.Space).Space;
         var config = space.Write(trial.Values);
         var spec = new WorkSpec
@@ -42,6 +47,7 @@ internal sealed class SearchTrials(
                     // A silo of release 0.2.0 may run the trial with its own folds, so that score must not be reused later.
                     FoldsVersion = isUpgradeOpen ? 0 : FoldsVersion,
                     Checkpoint = trial.Checkpoint,
+                    Rival = ask.Halving is null && !_halves && !isUpgradeOpen ? rival : null,
                     Measures = _constraints.Any && until == state.Folds,
                 },
                 ContractsJson.Options
@@ -50,18 +56,62 @@ internal sealed class SearchTrials(
             SubmittedBy = $"search/{search}",
         };
 
-        var done = await _tasks.DoAsync(trial.Number, until, spec, cancellationToken);
+        return WithResult(
+            trial,
+            await _tasks.DoAsync(trial.Number, until, spec, cancellationToken)
+        );
+    }
+
+    /// <summary>Returns a running trial with the scores that it has stored so far, for a search that is out of time.</summary>
+    public async Task<SearchTrial> ReadPartialAsync(
+        SearchTrial trial,
+        CancellationToken cancellationToken
+    )
+    {
+        var task = await _tasks.FindAsync(trial.Number, NextRung(trial), cancellationToken);
+        if (task is { Phase: WorkPhase.Succeeded })
+            return WithResult(trial, task);
+
+        if (Read(task?.Checkpoint) is { } partial && partial.FoldScores.Count > trial.Folds)
+            trial = trial with
+            {
+                Folds = partial.FoldScores.Count,
+                FoldScores = PrimaryScores(partial),
+                Metrics = partial
+                    .FoldScores.SelectMany(scores => scores)
+                    .GroupBy(score => score.Key, score => score.Value)
+                    .ToDictionary(metric => metric.Key, metric => metric.Average()),
+                Seconds = trial.Seconds + partial.Seconds,
+            };
+        return trial with { IsStoppedAtDeadline = trial.Folds > 0 };
+    }
+
+    /// <summary>Stops trials that run.</summary>
+    public Task CancelAsync(IEnumerable<int> trials) =>
+        Task.WhenAll(
+            from number in trials
+            from until in new[] { 1, state.Folds }.Distinct()
+            select _tasks.CancelAsync(number, until)
+        );
+
+    private int NextRung(SearchTrial trial) => _halves && trial.Folds == 0 ? 1 : state.Folds;
+
+    private SearchTrial WithResult(SearchTrial trial, WorkSnapshot task)
+    {
         if (
-            done.Phase is not WorkPhase.Succeeded
-            || JsonSerializer.Deserialize<TrialResult>(done.Result!, ContractsJson.Options)
-                is not { Evaluation: { } evaluation } result
+            task.Phase is not WorkPhase.Succeeded
+            || Read(task.Result) is not { Evaluation: { } evaluation } result
         )
-            return trial with { Error = done.Error ?? "the trial was cancelled" };
+            return trial with { Error = task.Error ?? "the trial was cancelled" };
+
+        var folds = result.IsPruned ? result.FoldScores.Count : NextRung(trial);
         return trial with
         {
-            Folds = until,
-            IsDone = until == state.Folds,
+            Folds = folds,
+            IsDone = folds == state.Folds,
+            IsPruned = result.IsPruned,
             Metrics = Served(evaluation.Metrics, result),
+            FoldScores = PrimaryScores(result),
             Spread = evaluation.Spread,
             Baseline = evaluation.Baseline,
             Seconds = trial.Seconds + result.Seconds,
@@ -72,13 +122,17 @@ internal sealed class SearchTrials(
         };
     }
 
-    /// <summary>Stops trials that run.</summary>
-    public Task CancelAsync(IEnumerable<int> trials) =>
-        Task.WhenAll(
-            from number in trials
-            from until in new[] { 1, state.Folds }.Distinct()
-            select _tasks.CancelAsync(number, until)
-        );
+    /// <summary>Returns the primary metric by fold; empty if it is undefined on a fold, such as ROC AUC with one class.</summary>
+    private List<double> PrimaryScores(TrialResult result)
+    {
+        var scores = result
+            .FoldScores.Select(fold => fold.GetValueOrDefault(state.Metrics[0], double.NaN))
+            .ToList();
+        return scores.TrueForAll(double.IsFinite) ? scores : [];
+    }
+
+    private static TrialResult? Read(string? json) =>
+        json is null ? null : JsonSerializer.Deserialize<TrialResult>(json, ContractsJson.Options);
 
     // An invalid configuration is still submitted, so that its trial reports the error.
     private WorkNeeds GetNeeds(string config)

@@ -16,7 +16,7 @@ namespace OrleansMl.Services.Search;
 
 /// <summary>
 /// Runs a hyperparameter search on the available slots and trains the best configuration. Each trial is a task of its own, so it
-/// survives a silo failure and never runs twice. The state is checkpointed after each trial; a resumed search samples the same trials.
+/// survives a silo failure and never runs twice. A search that resumes from its checkpoint samples the same trials, and finds their tasks.
 /// </summary>
 public sealed partial class SearchWork(
     IGrainFactory grains,
@@ -31,11 +31,11 @@ public sealed partial class SearchWork(
     /// <summary>The task kind.</summary>
     public const string Kind = "search";
 
-    /// <summary>The smallest fraction of the budget that is reserved for training the final model.</summary>
-    private const double MinFinalTrainingFraction = 0.15;
+    /// <summary>The characters of JSON that the trials may fill; a task's checkpoint holds two million.</summary>
+    private const int MaxTrialsLength = 1_500_000;
 
-    /// <summary>The largest fraction of the budget that is reserved for training the final model.</summary>
-    private const double MaxFinalTrainingFraction = 0.45;
+    /// <summary>A checkpoint holds all trials, so each trial lengthens the time between checkpoints by this much.</summary>
+    private static readonly TimeSpan CheckpointPeriodPerTrial = TimeSpan.FromMilliseconds(5);
 
     /// <summary>How long past its budget a search waits for its first score. On a busy machine, a late model is better than none.</summary>
     private static readonly TimeSpan FirstTrialGrace = TimeSpan.FromMinutes(1);
@@ -94,6 +94,10 @@ public sealed partial class SearchWork(
             isUpgradeOpen,
             time
         );
+        var selection = end.CreateSelection(document, spaces);
+        var reserved = await selection.ReserveAsync(state, stop);
+        var trialsLength = state.Trials.Sum(LengthOf);
+        var checkpointed = (state.Seconds, At: TimeSpan.Zero);
         var running = new Dictionary<int, Task<SearchTrial>>();
         using var trialCancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
 
@@ -105,9 +109,24 @@ public sealed partial class SearchWork(
                 if (running.Count == 0)
                     break;
 
+                // The slots are filled first, so that they do not wait for this write.
+                if (
+                    state.Seconds > checkpointed.Seconds
+                    && Elapsed() - checkpointed.At >= CheckpointPeriodPerTrial * state.Trials.Count
+                )
+                {
+                    checkpointed = (state.Seconds, Elapsed());
+                    await work.ReportAsync(
+                        state.Trials.Count(t => t.IsEnded),
+                        document.Trials,
+                        "trials",
+                        state
+                    );
+                }
+
                 // Until one trial has a score, the search waits past its budget.
                 var remaining = state.Trials.Any(trial => trial.Folds > 0)
-                    ? document.Budget - Elapsed() - FinalTrainingTime(state)
+                    ? document.Budget - Elapsed() - reserved
                     : document.Budget + FirstTrialGrace - Elapsed();
                 var next = await Task.WhenAny([
                     .. running.Values,
@@ -124,15 +143,16 @@ public sealed partial class SearchWork(
                 var trial = await finished;
                 running.Remove(trial.Number);
                 state = WithTrial(state, trial) with { Seconds = Elapsed().TotalSeconds };
-                await work.ReportAsync(
-                    state.Trials.Count(t => t.IsEnded),
-                    document.Trials,
-                    "trials",
-                    state
-                );
+                trialsLength += trial.IsEnded ? LengthOf(trial) : 0;
+                reserved = await selection.ReserveAsync(state, stop);
             }
 
-            // Trials that are still running would finish too late to be used.
+            // Trials that are still running would finish too late, so they count with the folds that they have.
+            foreach (var number in running.Keys)
+                state = WithTrial(
+                    state,
+                    await trials.ReadPartialAsync(state.Trials[number - 1], stop)
+                );
             await trialCancellation.CancelAsync();
             await trials.CancelAsync(running.Keys);
 
@@ -148,11 +168,12 @@ public sealed partial class SearchWork(
                         ],
                     };
 
-                state = await end.ChooseAsync(
-                    state,
+                state = state with { Seconds = Elapsed().TotalSeconds };
+                state = await SearchFinalizer.ChooseAsync(
+                    SearchCoverage.Report(state, document, spaces),
                     document,
                     spaces,
-                    plan,
+                    selection,
                     document.Budget - Elapsed(),
                     stop
                 );
@@ -176,15 +197,13 @@ public sealed partial class SearchWork(
 
         TimeSpan Elapsed() => TimeSpan.FromSeconds(earlierSeconds) + time.GetElapsedTime(startedAt);
 
-        // Estimates the final training from the durations of the best trials.
-        TimeSpan FinalTrainingTime(SearchState current) =>
-            TimeSpan.FromSeconds(
-                Math.Clamp(
-                    SearchFinalizer.SecondsOf(
-                        plan.Rank(current.Trials).Take(Math.Min(3, document.Ensemble))
-                    ),
-                    MinFinalTrainingFraction * document.Budget.TotalSeconds,
-                    MaxFinalTrainingFraction * document.Budget.TotalSeconds
+        void Start(SearchTrial trial, SearchState current) =>
+            running.Add(
+                trial.Number,
+                trials.RunAsync(
+                    trial,
+                    plan.FindRival(trial, current.Trials),
+                    trialCancellation.Token
                 )
             );
 
@@ -208,23 +227,27 @@ public sealed partial class SearchWork(
                         continue;
                 }
 
-                running.Add(trial.Number, trials.RunAsync(trial, trialCancellation.Token));
+                Start(trial, current);
             }
 
             while (
                 running.Count < current.Parallel
                 && current.Trials.Count < document.Trials
-                && document.Budget - Elapsed() > FinalTrainingTime(current)
+                && trialsLength < MaxTrialsLength
+                && (current.Trials.Count == 0 || document.Budget - Elapsed() > reserved)
                 && plan.Next(current.Trials) is { } next
             )
             {
                 current = current with { Trials = [.. current.Trials, next] };
-                running.Add(next.Number, trials.RunAsync(next, trialCancellation.Token));
+                Start(next, current);
                 LogTrial(work.Id, next.Number, next.Space, JsonSerializer.Serialize(next.Values));
             }
             return current;
         }
     }
+
+    private static int LengthOf(SearchTrial trial) =>
+        JsonSerializer.Serialize(trial, ContractsJson.Options).Length;
 
     private static TimeSpan ClampWait(TimeSpan wait) =>
         TimeSpan.FromTicks(Math.Clamp(wait.Ticks, 0, MaxWait.Ticks));

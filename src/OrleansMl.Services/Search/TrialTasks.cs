@@ -49,6 +49,29 @@ internal sealed class TrialTasks(
             )
         );
 
+    /// <summary>Returns a trial's task as it is now; null if it has not been submitted.</summary>
+    public async Task<WorkSnapshot?> FindAsync(
+        int trial,
+        int until,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var letter in isUpgradeOpen ? [DuringUpgrade] : new[] { Replacement, Regular })
+        {
+            var task = TaskOf(letter, trial, until);
+            if (
+                await GrainRetry.CallAsync(
+                    () => task.GetAsync(cancellationToken),
+                    time,
+                    cancellationToken
+                ) is
+                { } found
+            )
+                return found;
+        }
+        return null;
+    }
+
     private IWorkGrain TaskOf(char letter, int trial, int until) =>
         grains.GetGrain<IWorkGrain>($"{search}.{letter}{trial}.{until}");
 }

@@ -274,6 +274,13 @@ public sealed class RunSubmission(
                 cancellationToken
             );
 
+        if (config.HasExtraTreesKey)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Configurations with 'extra_trees'",
+                cancellationToken
+            );
+
         if (config.HasExplicitAuto)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,

@@ -76,6 +76,7 @@ internal static class SupervisionServiceCollectionExtensions
         );
         var trials = TrialSlots.Of(silo);
         services.AddSingleton(trials);
+        services.AddSingleton<WarmWorkers>();
         services.AddWork<TrialWork>(
             TrialDocument.Kind,
             options =>

@@ -18,11 +18,17 @@ namespace OrleansMl.Silo.Training;
 internal sealed class TrialWork(
     SupervisorServices supervision,
     TrialSlots slots,
+    WarmWorkers warmWorkers,
     DeviceMonitor devices,
     IGrainFactory grains,
     IInferenceEngine engine
 ) : IWork<TrialDocument, TrialResult>, IDerivedWork<TrialDocument, TrialResult>
 {
+    private const string FoldSeries = "cross_validation";
+
+    /// <summary>How often a running trial stores the scores of its finished folds. Shorter trials store only their result.</summary>
+    private static readonly TimeSpan ScoreReportPeriod = TimeSpan.FromSeconds(1);
+
     private readonly SupervisorServices _services = slots.Share(supervision);
 
     /// <inheritdoc/>
@@ -89,6 +95,7 @@ internal sealed class TrialWork(
                 Pauses = [document.Until],
                 JudgesOnly = !document.Measures,
                 IsTrial = true,
+                Rival = document.Rival,
             };
 
             AttemptVerdict? verdict = null;
@@ -100,7 +107,9 @@ internal sealed class TrialWork(
                 received => verdict = received,
                 (channel, process, watch) =>
                     ReadWorkerMessagesAsync(work, channel, process, watch, () => verdict),
-                givesWay: true
+                givesWay: true,
+                // An idle worker would keep its GPU memory.
+                warm: DeviceMonitor.IsGpu(slot) ? null : warmWorkers
             );
             return await devices.GuardAsync(device, worker, stop);
         }
@@ -120,7 +129,12 @@ internal sealed class TrialWork(
     )
     {
         var startedAt = _services.Time.GetTimestamp();
+        var reportedAt = startedAt;
         ArtifactId? checkpoint = null;
+        List<IReadOnlyDictionary<string, double>> folds = [];
+
+        // A resumed worker does not report its earlier folds again.
+        var isResumed = (work.Checkpoint?.Checkpoint ?? work.Document.Checkpoint) is not null;
         try
         {
             while (await channel.ReceiveAsync(CancellationToken.None) is { } message)
@@ -128,17 +142,17 @@ internal sealed class TrialWork(
                 watch.RecordMessage(message);
                 switch (message)
                 {
-                    case WorkerProgress { Progress: { } progress }:
-                        await work.ReportAsync(progress.Step, progress.TotalSteps, "steps");
+                    case WorkerProgress { Progress: { } progress, Points: var points }:
+                        await work.ReportAsync(
+                            progress.Step,
+                            progress.TotalSteps,
+                            "steps",
+                            AddFolds(points) ? PartialResult() : null
+                        );
                         break;
                     case WorkerCheckpoint written:
                         checkpoint = await MoveToStoreAsync(work, "checkpoint", written.Path);
-                        await work.ReportAsync(
-                            written.Step,
-                            null,
-                            "steps",
-                            new TrialResult { Checkpoint = checkpoint }
-                        );
+                        await work.ReportAsync(written.Step, null, "steps", PartialResult());
                         break;
                     case WorkerCompleted { Outcome: var outcome }:
                         return await CreateResultAsync(work, outcome, checkpoint) with
@@ -172,6 +186,30 @@ internal sealed class TrialWork(
             getVerdict()?.Error
                 ?? $"The worker process exited before training finished. {string.Join(' ', process.LogTail.TakeLast(3))}"
         );
+
+        // Returns whether there are new scores that are due to be stored.
+        bool AddFolds(IReadOnlyList<MetricPoint> points)
+        {
+            var before = folds.Count;
+            if (!isResumed)
+                folds.AddRange(points.Where(p => p.Series == FoldSeries).Select(p => p.Values));
+            if (
+                folds.Count == before
+                || _services.Time.GetElapsedTime(reportedAt) < ScoreReportPeriod
+            )
+                return false;
+
+            reportedAt = _services.Time.GetTimestamp();
+            return true;
+        }
+
+        TrialResult PartialResult() =>
+            new()
+            {
+                Checkpoint = checkpoint,
+                FoldScores = folds,
+                Seconds = _services.Time.GetElapsedTime(startedAt).TotalSeconds,
+            };
     }
 
     /// <summary>Builds the trial's result. If the worker exported a model, verifies it and measures its size and latency.</summary>
@@ -183,8 +221,10 @@ internal sealed class TrialWork(
     {
         var result = new TrialResult
         {
-            Evaluation = outcome.Evaluations.FirstOrDefault(e => e.Split == "cross_validation"),
+            Evaluation = outcome.Evaluations.FirstOrDefault(e => e.Split == FoldSeries),
             Length = outcome.Length,
+            FoldScores = outcome.FoldScores,
+            IsPruned = outcome.Paused && outcome.FoldScores.Count < work.Document.Until,
             Checkpoint = outcome.Paused ? checkpoint : null,
         };
         if (outcome.HeldOutPath.Length > 0)

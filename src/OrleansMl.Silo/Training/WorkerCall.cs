@@ -14,6 +14,7 @@ internal static class WorkerCall
     /// <param name="refused">Told why the worker had to be killed.</param>
     /// <param name="follow">Reads what the worker says to its last word.</param>
     /// <param name="givesWay">Whether others on the machine go first.</param>
+    /// <param name="warm">Supplies an idle worker, and keeps the worker after a successful job; null starts and ends a process.</param>
     public static async Task<T> RunAsync<T>(
         SupervisorServices services,
         string slot,
@@ -21,18 +22,23 @@ internal static class WorkerCall
         CancellationTokenSource kill,
         Action<AttemptVerdict> refused,
         Func<WorkerChannel, WorkerProcess, WorkerWatch, Task<T>> follow,
-        bool givesWay = false
+        bool givesWay = false,
+        WarmWorkers? warm = null
     )
     {
-        using var link = new WorkerLink(services.Directories.NextSocket());
-        using var process = services.Launcher.Start(link.Path, services.Options.Threads);
-        if (givesWay)
-            process.GiveWay();
-        await using var killing = kill.Token.Register(process.Kill);
+        var worker = warm?.Take() ?? LinkedWorker.Start(services);
+        var (link, process) = worker;
+        var isReusable = false;
         try
         {
+            if (givesWay)
+                process.GiveWay();
+            await using var killing = kill.Token.Register(process.Kill);
             await link.ConnectAsync(process, services.Options, kill.Token);
-            await link.Channel.SendAsync(new StartTraining { Job = job }, kill.Token);
+            await link.Channel.SendAsync(
+                new StartTraining { Job = job, Reconnects = warm is not null },
+                kill.Token
+            );
             var watch = new WorkerWatch(
                 services,
                 slot,
@@ -47,7 +53,9 @@ internal static class WorkerCall
             var watching = watch.RunAsync(kill.Token);
             try
             {
-                return await follow(link.Channel, process, watch);
+                var result = await follow(link.Channel, process, watch);
+                isReusable = warm is not null && killing.Unregister();
+                return result;
             }
             finally
             {
@@ -57,8 +65,8 @@ internal static class WorkerCall
         }
         finally
         {
-            process.Kill();
-            await process.Exited;
+            if (!isReusable || !warm!.TryKeep(worker, services.MemoryLimitBytes))
+                await worker.DisposeAsync();
         }
     }
 

@@ -4,7 +4,7 @@ using OrleansMl.Silo.Operations;
 
 namespace OrleansMl.Silo.Training;
 
-/// <summary>The silo's end of one worker's socket: listens on a path that only this user can reach, and takes one connection.</summary>
+/// <summary>The silo's end of one worker's socket: listens on a path that only this user can reach, and takes one connection per job.</summary>
 internal sealed class WorkerLink : IDisposable
 {
     private readonly Socket _listener = new(
@@ -42,6 +42,7 @@ internal sealed class WorkerLink : IDisposable
     public async Task ConnectAsync(SiloHello hello, CancellationToken cancellationToken)
     {
         var socket = await _listener.AcceptAsync(cancellationToken);
+        _channel?.Dispose();
         _channel = new WorkerChannel(new NetworkStream(socket, ownsSocket: true));
         await _channel.SendAsync(hello, cancellationToken);
         if (await _channel.ReceiveAsync(cancellationToken) is not WorkerHello answer)

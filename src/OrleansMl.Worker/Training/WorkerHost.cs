@@ -25,6 +25,16 @@ internal sealed class WorkerHost(
     /// <summary>Runs to the end; the process's exit code.</summary>
     public int Run(string socketPath)
     {
+        // Each job has its own connection and threads, so no late message of one job can reach the next.
+        var exitCode = RunJob(socketPath);
+        while (exitCode is null)
+            exitCode = new WorkerHost(createEngine, time, exitNow).RunJob(socketPath);
+        return exitCode.Value;
+    }
+
+    /// <summary>Runs one job. Returns the exit code, or null if the silo may have another job.</summary>
+    private int? RunJob(string socketPath)
+    {
         using var socket = new Socket(
             AddressFamily.Unix,
             SocketType.Stream,
@@ -56,7 +66,7 @@ internal sealed class WorkerHost(
             Watch(channel, observer, answers, hello);
             Deliver(channel, observer, answers, start.Job);
             Finish();
-            return WorkerProtocol.ExitDone;
+            return start.Reconnects ? null : WorkerProtocol.ExitDone;
         }
         catch (WorkerProtocolException e)
         {

@@ -80,7 +80,7 @@ public sealed class KilledSearchTests(ClusterFixture cluster, ITestOutputHelper 
 
         var state = JsonSerializer.Deserialize<SearchState>(work.Result!, ContractsJson.Options)!;
         Assert.Equal(Trials, state.Trials.Count);
-        Assert.All(state.Trials, trial => Assert.True(trial.IsDone, trial.Error));
+        Assert.All(state.Trials, trial => Assert.True(trial.IsDone || trial.IsPruned, trial.Error));
         var attempts = new List<int>();
         foreach (var trial in state.Trials)
         {

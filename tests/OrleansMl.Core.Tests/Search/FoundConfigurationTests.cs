@@ -26,7 +26,10 @@ public sealed class FoundConfigurationTests
             Customers,
             "leavers"
         );
-        Assert.Equal(["linear", "trees", "network"], spaces.Select(space => space.Name));
+        Assert.Equal(
+            ["trees", "extra trees", "linear", "network"],
+            spaces.Select(space => space.Name)
+        );
         foreach (var space in spaces)
         {
             foreach (var place in new[] { 0, 0.37, 0.999 })
@@ -62,6 +65,8 @@ public sealed class FoundConfigurationTests
             "leavers"
         );
         var chosen = spaces
+            .Where(space => space.Name != "extra trees")
+            .OrderBy(space => space.Name != "linear")
             .Select(
                 (space, i) =>
                     (

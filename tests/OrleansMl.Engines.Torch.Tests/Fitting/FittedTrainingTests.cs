@@ -1,3 +1,4 @@
+using OrleansMl.Core.Training;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Updates.Safetensors;
@@ -82,6 +83,29 @@ public sealed class FittedTrainingTests : IDisposable
             [.. flags.Select(flag => flag ? 1f : 0)],
             held.Get("truths.flag").AsSingles().ToArray()
         );
+    }
+
+    [Theory]
+    [InlineData("log_loss", 0, 2)]
+    [InlineData("log_loss", 9, 5)]
+    [InlineData("accuracy", 0, 5)]
+    public void A_trial_stops_once_its_rival_clearly_leads(string metric, double score, int folds)
+    {
+        var data = Examples.Customers(300);
+        var config =
+            Yaml + "\nmodel_type: trees\ntrees: { num_iterations: 3 }\ncross_validation: 5";
+        var job = _bench.Job(data, config) with
+        {
+            JudgesOnly = true,
+            Rival = new FoldRival(metric, [.. Enumerable.Repeat(score, 5)]),
+        };
+
+        var outcome = new TorchTrainingEngine(data, TimeProvider.System).Train(job, _observer);
+
+        Assert.Equal(folds, outcome.FoldScores.Count);
+        Assert.Equal(folds < 5, outcome.Paused);
+        Assert.Equal(60 * folds, Assert.Single(outcome.Evaluations).Examples);
+        Assert.Empty(_observer.Checkpoints);
     }
 
     [Fact]

@@ -39,6 +39,23 @@ public sealed class WorkerHostTests : IDisposable
     }
 
     [Fact]
+    public async Task A_warm_worker_takes_one_job_after_another_and_exits_with_its_silo()
+    {
+        var link = new WorkerLink(Path.Combine(_directory, "1.sock"));
+        using var worker = Start(link);
+        foreach (var (script, steps) in new[] { ("step\nstep", 2), ("step", 1) })
+        {
+            await BeginAsync(link, script, pingTimeoutSeconds: 60, reconnects: true);
+            Assert.Equal(steps, (await ReceiveAsync<WorkerCompleted>(link)).Outcome.Progress!.Step);
+        }
+
+        link.Dispose();
+
+        await worker.WaitForExitAsync(TestContext.Current.CancellationToken);
+        Assert.NotEqual(WorkerProtocol.ExitDone, worker.ExitCode);
+    }
+
+    [Fact]
     public async Task A_silo_of_another_protocol_version_is_refused()
     {
         using var link = new WorkerLink(Path.Combine(_directory, "1.sock"));
@@ -81,13 +98,19 @@ public sealed class WorkerHostTests : IDisposable
             ProgressSeconds = 0.05,
         };
 
-    private async Task BeginAsync(WorkerLink link, string script, double pingTimeoutSeconds)
+    private async Task BeginAsync(
+        WorkerLink link,
+        string script,
+        double pingTimeoutSeconds,
+        bool reconnects = false
+    )
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await link.ConnectAsync(Hello(pingTimeoutSeconds), cancellationToken);
         await link.Channel.SendAsync(
             new StartTraining
             {
+                Reconnects = reconnects,
                 Job = new AttemptInput
                 {
                     Config = script,

@@ -184,6 +184,10 @@ public sealed record TrainingConfig : IUsesResources
     public bool HasExplicitAuto =>
         Compute.Accelerator == Accelerators.Auto && HasKey("compute.accelerator");
 
+    /// <summary>Whether it has the key <c>extra_trees</c>, which release 0.2.0 would reject.</summary>
+    public bool HasExtraTreesKey =>
+        Places.Keys.Any(key => key.EndsWith("trees.extra_trees", StringComparison.Ordinal));
+
     /// <summary>Whether it learns from the inputs alone.</summary>
     internal bool LearnsRepresentation =>
         Outputs.Any(output => output.Type is FeatureType.Representation);

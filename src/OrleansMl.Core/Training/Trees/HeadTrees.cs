@@ -25,6 +25,9 @@ public sealed class HeadTrees(double[] begin, string text)
     /// <summary>The trees.</summary>
     public IReadOnlyList<DecisionTree> Trees => _trees ??= DecisionTree.ReadAll(Text);
 
+    /// <summary>The number of trees, found without parsing them.</summary>
+    public int Count => _trees?.Count ?? Text.AsSpan().Count("\nTree=");
+
     /// <summary>Returns the same trees for rows whose features are in other positions.</summary>
     /// <param name="places">For each feature, its index in such rows.</param>
     public HeadTrees Move(IReadOnlyList<int> places) =>

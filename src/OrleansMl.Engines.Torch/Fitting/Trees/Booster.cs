@@ -5,6 +5,8 @@ namespace OrleansMl.Engines.Torch.Fitting.Trees;
 /// <summary>Trees that are being learnt, one iteration after the other.</summary>
 internal sealed unsafe class Booster : IDisposable
 {
+    private const int TypicalTextBytes = 4 << 20;
+
     private nint _handle;
 
     /// <summary>Begins without trees.</summary>
@@ -101,18 +103,18 @@ internal sealed unsafe class Booster : IDisposable
     /// <summary>The first iterations in LightGBM's own text.</summary>
     public string Write(int iterations)
     {
-        LightGbm.Check(
-            LightGbm.LGBM_BoosterSaveModelToString(
-                _handle,
-                0,
-                iterations,
-                0,
-                0,
-                out var length,
-                null
-            )
-        );
-        var text = new byte[length];
+        // Asking for the length alone would format the whole model once more.
+        var text = GC.AllocateUninitializedArray<byte>(TypicalTextBytes);
+        var length = WriteTo(text, iterations);
+        if (length > text.Length)
+            WriteTo(text = new byte[length], iterations);
+        return Encoding.UTF8.GetString(text.AsSpan(0, (int)length - 1));
+    }
+
+    /// <summary>Writes the text if it fits, and returns its length including the final zero.</summary>
+    private long WriteTo(byte[] text, int iterations)
+    {
+        long length;
         fixed (byte* place = text)
             LightGbm.Check(
                 LightGbm.LGBM_BoosterSaveModelToString(
@@ -120,12 +122,12 @@ internal sealed unsafe class Booster : IDisposable
                     0,
                     iterations,
                     0,
-                    length,
-                    out _,
+                    text.Length,
+                    out length,
                     place
                 )
             );
-        return Encoding.UTF8.GetString(text.AsSpan(0, (int)length - 1));
+        return length;
     }
 
     public void Dispose()

@@ -20,7 +20,7 @@ internal sealed class FittedTrees(
     private const int ChunkRows = 1_024;
 
     public double Length =>
-        heads.Average(head => head.Trees.Count / (double)Math.Max(1, head.Begin.Length));
+        heads.Average(head => head.Count / (double)Math.Max(1, head.Begin.Length));
 
     public TrainedModelParameters Trained =>
         new(plan, [])
@@ -50,7 +50,7 @@ internal sealed class FittedTrees(
                     var scores = new double[rows * heads[i].Begin.Length];
                     for (var place = 0; place < scores.Length; place++)
                         scores[place] = heads[i].Begin[place % heads[i].Begin.Length];
-                    var iterations = heads[i].Trees.Count / heads[i].Begin.Length;
+                    var iterations = heads[i].Count / heads[i].Begin.Length;
                     if (iterations > 0)
                         Add(boosters[i], table, first, rows, 0, iterations, scores);
                     return Answer(head, scores);

@@ -36,6 +36,8 @@ internal static class TreeParameters
         Add("max_bin", trees.MaxBin);
         Add("cat_smooth", trees.CatSmooth);
         Add("min_data_per_group", trees.MinDataPerGroup);
+        if (trees.ExtraTrees)
+            text.Append("extra_trees=true ");
         List<int> categories = [];
         List<int> directions = [];
         foreach (var input in plan.Inputs)
@@ -86,12 +88,12 @@ internal static class TreeParameters
     /// </summary>
     public static string? Drawn(TreesConfig trees, long seed, int iteration)
     {
-        if (trees is { FeatureFraction: 1, BaggingFraction: 1 })
+        if (trees is { FeatureFraction: 1, BaggingFraction: 1, ExtraTrees: false })
             return null;
         var drawn = SplitMix64.For(seed, RandomPurpose.Trees, iteration).NextBelow(int.MaxValue);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"feature_fraction_seed={drawn} bagging_seed={drawn} bagging_fraction={Share(trees, iteration % 2):R}"
+            $"feature_fraction_seed={drawn} bagging_seed={drawn} extra_seed={drawn / 2} bagging_fraction={Share(trees, iteration % 2):R}"
         );
     }
 

@@ -132,7 +132,7 @@ internal sealed class TreeTrainer(
     }
 
     private static int IterationsOf(HeadTrees trees) =>
-        trees.Trees.Count / Math.Max(1, trees.Begin.Length);
+        trees.Count / Math.Max(1, trees.Begin.Length);
 
     /// <summary>Iterations that an output began with.</summary>
     private int BegunOf(int index) =>

@@ -122,6 +122,7 @@ public sealed class TreesTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData(", feature_fraction: 0.6, bagging_fraction: 0.7")]
+    [InlineData(", extra_trees: true")]
     [InlineData(", early_stopping_rounds: 6, learning_rate: 0.5")]
     public void Resumed_it_ends_in_the_same_bytes(string more)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Kinds;
@@ -44,6 +45,13 @@ public sealed record TreesConfig
     [Key("Fraction of the rows that each tree is trained on.")]
     [Range(0, 1, Above = true)]
     public double BaggingFraction { get; init; } = 1;
+
+    /// <summary>Whether the trees are extremely randomized.</summary>
+    [Key(
+        "Use extremely randomized trees: each split considers one random threshold per input. This often reduces overfitting."
+    )]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ExtraTrees { get; init; }
 
     /// <summary>Penalty on leaves' answers.</summary>
     [Key("L1 regularization of the leaf values.")]

@@ -1,0 +1,56 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Configuration.Features;
+
+namespace OrleansMl.Core.Search;
+
+/// <summary>
+/// Estimates training times on one core from a table's shape. The clock plays no part, so that a seeded search plans the same
+/// trials on any machine.
+/// </summary>
+/// <param name="Rows">The rows to train on.</param>
+/// <param name="Columns">The table's columns.</param>
+/// <param name="Classes">The classes of all category targets, plus one for each other target.</param>
+internal sealed record TableCost(long Rows, int Columns, int Classes)
+{
+    /// <summary>The seconds that loading LibTorch takes, which trees do not need.</summary>
+    public const double TorchLoadSeconds = 1;
+
+    /// <summary>Rows × inputs × classes up to which a linear model is solved in seconds.</summary>
+    private const long SolvableWork = 250_000_000;
+
+    /// <summary>Whether a linear model is worth trying.</summary>
+    public bool IsSolvable => Rows * Math.Max(8, Columns) * Classes <= SolvableWork;
+
+    /// <summary>The seconds of one boosting iteration. One tree per iteration serves two classes.</summary>
+    public double IterationSeconds =>
+        (Classes > 2 ? Classes : 1) * (3e-4 + (Rows * Columns * 8e-9));
+
+    /// <summary>The seconds to solve a linear model. Several classes need many more passes over the rows.</summary>
+    public double LinearSeconds =>
+        (Classes > 2 ? 300 : 60) * Rows * Classes * (15 + Columns) * 1e-9;
+
+    /// <summary>Measures a table.</summary>
+    public static TableCost Of(
+        DatasetManifest dataset,
+        IEnumerable<(string Column, string Name, FeatureType Type)> outputs
+    ) =>
+        new(
+            DefaultSpaces.LearntRows(dataset),
+            dataset.Schema.Count,
+            outputs.Sum(output =>
+                output.Type is FeatureType.Category
+                    ? dataset
+                        .Statistics.SelectMany(split => split.Columns)
+                        .Where(column => column.Column == output.Column)
+                        .Max(column => column.Values.Count)
+                    : 1
+            )
+        );
+
+    /// <summary>Rounds a budget to 12, 24, 48, … seconds, so that the second that an import takes rarely changes the trials.</summary>
+    public static double NominalSeconds(TimeSpan budget) =>
+        0.75 * Math.Pow(2, Math.Ceiling(Math.Log2(Math.Max(1, budget.TotalSeconds))));
+
+    /// <summary>Returns the seconds of one optimizer step of a small network.</summary>
+    public double StepSeconds(int batch) => 3e-4 + (batch * (100 + Columns) * 1.5e-8);
+}

@@ -1,0 +1,158 @@
+using OrleansMl.Contracts.Search;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Search;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Services.Search;
+
+/// <summary>Selects the trials that form one search's final model. While trials run, the selection tells how much time to reserve for it.</summary>
+internal sealed class MemberSelection(
+    ILocalArtifacts artifacts,
+    SearchDocument search,
+    IReadOnlyList<NamedSpace> spaces
+)
+{
+    /// <summary>How many of the best trials may become members.</summary>
+    private const int Candidates = 12;
+
+    /// <summary>The largest fraction of the budget that is reserved for the final model.</summary>
+    private const double MaxReservedFraction = 0.45;
+
+    private const string Answers = "answers.";
+
+    private readonly int _maxMembers =
+        FoundConfiguration.CanJoin(spaces) && search.Constraints.Count == 0 ? search.Ensemble : 1;
+
+    private List<int> _candidates = [];
+    private List<(SearchTrial Trial, int Weight)> _members = [];
+
+    /// <summary>Returns how long before the end of the budget the trials must stop.</summary>
+    public async Task<TimeSpan> ReserveAsync(SearchState state, CancellationToken cancellationToken)
+    {
+        var limit = search.Budget * MaxReservedFraction;
+        var finalists = Finalists.Of(state, search.Constraints.Count > 0);
+        if (finalists.Count == 0)
+            return TimeSpan.Zero;
+
+        // Trying every family matters more than an ensemble, or than scoring the final model on all folds.
+        double seconds;
+        if (SearchCoverage.FindUntried(state, spaces).Count > 0)
+            seconds = FinalTrainingCost.Seconds([finalists[0]], folds: 1);
+        else
+        {
+            var members = await SelectAsync(finalists, state, _maxMembers, cancellationToken);
+            seconds = FinalTrainingCost.Seconds(
+                members.Select(member => member.Trial),
+                state.Folds
+            );
+        }
+
+        seconds += FinalTrainingCost.OverheadSeconds(state, search.Budget);
+        return TimeSpan.FromSeconds(Math.Min(seconds, limit.TotalSeconds));
+    }
+
+    /// <summary>Returns the best ensemble that can be scored on one fold and trained on all rows in time, or else a single trial.</summary>
+    public async Task<List<(SearchTrial Trial, int Weight)>> SelectInTimeAsync(
+        List<SearchTrial> finalists,
+        SearchState state,
+        double seconds,
+        CancellationToken cancellationToken
+    )
+    {
+        for (var most = _maxMembers; most > 1; most--)
+        {
+            var members = await SelectAsync(finalists, state, most, cancellationToken);
+            if (
+                FinalTrainingCost.Seconds(members.Select(member => member.Trial), folds: 1)
+                <= seconds
+            )
+                return members;
+        }
+
+        // If even the quickest trial is late, a better one that takes little longer is worth the wait.
+        var allowed = Math.Max(
+            seconds,
+            finalists.Min(SecondsOf) + (0.1 * search.Budget.TotalSeconds)
+        );
+        return [(finalists.First(trial => SecondsOf(trial) <= allowed), 1)];
+
+        static double SecondsOf(SearchTrial trial) => FinalTrainingCost.Seconds([trial], folds: 1);
+    }
+
+    private async Task<List<(SearchTrial Trial, int Weight)>> SelectAsync(
+        List<SearchTrial> finalists,
+        SearchState state,
+        int most,
+        CancellationToken cancellationToken
+    )
+    {
+        // Members share their inputs. The best of each space are included, because models that err alike help little.
+        var alike = finalists.FindAll(trial => OmitsTime(trial) == OmitsTime(finalists[0]));
+        var candidates = alike
+            .Take(Candidates)
+            .Concat(alike.GroupBy(trial => trial.Space).SelectMany(space => space.Take(2)))
+            .Distinct()
+            .Where(trial => trial.HeldOut is not null)
+            .ToList();
+        if (most == 1 || candidates.Count < 2 || finalists[0].HeldOut is null)
+            return [(finalists[0], 1)];
+
+        var numbers = candidates.ConvertAll(trial => trial.Number);
+        if (most == _maxMembers && numbers.SequenceEqual(_candidates))
+            return _members;
+
+        var choice = await ReadPredictionsAsync(candidates, state.HasNumbers, cancellationToken);
+        List<(SearchTrial, int)> members =
+        [
+            .. candidates.Zip(choice.Choose(most)).Where(pair => pair.Second > 0),
+        ];
+        if (members.Count == 0)
+            members = [(finalists[0], 1)];
+        if (most == _maxMembers)
+            (_candidates, _members) = (numbers, members);
+        return members;
+    }
+
+    private bool OmitsTime(SearchTrial trial) =>
+        spaces.Single(space => space.Name == trial.Space).OmitsTime;
+
+    private async Task<EnsembleChoice> ReadPredictionsAsync(
+        List<SearchTrial> candidates,
+        bool isRegression,
+        CancellationToken cancellationToken
+    )
+    {
+        var answers = new List<float[]>();
+        float[] truths = [];
+        foreach (var candidate in candidates)
+        {
+            using var lease = await artifacts.AcquireAsync(
+                candidate.HeldOut!.Value,
+                cancellationToken
+            );
+            var file = SafetensorsFile.Read(lease.Path);
+            var outputs = file
+                .Tensors.Where(tensor => tensor.Name.StartsWith(Answers, StringComparison.Ordinal))
+                .Select(tensor => tensor.Name[Answers.Length..])
+                .Select(name =>
+                    (
+                        Answers: file.Get(Answers + name).AsSingles().ToArray(),
+                        Truths: file.Get($"truths.{name}").AsSingles().ToArray()
+                    )
+                )
+                .ToList();
+            // Yes and no can be counted together, as those of many tags are; else the first output counts.
+            var counted = outputs
+                .TakeWhile(output => IsFlags(output.Answers, output.Truths))
+                .ToList();
+            if (counted.Count == 0)
+                counted = [outputs[0]];
+            answers.Add([.. counted.SelectMany(output => output.Answers)]);
+            truths = [.. counted.SelectMany(output => output.Truths)];
+        }
+        return new EnsembleChoice(answers, truths, isRegression);
+    }
+
+    private static bool IsFlags(float[] answers, float[] truths) =>
+        answers.Length == truths.Length && truths.All(truth => truth is 0 or 1);
+}

@@ -1,0 +1,150 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Search;
+using OrleansMl.Core.Search;
+using OrleansMl.Core.Tests.Training.Architectures;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+
+namespace OrleansMl.Core.Tests.Search;
+
+public sealed class AnytimeSearchTests
+{
+    private static readonly DatasetManifest Vowels = Manifests.Of(
+        "vowels",
+        Manifests.Number("pitch"),
+        Manifests.Values(
+            "vowel",
+            ColumnKind.Text,
+            [.. "abcdefghijk".Select(name => ($"{name}", 72L))]
+        )
+    );
+
+    private static readonly SearchDocument Search = new()
+    {
+        Targets = ["vowel"],
+        Budget = TimeSpan.FromSeconds(30),
+    };
+
+    private static readonly IReadOnlyList<NamedSpace> Spaces = DefaultSpaces.Of(
+        Search,
+        Vowels,
+        "m"
+    );
+
+    [Fact]
+    public void A_quick_default_of_every_family_comes_before_any_second_trial()
+    {
+        var plan = new SearchPlan(Spaces, ["log_loss"], SearchMethod.Tpe, seed: 1, parallel: 2);
+        List<SearchTrial> trials = [];
+        while (plan.Next(trials) is { } next)
+            trials.Add(next);
+
+        Assert.Equal(
+            ["extra trees", "linear", "network", "trees"],
+            trials.Take(4).Select(t => t.Space).Order()
+        );
+        var networks = trials.FindAll(trial => trial.Space == "network").ConvertAll(Plan);
+        Assert.True(networks[0].Trainer.Epochs < networks[1].Trainer.Epochs);
+        var trees = trials
+            .FindAll(trial => trial.Space == "extra trees")
+            .ConvertAll(t => Plan(t).Model.Trees!);
+        Assert.True(trees[0].MaxBin < trees[1].MaxBin);
+        Assert.All(trees, config => Assert.True(config.ExtraTrees));
+
+        static TrainingPlan Plan(SearchTrial trial) =>
+            TrainingPlanner.Plan(
+                Spaces.Single(s => s.Name == trial.Space).Space.Write(trial.Values),
+                Vowels
+            );
+    }
+
+    [Fact]
+    public void A_search_stored_by_the_previous_release_keeps_its_spaces()
+    {
+        var stored = System.Text.Json.JsonSerializer.Deserialize<SearchState>(
+            """{ "dataset": "vowels@1", "model": "m", "metrics": ["log_loss"], "folds": 5, "parallel": 2 }""",
+            Contracts.ContractsJson.Options
+        )!;
+
+        var spaces = SearchSubject.SpacesOf(Search, Vowels, "m", stored.Past, stored.IsAnytime);
+
+        Assert.Equal(["linear", "trees", "network"], spaces.Select(space => space.Name));
+        Assert.Equal([3, 3, 2], spaces.Select(space => space.First.Count));
+    }
+
+    [Fact]
+    public void Families_without_a_score_are_named_with_a_budget_that_would_cover_them()
+    {
+        var state = SearchCoverage.Report(
+            State(Trial(1, "linear", 1, 1, 1, 1, 1), Trial(2, "trees", 0.5), Trial(3, "network")),
+            Search,
+            Spaces
+        );
+
+        Assert.Equal(["extra trees", "network"], state.UntriedFamilies.Order());
+        Assert.Equal(120, state.SuggestedBudgetSeconds);
+        Assert.Contains("Try a budget of 2m or more", Assert.Single(state.Warnings!).Message);
+
+        var all = State([.. Spaces.Select((space, i) => Trial(i + 1, space.Name, 1))]);
+        Assert.Null(SearchCoverage.Report(all, Search, Spaces).Warnings);
+    }
+
+    [Theory]
+    [InlineData("trees", new[] { 1.5 }, 2)]
+    [InlineData("trees", new[] { 2.1, 1.1 }, 1)]
+    [InlineData("linear", new[] { 1.5 }, 1)]
+    [InlineData("linear", new[] { 1.5, 0.5 }, 2)]
+    public void A_trial_that_ran_out_of_time_wins_if_it_leads_on_the_same_folds(
+        string space,
+        double[] scores,
+        int winner
+    )
+    {
+        var state = State(Trial(1, "linear", 2, 1, 1, 1, 1), Trial(2, space, scores));
+
+        Assert.Equal(winner, Finalists.Of(state, hasConstraints: false)[0].Number);
+        Assert.Equal(1, Finalists.Of(state, hasConstraints: true)[0].Number);
+    }
+
+    [Fact]
+    public void A_rival_is_the_best_trial_of_the_same_space_that_has_certainly_ended()
+    {
+        var plan = new SearchPlan(Spaces, ["log_loss"], SearchMethod.Tpe, seed: 1, parallel: 2);
+        List<SearchTrial> trials =
+        [
+            Trial(1, "trees", 3, 3, 3, 3, 3),
+            Trial(2, "network", 1, 1, 1, 1, 1),
+            Trial(3, "trees", 2, 2, 2, 2, 2),
+        ];
+
+        Assert.Null(plan.FindRival(Trial(8, "trees"), trials));
+        Assert.Equal(3, plan.FindRival(Trial(10, "trees"), trials)!.Scores[0]);
+        Assert.Equal(2, plan.FindRival(Trial(11, "trees"), trials)!.Scores[0]);
+    }
+
+    private static SearchState State(params SearchTrial[] trials) =>
+        new()
+        {
+            Dataset = Vowels.Id,
+            Model = "m",
+            Metrics = ["log_loss"],
+            Folds = 5,
+            Parallel = 2,
+            Trials = trials,
+        };
+
+    private static SearchTrial Trial(int number, string space, params double[] scores) =>
+        new()
+        {
+            Number = number,
+            Space = space,
+            Values = new Dictionary<string, string>(),
+            Folds = scores.Length,
+            IsDone = scores.Length == 5,
+            FoldScores = scores,
+            Metrics = new Dictionary<string, double>
+            {
+                ["log_loss"] = scores.DefaultIfEmpty().Average(),
+            },
+        };
+}
