@@ -1,0 +1,109 @@
+"""The Python client of OrleansMl.
+
+The functions of this module are the methods of a `Client` that reads OML_URL and OML_API_KEY.
+"""
+
+from ._version import VERSION
+from .client import Client
+from .dataset import Dataset
+from .errors import (
+    AuthenticationError,
+    ConflictError,
+    ConversionError,
+    DataWarning,
+    DeploymentWarning,
+    InvalidInputError,
+    NotFoundError,
+    OrleansMlError,
+    OrleansMlWarning,
+    PermissionDeniedError,
+    PredictionMismatchError,
+    RateLimitError,
+    TaskFailedError,
+    TrainingWarning,
+    UnavailableError,
+)
+from .evaluation import Evaluation, Promotion
+from .feature_view import FeatureView
+from .model_version import ModelVersion
+from .run import Run
+from .search import Search
+from .task import Task
+
+__version__ = VERSION
+
+_default = Client()
+
+import_dataset = _default.import_dataset
+append_dataset = _default.append_dataset
+get_dataset = _default.get_dataset
+export_dataset = _default.export_dataset
+list_datasets = _default.list_datasets
+save_feature_view = _default.save_feature_view
+get_feature_view = _default.get_feature_view
+training_set = _default.training_set
+read_features = _default.read_features
+train = _default.train
+auto = _default.auto
+evaluate = _default.evaluate
+get_run = _default.get_run
+predict = _default.predict
+get_model = _default.get_model
+list_models = _default.list_models
+list_versions = _default.list_versions
+get_aliases = _default.get_aliases
+set_alias = _default.set_alias
+delete_alias = _default.delete_alias
+promote = _default.promote
+submit = _default.submit
+get_task = _default.get_task
+
+__all__ = [
+    "AuthenticationError",
+    "Client",
+    "ConflictError",
+    "ConversionError",
+    "DataWarning",
+    "Dataset",
+    "DeploymentWarning",
+    "Evaluation",
+    "FeatureView",
+    "InvalidInputError",
+    "ModelVersion",
+    "NotFoundError",
+    "OrleansMlError",
+    "OrleansMlWarning",
+    "PermissionDeniedError",
+    "PredictionMismatchError",
+    "Promotion",
+    "RateLimitError",
+    "Run",
+    "Search",
+    "Task",
+    "TaskFailedError",
+    "TrainingWarning",
+    "UnavailableError",
+    "append_dataset",
+    "auto",
+    "delete_alias",
+    "evaluate",
+    "export_dataset",
+    "get_aliases",
+    "get_dataset",
+    "get_feature_view",
+    "get_model",
+    "get_run",
+    "get_task",
+    "import_dataset",
+    "list_datasets",
+    "list_models",
+    "list_versions",
+    "predict",
+    "promote",
+    "read_features",
+    "save_feature_view",
+    "set_alias",
+    "submit",
+    "train",
+    "training_set",
+]

@@ -1,0 +1,177 @@
+"""DataFrames to and from Parquet. A conversion that loses information is reported."""
+
+import io
+from collections import Counter
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pyarrow as pa
+import pyarrow.compute as pc
+import pyarrow.parquet as pq
+
+from ._warnings import warn
+from .errors import DataWarning, InvalidInputError
+
+_NULLABLE: dict[Any, Any] = {pa.int64(): pd.Int64Dtype(), pa.bool_(): pd.BooleanDtype()}
+
+
+def to_dataset(frame: pd.DataFrame) -> bytes:
+    """Returns the Parquet file for an import, and warns of everything that an export would not give back."""
+    changes: list[str] = []
+    table = pa.table({name: _to_arrow(name, values, changes) for name, values in columns_of(frame).items()})
+
+    if renamed := [name for name in frame.columns if not isinstance(name, str)]:
+        changes.append(f"Column names are stored as strings: {renamed[0]!r} is {_name_of(renamed[0])!r}.")
+    for level, name in enumerate(frame.index.names):
+        if name is None and not pd.api.types.is_integer_dtype(frame.index.get_level_values(level)):
+            changes.append("The unnamed index is not stored. To keep it, name it: frame.rename_axis('id').")
+
+    for change in dict.fromkeys(changes):
+        warn(change, DataWarning)
+    return to_parquet(table)
+
+
+def to_scoring_table(frame: pd.DataFrame) -> tuple[Any, list[str]]:
+    """Returns the Arrow table to score, and why columns were left out. Most models read only some columns."""
+    columns, left_out = {}, []
+    for name, values in columns_of(frame).items():
+        try:
+            columns[name] = _to_arrow(name, values, [])
+        except InvalidInputError as error:
+            left_out.append(str(error))
+            continue
+        if count := _count_infinite(columns[name]):
+            warn(_infinite_text(name, count), DataWarning)
+
+    if not columns:
+        raise InvalidInputError(" ".join(["The DataFrame has no usable column.", *left_out]))
+    return pa.table(columns), left_out
+
+
+def columns_of(frame: pd.DataFrame) -> dict[str, "pd.Series[Any]"]:
+    """Returns the named index levels and the columns, by their names as strings."""
+    names = [_name_of(name) for name in frame.columns]
+    if repeated := [name for name, count in Counter(names).items() if count > 1]:
+        raise InvalidInputError(f"Column names must be unique, but {repeated[0]!r} is repeated. Rename one column.")
+    columns = {name: frame.iloc[:, i] for i, name in enumerate(names)}
+
+    levels: dict[str, pd.Series[Any]] = {}
+    for i, level in enumerate(frame.index.names):
+        if level is None:
+            continue
+        name, values = _name_of(level), pd.Series(frame.index.get_level_values(i), index=frame.index)
+        twin = columns.get(name, levels.get(name))
+        if twin is None:
+            levels[name] = values
+        elif not twin.equals(values):
+            raise InvalidInputError(f"The index and a column are both named {name!r}, but differ. Rename one.")
+    return levels | columns
+
+
+def to_parquet(table: Any) -> bytes:
+    buffer = io.BytesIO()
+    pq.write_table(table, buffer, row_group_size=65_536)
+    return buffer.getvalue()
+
+
+def from_parquet(content: bytes) -> pd.DataFrame:
+    """Integers and booleans with missing values get nullable dtypes, instead of becoming floats and objects."""
+    table = pq.read_table(pa.BufferReader(content))
+    return pd.DataFrame(
+        {
+            name: column.to_pandas(types_mapper=_NULLABLE.get if column.null_count else None)
+            for name, column in zip(table.column_names, table.columns, strict=True)
+        }
+    )
+
+
+def _name_of(name: object) -> str:
+    if isinstance(name, tuple):
+        return "_".join(str(part) for part in name if part != "")
+    return str(name)
+
+
+def _to_arrow(name: str, values: "pd.Series[Any]", changes: list[str]) -> Any:
+    if isinstance(values.dtype, pd.SparseDtype):
+        values = pd.Series(np.asarray(values))
+    try:
+        column = pa.array(values, from_pandas=True)
+        if pa.types.is_dictionary(column.type):
+            if column.type.ordered:
+                changes.append(f"Column {name!r} is stored without the order of its categories.")
+            column = column.cast(column.type.value_type)
+    except (pa.ArrowException, OverflowError, TypeError) as error:
+        raise _unsupported(name, values) from error
+
+    kind = column.type
+    if pa.types.is_null(kind):
+        return column.cast(pa.string())
+    if pa.types.is_float16(kind):
+        return column.cast(pa.float32())
+    if pa.types.is_timestamp(kind):
+        return _to_microseconds(name, column, changes)
+    if not _is_supported(column):
+        raise _unsupported(name, values)
+
+    if pa.types.is_duration(kind):
+        changes.append(f"Column {name!r} holds durations, which are stored as numbers of seconds.")
+    elif pa.types.is_decimal(kind) and kind.scale != 0:
+        changes.append(f"Column {name!r} holds decimals, which are stored as 64-bit floats.")
+    elif pa.types.is_time(kind):
+        changes.append(f"Column {name!r} holds times of day, which are stored as text.")
+    elif pa.types.is_uint64(kind) and (pc.max(column).as_py() or 0) >= 2**63:
+        changes.append(f"Column {name!r} has integers of 2**63 or more, so it is stored as text.")
+    elif _is_list(kind) and pa.types.is_float64(kind.value_type):
+        changes.append(f"Column {name!r} holds vectors, which are stored as 32-bit floats.")
+    elif count := _count_infinite(column):
+        changes.append(_infinite_text(name, count))
+    return column
+
+
+def _to_microseconds(name: str, column: Any, changes: list[str]) -> Any:
+    zone = column.type.tz
+    if zone is not None:
+        changes.append(
+            f"Column {name!r} is stored in UTC, without its time zone ({zone}). "
+            "To store local times, pass column.dt.tz_localize(None)."
+        )
+
+    rounded = column.cast(pa.timestamp("us", zone), safe=False)
+    if not rounded.cast(column.type).equals(column):
+        changes.append(f"Column {name!r} has nanoseconds, but times are stored to the microsecond.")
+    return rounded
+
+
+def _is_supported(column: Any) -> bool:
+    kind, types = column.type, pa.types
+    if _is_list(kind):
+        is_numeric = types.is_integer(kind.value_type) or types.is_floating(kind.value_type)
+        lengths = pc.unique(pc.list_value_length(column.drop_null()))
+        return bool(is_numeric and len(lengths) == 1 and pc.list_flatten(column).null_count == 0)
+
+    tests = (types.is_integer, types.is_floating, types.is_decimal, types.is_boolean, types.is_string)
+    is_time = types.is_temporal(kind) and not types.is_interval(kind)
+    return bool(any(test(kind) for test in tests) or types.is_large_string(kind) or is_time)
+
+
+def _is_list(kind: Any) -> bool:
+    return bool(pa.types.is_list(kind) or pa.types.is_large_list(kind) or pa.types.is_fixed_size_list(kind))
+
+
+def _count_infinite(column: Any) -> int:
+    if not pa.types.is_floating(column.type):
+        return 0
+    return int(np.isinf(column.to_numpy(zero_copy_only=False)).sum())
+
+
+def _infinite_text(name: str, count: int) -> str:
+    return f"Column {name!r} has {count} infinite value(s), which are treated as missing."
+
+
+def _unsupported(name: str, values: "pd.Series[Any]") -> InvalidInputError:
+    found = ", ".join(sorted({type(value).__name__ for value in values.dropna().head(10_000)}))
+    return InvalidInputError(
+        f"Column {name!r} holds values of type {found}. Expected one of: numbers, booleans, strings, dates, or "
+        f"equally long lists of numbers. Convert it, for example with frame[{name!r}].astype('string'), or drop it."
+    )

@@ -1,0 +1,102 @@
+"""Builds a DataFrame from the predictions of the HTTP API."""
+
+from collections import defaultdict
+from collections.abc import Callable
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ._transport import Json
+
+_TRUE_WORDS = {"true", "t", "yes", "y", "on", "1", "ja", "oui", "si", "sí"}
+_BOOLEANS = {"false": False, "true": True}
+
+
+class PredictionFrame:
+    """A model with one target gets the columns `prediction` and `probability_CLASS`; others a column per output."""
+
+    def __init__(self, signature: Json | None, training_data: Json | None) -> None:
+        self._outputs: dict[str, Json] = {output["name"]: output for output in (signature or {}).get("outputs", [])}
+        self._training_data = training_data or {"schema": [], "statistics": []}
+        self._values: dict[str, list[Any]] = defaultdict(list)
+        self._probabilities: dict[str, list[float]] = defaultdict(list)
+        self._labels: list[str] = []
+
+    def add(self, prediction: Json) -> None:
+        for name, value in prediction["outputs"].items():
+            self._values[name].append(value[0] if isinstance(value, list) and len(value) == 1 else value)
+        for label, probability in prediction.get("probabilities", {}).items():
+            self._probabilities[label].append(probability)
+        if "label" in prediction:
+            self._labels.append(prediction["label"])
+
+    def build(self) -> pd.DataFrame:
+        if not self._values:
+            return pd.DataFrame({"prediction": []})
+
+        columns = {name: self._column(name, values) for name, values in self._values.items()}
+        if self._labels and len(columns) <= 2:
+            return self._classes(columns)
+        if len(columns) == 1:
+            return pd.DataFrame({"prediction": next(iter(columns.values()))})
+        return pd.DataFrame(columns)
+
+    def _classes(self, columns: dict[str, Any]) -> pd.DataFrame:
+        # With a single output of scores, only the server's text of the label exists.
+        name = next((name for name, values in self._values.items() if _is_label(values[0])), None)
+        labels, classes = self._labels, list[Any](self._probabilities)
+        if len(columns) > 1 and name is not None:
+            labels = columns.pop(name)
+            if isinstance(self._values[name][0], bool):
+                classes = [_BOOLEANS.get(label, label) for label in classes]
+            classes = self._decode(name, classes)
+
+        if not classes or any(len(values) != len(labels) for values in self._probabilities.values()):
+            return pd.DataFrame({"prediction": labels, **columns})
+        probabilities = zip(classes, self._probabilities.values(), strict=True)
+        return pd.DataFrame(
+            {"prediction": labels} | {f"probability_{label}": np.array(p, float) for label, p in probabilities}
+        )
+
+    def _column(self, name: str, values: list[Any]) -> Any:
+        # JSON does not distinguish 1.0 from 1, and has no number for NaN.
+        is_float = self._outputs.get(name, {}).get("datatype", "").startswith("FP")
+        dtype = float if is_float else None
+        if isinstance(values[0], list):
+            return pd.Series([np.array(value, dtype) for value in values], dtype=object)
+        return np.array(values, float) if is_float else self._decode(name, values)
+
+    def _decode(self, output: str, labels: list[Any]) -> list[Any]:
+        """Returns the labels as the target column had them. Training turns them into strings or booleans."""
+        column = self._outputs.get(output, {}).get("column") or output
+        kind = next((c["kind"] for c in self._training_data["schema"] if c["name"] == column), None)
+
+        parsers: dict[str | None, Callable[[Any], Any]] = {
+            "integer": int,
+            "number": float,
+            "date": pd.Timestamp,
+            "boolean": _BOOLEANS.__getitem__,
+            "text": self._words(column).__getitem__,
+        }
+        try:
+            decoded = {label: parsers[kind](label) for label in set(labels)}
+        except (KeyError, ValueError, TypeError):
+            return labels
+        return [decoded[label] for label in labels]
+
+    def _words(self, column: str) -> dict[bool, str]:
+        """Returns the two words of a text column that was trained as a binary target."""
+        words = {
+            value["value"]
+            for split in self._training_data["statistics"]
+            for statistics in split["columns"]
+            if statistics["column"] == column
+            for value in statistics.get("values") or []
+        }
+        by_truth = {word.lower() in _TRUE_WORDS: word for word in words}
+        return by_truth if len(words) == len(by_truth) == 2 else {}
+
+
+def _is_label(value: object) -> bool:
+    return isinstance(value, str | int)

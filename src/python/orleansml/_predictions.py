@@ -1,0 +1,145 @@
+"""Predictions for DataFrames and arrays."""
+
+import json
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from http.client import HTTPResponse, IncompleteRead
+from typing import Any, Literal, TypeAlias
+from urllib.parse import unquote
+
+import numpy as np
+import numpy.typing as npt
+import pandas as pd
+
+from . import _frames, _instances, _references
+from ._bodies import Body, json_body
+from ._prediction_frame import PredictionFrame
+from ._transport import TRANSFER_TIMEOUT, Json, Transport, api
+from ._warnings import warn
+from .errors import DataWarning, InvalidInputError, NotFoundError, PermissionDeniedError
+
+Rows: TypeAlias = "pd.DataFrame | pd.Series[Any] | npt.NDArray[Any] | Sequence[Any] | Mapping[str, Any]"
+OnError = Literal["raise", "coerce"]
+
+CHUNK_ROWS = 50_000
+_NOTES_SHOWN = 5
+
+
+def predict(transport: Transport, name: str, reference: str | None, rows: Rows, errors: OnError) -> pd.DataFrame:
+    if errors not in ("raise", "coerce"):
+        raise InvalidInputError(f"errors: expected 'raise' or 'coerce', got {errors!r}.")
+    if isinstance(rows, list) and rows and isinstance(rows[0], Mapping):
+        rows = pd.DataFrame(rows)
+
+    version = _find_version(transport, name, reference)
+    if version is not None:
+        # Every chunk goes to the same version, even if an alias moves meanwhile.
+        reference = version["id"].rpartition("@")[2]
+    path = api("models", name) if reference is None else api("models", name, "versions", reference)
+
+    builder = PredictionFrame(version and version["signature"], _training_data(transport, version))
+    if isinstance(rows, pd.DataFrame):
+        scored = _score_frame(transport, path, rows, CHUNK_ROWS if version else len(rows))
+    else:
+        scored = _score_arrays(transport, path, _instances.arrays_of(rows))
+
+    index = rows.index if isinstance(rows, pd.DataFrame | pd.Series) else None
+    frame = _collect(scored, builder, index, errors)
+    frame.attrs["model"] = version["id"] if version else name
+    return frame
+
+
+def _find_version(transport: Transport, name: str, reference: str | None) -> Json | None:
+    try:
+        return _references.find_version(transport, name, reference)
+    except PermissionDeniedError:
+        # The role 'predictor' may call a model, but not read its description.
+        return None
+
+
+def _training_data(transport: Transport, version: Json | None) -> Json | None:
+    """The target column's kind is recorded only in the training dataset."""
+    if version is None or not version["lineage"].get("run") or not version["lineage"].get("dataset"):
+        return None
+    try:
+        return _references.find_dataset(transport, version["lineage"]["dataset"])
+    except (PermissionDeniedError, NotFoundError):
+        return None
+
+
+def _score_frame(transport: Transport, path: str, frame: pd.DataFrame, chunk_rows: int) -> Iterator[Json]:
+    if len(frame) == 0:
+        return
+    table, left_out = _frames.to_scoring_table(frame)
+
+    missing_features = 0
+    for start in range(0, len(frame), chunk_rows):
+        try:
+            lines, features = _score_table(transport, path, table.slice(start, chunk_rows))
+        except InvalidInputError as error:
+            message = "\n".join([str(error), *(f"Not sent: {reason}" for reason in left_out)])
+            raise InvalidInputError(message, error.code, error.status) from None
+        missing_features += features.get("missingRows", 0)
+        yield from lines
+
+    if missing_features:
+        warn(f"{missing_features:,} of {len(frame):,} row(s) have missing features.", DataWarning)
+
+
+def _score_table(transport: Transport, path: str, table: Any) -> tuple[list[Json], Json]:
+    def read(response: HTTPResponse) -> tuple[list[Json], Json]:
+        whole_lines = (json.loads(line) for line in response if line.endswith(b"\n"))
+        lines = [line.get("prediction") or {"error": line["error"]} for line in whole_lines]
+        if len(lines) != table.num_rows:
+            raise IncompleteRead(b"")
+        return lines, json.loads(unquote(response.headers.get("X-Feature-Join", "{}")))
+
+    return transport.call(
+        "POST",
+        f"{path}/predict/file",
+        read,
+        query={"name": "DataFrame", "format": "parquet"},
+        body=Body("application/octet-stream", [_frames.to_parquet(table)]),
+        accept="application/x-ndjson",
+        timeout=TRANSFER_TIMEOUT,
+    )
+
+
+def _score_arrays(transport: Transport, path: str, arrays: _instances.Arrays) -> Iterator[Json]:
+    step = _instances.rows_per_request(arrays)
+    for start in range(0, _instances.count_rows(arrays), step):
+        chunk = {name: values[start : start + step] for name, values in arrays.items()}
+        response = transport.send("POST", f"{path}/predict", json_body({"instances": _instances.of(chunk)}))
+        path = api("models", response["model"], "versions", response["version"])
+        yield from response["predictions"]
+
+
+def _collect(
+    scored: Iterator[Json], builder: PredictionFrame, index: "pd.Index[Any] | None", errors: OnError
+) -> pd.DataFrame:
+    positions: list[int] = []
+    failures: list[str] = []
+    notes: Counter[str] = Counter()
+
+    for position, prediction in enumerate(scored):
+        if "error" in prediction:
+            label = position if index is None else index[position]
+            failures.append(f"Row {label} has no prediction: {prediction['error']}.")
+            if errors == "raise":
+                raise InvalidInputError(f"{failures[0]} To score the other rows, pass errors='coerce'.")
+            continue
+        positions.append(position)
+        notes.update(prediction.get("notes", []))
+        builder.add(prediction)
+
+    if notes:
+        shown = [f"{note} ({count:,} row(s))" for note, count in notes.most_common(_NOTES_SHOWN)]
+        others = [f"and {len(notes) - len(shown):,} more"] if len(notes) > len(shown) else []
+        warn("; ".join(shown + others), DataWarning)
+
+    frame = builder.build()
+    if failures:
+        warn(f"{len(failures):,} row(s) could not be scored. {failures[0]}", DataWarning)
+        frame = frame.convert_dtypes(convert_floating=False, convert_string=False).set_axis(positions)
+        frame = frame.reindex(np.arange(len(positions) + len(failures)))
+    return frame if index is None else frame.set_axis(index)

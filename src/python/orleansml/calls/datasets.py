@@ -1,0 +1,93 @@
+import os
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Literal
+
+import pandas as pd
+
+from .. import _frames, _references
+from .._bodies import given, multipart
+from .._transport import Json, api, new_id
+from .._warnings import warn
+from ..dataset import Dataset
+from ..errors import DataWarning, InvalidInputError
+from .tasks import TaskCalls
+
+Table = pd.DataFrame | str | os.PathLike[str]
+ColumnKind = Literal["number", "integer", "boolean", "date", "text"]
+
+
+class DatasetCalls(TaskCalls):
+    def import_dataset(
+        self,
+        name: str,
+        data: Table,
+        *,
+        time: str | None = None,
+        group: str | None = None,
+        stratify: str | None = None,
+        split_by: str | None = None,
+        validation: float | None = None,
+        test: float | None = None,
+        seed: int | None = None,
+        kinds: Mapping[str, ColumnKind] | None = None,
+    ) -> Dataset:
+        """Stores a DataFrame, or a CSV, Excel, JSON or Parquet file, as the dataset's next version.
+
+        The fractions `validation` and `test` (0.1 each) are held out: the latest rows if `time` names a column,
+        whole groups if `group` does, otherwise rows chosen by a hash. Alternatively, `split_by` names a column that
+        holds each row's split. `kinds` overrides the kinds of columns.
+        """
+        splits = given(time=time, group=group, stratifyBy=stratify, validation=validation, test=test, seed=seed)
+        if split_by is not None:
+            splits |= {"kind": "given", "column": split_by}
+        return self._upload(name, data, given(splits=splits or None, columnKinds=kinds))
+
+    def append_dataset(self, name: str, data: Table) -> Dataset:
+        """Creates the dataset's next version from its rows and these, which must have the same columns."""
+        return self._upload(name, data, {"append": True})
+
+    def get_dataset(self, dataset: str) -> Dataset:
+        """Returns `name@version`, or the newest version of `name`."""
+        return Dataset(self._transport, _references.find_dataset(self._transport, dataset))
+
+    def export_dataset(self, dataset: str, split: str | None = None) -> pd.DataFrame:
+        """Downloads a dataset version, or its train, validation or test split."""
+        return self.get_dataset(dataset).to_pandas(split)
+
+    def list_datasets(self) -> pd.DataFrame:
+        """Returns a row per dataset, newest first."""
+        rows = [
+            (found["name"], found["latestVersion"], found["rows"], found["columns"], pd.Timestamp(found["updatedAt"]))
+            for found in self._transport.pages(api("datasets"))
+        ]
+        return pd.DataFrame(rows, columns=["name", "version", "rows", "columns", "updated"]).set_index("name")
+
+    def _upload(self, name: str, data: Table, options: Json) -> Dataset:
+        files: dict[str, bytes | Path]
+        if isinstance(data, pd.DataFrame):
+            files = {"DataFrame.parquet": _frames.to_dataset(data)}
+        elif isinstance(data, str | os.PathLike):
+            files = {Path(data).name: Path(data)}
+        else:
+            raise InvalidInputError(f"Expected a pandas DataFrame or a file's path, got {type(data).__name__}.")
+
+        body = multipart({"options": options | {"commandId": new_id()}}, files)
+        dataset = Dataset(self._transport, self._transport.send("POST", api("datasets", name, "import"), body))
+
+        for note in dataset.notes:
+            if note.startswith("blocked: "):
+                warn(f"{dataset.id} is {note}", DataWarning)
+            elif note.startswith("warning: "):
+                warn(note.removeprefix("warning: "), DataWarning)
+        return dataset
+
+
+def dataset_id(dataset: Dataset | str) -> str:
+    if isinstance(dataset, Dataset):
+        return dataset.id
+    if not isinstance(dataset, str):
+        raise InvalidInputError(
+            f"Expected a dataset or its name, got {type(dataset).__name__}. Store a DataFrame with import_dataset."
+        )
+    return dataset

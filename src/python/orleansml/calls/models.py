@@ -1,0 +1,108 @@
+from collections.abc import Sequence
+from typing import Any, Literal
+
+import pandas as pd
+
+from .. import _predictions, _references
+from .._bodies import given, json_body, listed
+from .._transport import api, new_id
+from ..errors import InvalidInputError
+from ..evaluation import Promotion
+from ..model_version import ModelVersion
+from ..run import Run
+from ..search import Search
+from .datasets import dataset_id
+from .tasks import TaskCalls
+
+Model = ModelVersion | Run | Search | str
+"""A version: `name`, `name@3`, `name@alias`, or a result that has one."""
+
+
+class ModelCalls(TaskCalls):
+    def predict(self, model: Model, rows: _predictions.Rows, *, errors: _predictions.OnError = "raise") -> pd.DataFrame:
+        """Returns a model's predictions, with the index of `rows`.
+
+        `rows` is a DataFrame, whose columns are matched by name, or an array, a tensor or a dict of these.
+        The result has the column `prediction` and, for a classifier, a column `probability_CLASS` per class.
+        A model with several outputs gets a column per output. With `errors="coerce"`, a row of a DataFrame that
+        cannot be scored gets missing values and a warning instead of raising InvalidInputError.
+        """
+        name, reference = _references.split(model_id(model))
+        return _predictions.predict(self._transport, name, reference, rows, errors)
+
+    def get_model(self, model: Model) -> ModelVersion:
+        """Returns a version. A name alone means the champion, or the newest version if there is none."""
+        name, reference = _references.split(model_id(model))
+        return ModelVersion(self._transport, _references.find_version(self._transport, name, reference))
+
+    def list_models(self) -> pd.DataFrame:
+        """Returns a row per model, newest first."""
+        rows = [
+            (found["name"], found["latestVersion"], found["aliases"], pd.Timestamp(found["updatedAt"]))
+            for found in self._transport.pages(api("models"))
+        ]
+        return pd.DataFrame(rows, columns=["name", "latest_version", "aliases", "updated"]).set_index("name")
+
+    def list_versions(self, name: str) -> pd.DataFrame:
+        """Returns a row per version of a model, newest first, with its aliases and training metrics."""
+        aliases = self.get_aliases(name)
+        rows = []
+        for found in self._transport.pages(api("models", name, "versions")):
+            number = int(found["id"].rpartition("@")[2])
+            row = {
+                "version": number,
+                "aliases": [alias for alias, version in aliases.items() if version == number],
+                "created": pd.Timestamp(found["createdAt"]),
+            }
+            rows.append(row | {key: found.get(key) for key in ("dataset", "split")} | (found.get("metrics") or {}))
+        return pd.DataFrame(rows).set_index("version") if rows else pd.DataFrame()
+
+    def get_aliases(self, name: str) -> dict[str, int]:
+        return dict(self._transport.get(api("models", name))["aliases"])
+
+    def set_alias(self, model: Model, alias: str = "champion", *, reason: str | None = None) -> None:
+        """Points an alias at a version, such as `churn@3`. The champion serves requests that name no version."""
+        version = self.get_model(_versioned(model))
+        body = json_body(given(version=version.version, reason=reason, commandId=new_id()))
+        self._transport.send("PUT", api("models", version.name, "aliases", alias), body)
+
+    def delete_alias(self, name: str, alias: str) -> None:
+        self._transport.send("DELETE", api("models", name, "aliases", alias), commandId=new_id())
+
+    def promote(
+        self,
+        model: Model,
+        *,
+        condition: Literal["better", "not_worse", "any"] = "better",
+        when: str | Sequence[str] | None = None,
+        wait: bool = True,
+        progress: bool | None = None,
+        **keys: Any,
+    ) -> Promotion:
+        """Makes a version the champion if it wins the comparison with the current one; warns if it does not.
+
+        `condition` is the key `if` of a promotion document, and `when` lists rules such as "roc_auc >= 0.7".
+        Its other keys, such as `alias`, `dataset`, `slices` and `canary`, can be passed as keyword arguments.
+        """
+        document = given(model=_versioned(model), when=listed(when), **{"if": condition}) | keys
+        if "dataset" in document:
+            document["dataset"] = dataset_id(document["dataset"])
+        promotion = Promotion(self._transport, self._submit("promote", document))
+        return promotion.wait(progress=progress) if wait else promotion
+
+
+def model_id(model: Model) -> str:
+    if isinstance(model, ModelVersion):
+        return model.id
+    if not isinstance(model, Run | Search):
+        return model
+    if model.model is None:
+        raise InvalidInputError(f"{model.id} has not registered a model: it is {model.status}. Call wait() first.")
+    return model.model
+
+
+def _versioned(model: Model) -> str:
+    name, version = _references.split(model_id(model))
+    if version is None:
+        raise InvalidInputError(f"Expected a version, such as '{name}@2' or '{name}@latest', got {name!r}.")
+    return f"{name}@{version}"

@@ -1,0 +1,120 @@
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+import pandas as pd
+
+from .. import _references
+from .._bodies import Document, document_body, given, listed
+from .._transport import api, new_id
+from ..dataset import Dataset
+from ..errors import InvalidInputError
+from ..evaluation import Evaluation
+from ..model_version import ModelVersion
+from ..run import Run
+from ..search import Search
+from .datasets import DatasetCalls, dataset_id
+from .models import model_id
+
+
+class TrainingCalls(DatasetCalls):
+    def train(
+        self,
+        config: Document | None = None,
+        /,
+        *,
+        run_id: str | None = None,
+        wait: bool = True,
+        progress: bool | None = None,
+        **keys: Any,
+    ) -> Run:
+        """Trains a model on the cluster and registers it. Ctrl+C cancels the run.
+
+        The training configuration is a dict, YAML text, the path of a file, or keyword arguments:
+        `train(model="churn", dataset="customers", input_features="all", output_features=[...])`.
+        """
+        if config is None or isinstance(config, Mapping):
+            config = {**(config or {}), **keys}
+            if "dataset" in config:
+                config["dataset"] = dataset_id(config["dataset"])
+        elif keys:
+            raise InvalidInputError(f"Keyword arguments ({', '.join(keys)}) can be added to a dict, but not to YAML.")
+
+        submitted = self._transport.send("POST", api("runs"), document_body(config), runId=run_id or new_id())
+        run = Run(self._transport, submitted)
+        return run.wait(progress=progress) if wait else run
+
+    def get_run(self, run_id: str) -> Run:
+        return Run(self._transport, self._transport.get(api("runs", run_id)))
+
+    def auto(
+        self,
+        data: pd.DataFrame | Dataset | str,
+        target: str | Sequence[str],
+        *,
+        model: str | None = None,
+        budget: str | float = "5m",
+        exclude: str | Sequence[str] | None = None,
+        time: str | None = None,
+        group: str | None = None,
+        features: str | Sequence[str] | None = None,
+        optimize: str | Sequence[str] | None = None,
+        wait: bool = True,
+        progress: bool | None = None,
+        **keys: Any,
+    ) -> Search:
+        """Finds the best model for a table within a time budget, and registers it. Ctrl+C cancels the search.
+
+        A DataFrame is first imported as the dataset `MODEL-data`, without held-out rows: the search cross-validates.
+        `budget` is a duration such as "90s", or seconds. `exclude` lists columns that are not inputs.
+        Other keys of a search document, such as `seed` or `threshold`, can be passed as keyword arguments.
+        """
+        if isinstance(data, pd.DataFrame):
+            if model is None:
+                raise InvalidInputError("Name the model that is trained on this DataFrame: auto(..., model='churn').")
+            data = self.import_dataset(f"{model}-data", data, time=time, group=group, validation=0, test=0)
+
+        document = given(
+            dataset=dataset_id(data),
+            targets=listed(target),
+            model=model,
+            budget=budget if isinstance(budget, str) else f"{round(budget)}s",
+            time=time,
+            group=group,
+            features=listed(features),
+            optimize=listed(optimize),
+            **{"except": listed(exclude) or None},
+        )
+        search = Search(self._transport, self._submit("search", document | keys, again=True))
+        return search.wait(progress=progress) if wait else search
+
+    def evaluate(
+        self,
+        model: ModelVersion | Run | Search | str,
+        data: pd.DataFrame | Dataset | str | None = None,
+        *,
+        split: str | None = None,
+        against: ModelVersion | str | None = None,
+        slices: Mapping[str, str] | None = None,
+        wait: bool = True,
+        progress: bool | None = None,
+    ) -> Evaluation:
+        """Scores a version on labeled rows, and compares it with `against`, by default the champion.
+
+        Of a dataset, by default the model's training dataset, the test split is scored unless `split` names another
+        or "all". A DataFrame is first imported as the dataset `MODEL-evaluation`, and all its rows are scored.
+        `slices` maps names to SQL conditions or columns.
+        """
+        version = _references.find_version(self._transport, *_references.split(model_id(model)))["id"]
+        if isinstance(data, pd.DataFrame):
+            data = self.import_dataset(f"{_references.split(version)[0]}-evaluation", data, validation=0, test=0)
+            split = split or "all"
+
+        document = given(
+            model=version,
+            dataset=None if data is None else dataset_id(data),
+            split=split,
+            against=None if against is None else model_id(against),
+            slices=slices,
+        )
+        evaluation = Evaluation(self._transport, self._submit("evaluate", document))
+        return evaluation.wait(progress=progress) if wait else evaluation

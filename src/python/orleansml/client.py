@@ -1,0 +1,27 @@
+"""The client."""
+
+from ._transport import Transport
+from .calls.features import FeatureCalls
+from .calls.models import ModelCalls
+from .calls.training import TrainingCalls
+
+
+class Client(FeatureCalls, ModelCalls, TrainingCalls):
+    """A connection to a cluster. It is thread-safe and needs no closing.
+
+    `url` and `key` default to the environment variables OML_URL and OML_API_KEY, which are read at each call.
+    `timeout` limits, in seconds, how long a read waits for the server; uploads and commands wait up to an hour.
+    A call is repeated up to `retries` times if the cluster is unreachable or busy, without a second effect.
+    """
+
+    def __init__(
+        self, url: str | None = None, key: str | None = None, *, timeout: float = 100, retries: int = 5
+    ) -> None:
+        self._transport = Transport(url, key, timeout, retries)
+
+    @property
+    def url(self) -> str:
+        return self._transport.url
+
+    def __repr__(self) -> str:
+        return f"Client({self.url!r})"

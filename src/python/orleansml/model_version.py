@@ -1,0 +1,58 @@
+"""A version of a model."""
+
+import pandas as pd
+
+from . import _metrics, _predictions
+from ._display import Displayed
+from ._transport import Json, Transport
+
+
+class ModelVersion(Displayed):
+    """An immutable version in the model registry."""
+
+    def __init__(self, transport: Transport, raw: Json) -> None:
+        self._transport = transport
+        self.raw = raw
+        """The version as the HTTP API returned it."""
+
+    @property
+    def id(self) -> str:
+        """The name and version, such as `churn@3`."""
+        return str(self.raw["id"])
+
+    @property
+    def name(self) -> str:
+        return self.id.rpartition("@")[0]
+
+    @property
+    def version(self) -> int:
+        return int(self.id.rpartition("@")[2])
+
+    @property
+    def signature(self) -> pd.DataFrame:
+        """A row per input and output."""
+        rows = [
+            (tensor.get("column") or tensor["name"], role, tensor["datatype"], tensor["shape"], tensor["allowsMissing"])
+            for role in ("input", "output")
+            for tensor in self.raw["signature"][f"{role}s"]
+        ]
+        return pd.DataFrame(rows, columns=["name", "role", "type", "shape", "allows_missing"]).set_index("name")
+
+    @property
+    def metrics(self) -> pd.DataFrame:
+        """The metrics that training reported; empty for an imported model."""
+        return _metrics.metrics_table(self.raw.get("evaluations", []))
+
+    def predict(self, rows: _predictions.Rows, *, errors: _predictions.OnError = "raise") -> pd.DataFrame:
+        """Returns this version's predictions: see `Client.predict`."""
+        return _predictions.predict(self._transport, self.name, str(self.version), rows, errors)
+
+    def _title(self) -> str:
+        task = self.raw["signature"].get("task", "unknown")
+        return self.id if task == "unknown" else f"{self.id} ({task})"
+
+    def _tables(self) -> list[pd.DataFrame]:
+        return [self.signature, self.metrics]
+
+    def _remarks(self) -> list[str]:
+        return _metrics.remarks(self.raw)
