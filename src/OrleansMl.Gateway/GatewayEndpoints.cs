@@ -7,6 +7,7 @@ using OrleansMl.Gateway.Federated.Grpc;
 using OrleansMl.Gateway.Flows;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Lineage;
+using OrleansMl.Gateway.Mlflow;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Projects;
@@ -47,6 +48,10 @@ public static class GatewayEndpoints
         FlowEndpoints.Map(app);
         WorkEndpoints.Map(app);
         LineageEndpoints.Map(app);
+        MlflowExperimentEndpoints.Map(app);
+        MlflowRunEndpoints.Map(app);
+        MlflowLoggingEndpoints.Map(app);
+        MlflowMetricEndpoints.Map(app);
         DeviceEndpoints.Map(app);
         DeviceGrpcService.Map(app);
         FederatedJobEndpoints.Map(app);

@@ -1,6 +1,7 @@
 using OrleansMl.Storage.Artifacts;
 using OrleansMl.Storage.Federated;
 using OrleansMl.Storage.Operations;
+using OrleansMl.Storage.Tracking;
 
 namespace OrleansMl.Storage;
 
@@ -15,6 +16,9 @@ public sealed class StorageOptions
 
     /// <summary>The tables of federated jobs.</summary>
     public FederatedStorageOptions Federated { get; set; } = new();
+
+    /// <summary>The tables of experiment tracking.</summary>
+    public TrackingStorageOptions Tracking { get; set; } = new();
 
     /// <summary>Returns the validation errors, each naming its key; empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate() => [.. StorageOptionsCheck.Errors(this)];

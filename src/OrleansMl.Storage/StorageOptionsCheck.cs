@@ -19,6 +19,7 @@ internal static class StorageOptionsCheck
             .. DeclaredRanges.Problems(options.Artifacts.Peers, "Storage:Artifacts:Peers:"),
             .. DeclaredRanges.Problems(options.Artifacts.Collector, "Storage:Artifacts:Collector:"),
             .. DeclaredRanges.Problems(options.Federated, "Storage:Federated:"),
+            .. DeclaredRanges.Problems(options.Tracking, "Storage:Tracking:"),
         ];
 
     private static IEnumerable<string> OfDatabase(DatabaseOptions database)

@@ -11,6 +11,7 @@ using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
 using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Watching.Quality;
@@ -21,6 +22,7 @@ using OrleansMl.Storage.Federated;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Registry;
 using OrleansMl.Storage.Serving;
+using OrleansMl.Storage.Tracking;
 using OrleansMl.Storage.Training;
 using OrleansMl.Storage.Trust;
 
@@ -71,6 +73,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IRowExpressions, SqliteRowExpressions>();
         services.AddSingleton<ContractsGrainStorageSerializer>();
         services.AddEvents();
+        services.AddTracking(options.Tracking);
         services.AddFederated(options.Federated);
         return services.AddArtifacts(options.Artifacts);
     }
@@ -86,6 +89,22 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IConsumerGroups, SqlConsumerGroups>();
         services.AddHostedService<EventListener>();
         services.AddHostedService<EventUpkeep>();
+    }
+
+    private static void AddTracking(
+        this IServiceCollection services,
+        TrackingStorageOptions options
+    )
+    {
+        services.AddSingleton(options);
+        services.AddSingleton(provider =>
+            TrackingDialect.Of(provider.GetRequiredService<Database>())
+        );
+        services.AddSingleton<RunCommits>();
+        services.AddSingleton<ITrackingStore, SqlTrackingStore>();
+        services.AddSingleton<TrackingRetention>();
+        services.AddAlias<ITrackingRetention, TrackingRetention>();
+        services.AddHostedService(provider => provider.GetRequiredService<TrackingRetention>());
     }
 
     private static void AddFederated(

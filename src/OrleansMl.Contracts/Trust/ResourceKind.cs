@@ -26,4 +26,7 @@ public enum ResourceKind
 
     /// <summary>A training run, scoring job, search or other background task.</summary>
     Task,
+
+    /// <summary>An experiment with its tracked runs.</summary>
+    Experiment,
 }

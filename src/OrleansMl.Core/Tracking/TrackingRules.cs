@@ -4,17 +4,17 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Core.Tracking;
 
-/// <summary>Validates what is tracked. The limits are MLflow's, so that data can move between the two. Every check throws <see cref="InvalidInputException"/>.</summary>
+/// <summary>Validates what is tracked. The limits are MLflow's, except that values which it would truncate are kept whole. Every check throws <see cref="InvalidInputException"/>.</summary>
 public static class TrackingRules
 {
     /// <summary>The maximum length of the key of a metric, parameter or tag.</summary>
     public const int MaxKeyLength = 250;
 
     /// <summary>The maximum length of a parameter's value.</summary>
-    public const int MaxParamLength = 6000;
+    public const int MaxParamLength = 100_000;
 
     /// <summary>The maximum length of the value of a run's tag.</summary>
-    public const int MaxTagLength = 8000;
+    public const int MaxTagLength = 100_000;
 
     /// <summary>The maximum length of the value of an experiment's tag.</summary>
     public const int MaxExperimentTagLength = 5000;

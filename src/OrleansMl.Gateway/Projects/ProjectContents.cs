@@ -1,12 +1,13 @@
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Gateway.Projects;
 
 /// <summary>Finds the resources that a change to a project would affect.</summary>
-internal sealed class ProjectContents(ICatalog catalog, IEventLog events)
+internal sealed class ProjectContents(ICatalog catalog, IEventLog events, ITrackingStore tracking)
 {
     private static readonly (string Rows, ResourceKind Kind)[] Catalogued =
     [
@@ -33,6 +34,23 @@ internal sealed class ProjectContents(ICatalog catalog, IEventLog events)
             var query = new CatalogQuery(rows, [], prefix, Limit: 1);
             if (await catalog.ListAsync(query, cancellationToken) is [var entry])
                 return $"{kind.Noun()} '{entry.Key}'";
+        }
+
+        foreach (
+            var experiment in await tracking.ListExperimentsAsync(
+                [project, ProjectSnapshot.DefaultName],
+                cancellationToken
+            )
+        )
+        {
+            if (
+                experiment.Name.StartsWith(prefix, StringComparison.Ordinal)
+                && (
+                    experiment.Project != project
+                    || await IsInUseAsync(experiment, cancellationToken)
+                )
+            )
+                return $"experiment '{experiment.Name}'";
         }
 
         var topics = await events.ListTopicsAsync(cancellationToken);
@@ -64,4 +82,20 @@ internal sealed class ProjectContents(ICatalog catalog, IEventLog events)
         }
         return false;
     }
+
+    // A default experiment cannot be deleted, so it counts only while it has runs.
+    private async Task<bool> IsInUseAsync(
+        Experiment experiment,
+        CancellationToken cancellationToken
+    ) =>
+        experiment.IsDefault
+            ? (
+                await tracking.SearchRunsAsync(
+                    new([experiment.Id]) { Limit = 1 },
+                    cancellationToken
+                )
+            )
+                .Items
+                .Count > 0
+            : !experiment.IsDeleted;
 }

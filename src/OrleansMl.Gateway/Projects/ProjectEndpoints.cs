@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
@@ -176,7 +177,14 @@ internal static class ProjectEndpoints
             throw new ConflictException(
                 $"Project '{project}' cannot be deleted because it is not empty: it owns {resource}."
             );
-        return await ApplyAsync(Change(ProjectChangeKind.Delete, project, context), context);
+
+        var result = await ApplyAsync(Change(ProjectChangeKind.Delete, project, context), context);
+
+        // A later project of the same name must not find this one's deleted runs.
+        await context
+            .RequestServices.GetRequiredService<ITrackingRetention>()
+            .PurgeProjectAsync(project, CancellationToken.None);
+        return result;
     }
 
     private static async Task<ProjectChangeResult> ShareAsync(

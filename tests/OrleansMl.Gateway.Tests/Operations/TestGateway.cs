@@ -25,6 +25,7 @@ using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Statistics;
+using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
@@ -137,6 +138,8 @@ public sealed class TestGateway : IAsyncDisposable
         services.AddSingleton(cluster.Storage.GetRequiredService<IEventLog>());
         services.AddSingleton(cluster.Storage.GetRequiredService<IConsumerGroups>());
         services.AddSingleton(cluster.Storage.GetRequiredService<EventSignals>());
+        services.AddSingleton(cluster.Storage.GetRequiredService<ITrackingStore>());
+        services.AddSingleton(cluster.Storage.GetRequiredService<ITrackingRetention>());
         services.AddSingleton<FaultPlan>();
         Port<ICatalog, MemoryCatalog>(services);
         Port<IArtifactReferences, MemoryArtifactReferences>(services);

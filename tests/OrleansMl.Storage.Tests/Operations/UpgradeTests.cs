@@ -93,7 +93,7 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
                 continue;
             foreach (var statement in Statements(migration.Sql))
                 Assert.True(
-                    Adding().IsMatch(statement),
+                    Adding().IsMatch(statement) || ConcernsOwnTable(migration, statement),
                     $"{migration.Version:0000}-{migration.Name}: the last release may not work beside '{statement}'."
                 );
         }
@@ -120,6 +120,16 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
             TimeProvider.System,
             NullLogger<DatabaseMigrator>.Instance,
             migrations
+        );
+
+    // The last release does not know a table that the same migration creates.
+    private static bool ConcernsOwnTable(SqlMigration migration, string statement) =>
+        statement.Split(' ')
+            is (["INSERT", "INTO", ..] or ["CREATE", "UNIQUE", "INDEX", _, "ON", ..])
+                and var words
+        && migration.Sql.Contains(
+            $"CREATE TABLE {words[words[0] == "INSERT" ? 2 : 5]} (",
+            StringComparison.Ordinal
         );
 
     private static string[] Statements(string sql) =>

@@ -63,6 +63,42 @@ internal static class AccessTable
         IFeatureViewGrain.GetAsync
         IFeatureViewGrain.ReadAsync => any
 
+        reader trainer operator admin | own | all models
+        GET /api/2.0/mlflow/experiments/get-by-name => /api/2.0/mlflow/experiments/get-by-name?experiment_name=$
+
+        trainer operator admin | own | all models
+        POST /api/2.0/mlflow/experiments/create <- {"name":"$"}
+
+        reader trainer operator admin | any | all models
+        GET /api/2.0/mlflow/experiments/get
+        GET /api/2.0/mlflow/experiments/search
+        POST /api/2.0/mlflow/experiments/search
+        POST /api/2.0/mlflow/experiments/search-datasets
+        GET /api/2.0/mlflow/runs/get
+        POST /api/2.0/mlflow/runs/search
+        GET /api/2.0/mlflow/metrics/get-history
+        GET /api/2.0/mlflow/metrics/get-history-bulk
+        GET /api/2.0/mlflow/metrics/get-history-bulk-interval
+
+        trainer operator admin | any | all models
+        POST /api/2.0/mlflow/experiments/update
+        POST /api/2.0/mlflow/experiments/delete
+        POST /api/2.0/mlflow/experiments/restore
+        POST /api/2.0/mlflow/experiments/set-experiment-tag
+        POST /api/2.0/mlflow/experiments/delete-experiment-tag
+        POST /api/2.0/mlflow/runs/create
+        POST /api/2.0/mlflow/runs/update
+        POST /api/2.0/mlflow/runs/delete
+        POST /api/2.0/mlflow/runs/restore
+        POST /api/2.0/mlflow/runs/log-metric
+        POST /api/2.0/mlflow/runs/log-parameter
+        POST /api/2.0/mlflow/runs/set-tag
+        POST /api/2.0/mlflow/runs/delete-tag
+        POST /api/2.0/mlflow/runs/log-batch
+        POST /api/2.0/mlflow/runs/log-inputs
+        POST /api/2.0/mlflow/runs/outputs
+        POST /api/2.0/mlflow/runs/log-model
+
         predictor trainer operator admin | shared
         POST /v2/models/{model}/infer
         POST /v2/models/{model}/versions/{version}/infer
