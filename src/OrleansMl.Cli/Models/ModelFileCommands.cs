@@ -15,9 +15,21 @@ internal static class ModelFileCommands
             "The ONNX file and its external weight files, if any (model.onnx.data).",
             arity: ArgumentArity.OneOrMore
         );
+        var columns = command.Option<string?>(
+            "--columns A,B,…|FILE",
+            "The table columns that the model was trained on, in that order, comma-separated or in a file with one per line. Files, datasets and JSON rows are then matched by name."
+        );
+        var target = command.Option<string?>(
+            "--target COLUMN",
+            "The column with the true values, used by evaluation and promotion."
+        );
+        var dataset = command.Option<string?>(
+            "--dataset DATASET",
+            "The training data, as name or name@version: the reference for drift monitoring and explanations."
+        );
         var labels = command.Option<string?>(
             "--labels A,B,…|FILE",
-            "Class labels in index order, comma-separated or in a file. The file contains either one label per line or a JSON list."
+            "Class labels in index order, comma-separated or in a file. The file contains either one label per line or a JSON list. Default: the classes in the graph."
         );
         var missing = command.Option<string?>(
             "--missing INPUT,…",
@@ -29,7 +41,7 @@ internal static class ModelFileCommands
         );
         var task = command.Option<string?>(
             "--task",
-            "The model's task. Default: classification if there are labels, else unknown."
+            "The model's task. Default: classification if there are labels, else what the graph shows."
         );
         task.AcceptOnlyFromAmong("classification", "binary", "regression", "unknown");
         var source = command.Option<string?>(
@@ -37,6 +49,7 @@ internal static class ModelFileCommands
             "A description of the model's origin. Default: the file name."
         );
         command.Examples(
+            "oml model import churn churn.onnx --columns age,visits,fee --target churned",
             "oml model import pets pets.onnx --labels cat,dog",
             "oml model import resnet resnet50.onnx --labels imagenet-classes.txt",
             "oml model import large large.onnx large.onnx.data --sample request.json",
@@ -47,6 +60,8 @@ internal static class ModelFileCommands
             var (path, weights) = ModelFirst(session.Get(files));
             var names = session.Get(labels);
             var isFile = File.Exists(names);
+            var columnNames = session.Get(columns);
+            var hasColumnFile = File.Exists(columnNames);
             var version = await session.Client.Models.ImportAsync(
                 ModelReference.Parse(session.Get(model)).Name,
                 path,
@@ -55,6 +70,10 @@ internal static class ModelFileCommands
                     WeightPaths = weights,
                     ClassLabels = isFile ? [] : Split(names),
                     ClassLabelsPath = isFile ? names : null,
+                    Columns = hasColumnFile ? [] : Split(columnNames),
+                    ColumnsPath = hasColumnFile ? columnNames : null,
+                    Target = session.Get(target),
+                    Dataset = session.Get(dataset),
                     Missing = Split(session.Get(missing)),
                     SamplePath = session.Get(sample),
                     Task = session.Get(task),
@@ -65,6 +84,10 @@ internal static class ModelFileCommands
             session.Result(version, () => ModelText.Show(session, version));
             if (version.Signature.Task == "unknown" && session.Get(task) is null && !session.Json)
                 session.Line("note: to record the model's task, import it with --task or --labels");
+            if (version.Signature.Inputs is [{ Columns: null, Shape: [< 0, > 1 and var width] }] && !session.Json)
+                session.Line(
+                    $"note: the model has no column names, so a table must have exactly its {width} columns in training order; to match them by name, import it with --columns"
+                );
         });
     }
 
@@ -97,6 +120,15 @@ internal static class ModelFileCommands
             "--weights",
             "Download the weights (safetensors) instead of the ONNX file."
         );
+        var original = command.Option<bool>(
+            "--original",
+            "Download an imported ONNX file as it was uploaded, before its graph was rewritten for serving."
+        );
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(weights) && result.GetValue(original))
+                result.AddError("specify either --weights or --original.");
+        });
         command.Examples(
             "oml model export fashion@champion fashion.onnx",
             "oml model export fashion@3 fashion.safetensors --weights"
@@ -105,10 +137,11 @@ internal static class ModelFileCommands
         {
             var (name, reference) = ModelReference.Parse(session.Get(model));
             var path = session.Get(file);
+            var onnx = session.Get(original) ? ModelFile.Original : ModelFile.Onnx;
             var bytes = await session.Client.Models.DownloadAsync(
                 name,
                 reference ?? "latest",
-                session.Get(weights) ? ModelFile.Weights : ModelFile.Onnx,
+                session.Get(weights) ? ModelFile.Weights : onnx,
                 path,
                 session.Stopping
             );

@@ -20,6 +20,9 @@ internal interface IEvaluationSource
     /// <summary>The columns in which missing values were imputed so far.</summary>
     IReadOnlyList<ImputedColumn> Imputed => [];
 
+    /// <summary>What the server decided while it read the examples, as sentences.</summary>
+    IReadOnlyList<string> Reading => [];
+
     /// <summary>Predicts every example, batch by batch.</summary>
     IAsyncEnumerable<ScoredExample> PredictAsync(
         ModelClient model,

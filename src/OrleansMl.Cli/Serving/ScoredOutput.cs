@@ -23,11 +23,20 @@ internal sealed record ScoredOutput(
     /// <summary>The column of the data that it was trained on.</summary>
     public string Column => Output.Column ?? Output.Name;
 
+    /// <summary>Whether the label comes from the prediction, because an imported classifier's classes may have been renamed.</summary>
+    private bool UsesServedLabel { get; init; }
+
     /// <summary>Finds an output by its column or its name; the first one if none matches.</summary>
     public static ScoredOutput Of(ModelSignature signature, string? target)
     {
         if (signature.Outputs.Count == 0)
             throw new InvalidInputException("the model has no output to score.");
+        if (signature.Outputs.FirstOrDefault(o => o.Name == signature.LabelOutput) is { } label)
+            return new ScoredOutput(label, FeatureType.Category, signature.ProbabilitiesOutput, signature.ClassLabels, IsOnly: true)
+            {
+                UsesServedLabel = true,
+            };
+
         var output =
             signature.Outputs.FirstOrDefault(o =>
                 target is not null && (o.Column ?? o.Name) == target
@@ -42,6 +51,11 @@ internal sealed record ScoredOutput(
             && category is null
             && signature.ClassLabels.Count == 0
             && output.Datatype.StartsWith("FP", StringComparison.Ordinal);
+        if (isNumber && output is { Dimensions: not null, Shape: [_, > 1 and var width] })
+            throw new InvalidInputException(
+                $"the model's output '{output.Name}' has {width} values per row, which cannot be compared with one column. If they are class scores, import the model with --labels."
+            );
+
         var answers = signature.Outputs.Count(o =>
             !signature.Outputs.Any(other =>
                 o.Name == $"{other.Name}_probability" || o.Name == $"{other.Name}_probabilities"
@@ -77,7 +91,7 @@ internal sealed record ScoredOutput(
     /// <summary>Reads the label that the model served, which follows its decision threshold.</summary>
     private string? LabelOf(Prediction prediction)
     {
-        if (Scores is null)
+        if (Scores is null || UsesServedLabel)
             return prediction.Label;
 
         var label = Text(First(prediction.Outputs[Output.Name]));

@@ -32,6 +32,8 @@ internal sealed class TableExamples(
 
     public IReadOnlyList<ImputedColumn> Imputed { get; private set; } = [];
 
+    public IReadOnlyList<string> Reading { get; private set; } = [];
+
     /// <summary>Returns the rows of a local file.</summary>
     public static TableExamples OfFile(string path, TableOptions? options, string? target) =>
         new(
@@ -65,7 +67,8 @@ internal sealed class TableExamples(
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        using var answers = await predict(model, cancellationToken);
+        using var answers = await predict(target is null ? model : model.WithTarget(target), cancellationToken);
+        Reading = answers.Reading;
         Features = answers.Features;
         using var reader = new StreamReader(answers.Content, Encoding.UTF8);
         while (await reader.ReadLineAsync(cancellationToken) is { } line)

@@ -8,4 +8,7 @@ public enum ModelFile
 
     /// <summary>The weights from which training can continue, as safetensors. Imported versions have none.</summary>
     Weights = 1,
+
+    /// <summary>An imported ONNX file as it was uploaded, before its graph was rewritten for serving. For any other version, the same as <see cref="Onnx"/>.</summary>
+    Original = 2,
 }

@@ -20,7 +20,7 @@ internal sealed class ModelUpload
         ];
         _options = options;
         _sent = sent;
-        foreach (var other in new[] { options.ClassLabelsPath, options.SamplePath })
+        foreach (var other in new[] { options.ClassLabelsPath, options.ColumnsPath, options.SamplePath })
         {
             if (other is not null)
                 FileContent.LengthOf(other);
@@ -33,17 +33,12 @@ internal sealed class ModelUpload
         var total = 0L;
         if (
             _files.Length == 1
-            && _options is { ClassLabels: [], ClassLabelsPath: null, SamplePath: null }
+            && _options is { ClassLabels: [], ClassLabelsPath: null, Columns: [], ColumnsPath: null, SamplePath: null }
         )
             return Content(_files[0]);
         var body = new MultipartFormDataContent();
-        if (_options.ClassLabelsPath is { } labels)
-            body.Add(new ByteArrayContent(File.ReadAllBytes(labels)), "labels");
-        else if (_options.ClassLabels.Count > 0)
-            body.Add(
-                new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(_options.ClassLabels)),
-                "labels"
-            );
+        AddNames(body, "labels", _options.ClassLabelsPath, _options.ClassLabels);
+        AddNames(body, "columns", _options.ColumnsPath, _options.Columns);
         if (_options.SamplePath is { } sample)
             body.Add(new ByteArrayContent(File.ReadAllBytes(sample)), "sample");
         foreach (var file in _files)
@@ -60,5 +55,13 @@ internal sealed class ModelUpload
                     _sent?.Report(total);
                 }
             );
+    }
+
+    private static void AddNames(MultipartFormDataContent body, string part, string? path, IReadOnlyList<string> names)
+    {
+        if (path is not null)
+            body.Add(new ByteArrayContent(File.ReadAllBytes(path)), part);
+        else if (names.Count > 0)
+            body.Add(new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(names)), part);
     }
 }

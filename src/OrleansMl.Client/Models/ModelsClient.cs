@@ -181,6 +181,8 @@ public sealed class ModelsClient : IModelsClient
             target.With("missing", input);
         target
             .With("task", options.Task)
+            .With("target", options.Target)
+            .With("dataset", options.Dataset)
             .With("source", options.Source ?? System.IO.Path.GetFileName(path))
             .With("commandId", options.CommandId ?? CommandId.New(_transport.Options.TimeProvider));
         return _transport.SendAsync<ModelVersionSnapshot>(
@@ -211,7 +213,8 @@ public sealed class ModelsClient : IModelsClient
     )
     {
         var call = Version(model, reference)
-            .Add(file == ModelFile.Onnx ? "onnx" : "weights")
+            .Add(file == ModelFile.Weights ? "weights" : "onnx")
+            .With("original", file == ModelFile.Original ? "true" : null)
             .Get() with
         {
             Accept = "application/octet-stream",

@@ -21,6 +21,9 @@ internal static class ClassOutputs
         int count
     )
     {
+        if (signature.LabelOutput is { } labelOutput)
+            outputs = [.. outputs.Where(output => output.Name == labelOutput || output.Name == signature.ProbabilitiesOutput)];
+
         var labels = Labels(signature);
         var probabilities = Probabilities(outputs, labels.Count, count);
         var predicted = PredictedLabels(outputs, count);
@@ -34,7 +37,7 @@ internal static class ClassOutputs
             var row = probabilities is null
                 ? ReadOnlyMemory<float>.Empty
                 : probabilities.AsMemory(i * labels.Count, labels.Count);
-            var label = predicted?[i] ?? labels[Largest(row.Span)];
+            var label = predicted is null ? labels[Largest(row.Span)] : signature.LabelOf(predicted[i]);
             var index = row.IsEmpty ? -1 : IndexOf(labels, label);
             predictions[i] = new ClassPrediction(
                 label,

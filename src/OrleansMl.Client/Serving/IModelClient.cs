@@ -40,6 +40,9 @@ public interface IModelClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="ModelClient.WithTarget"/>
+    IModelClient WithTarget(string column);
+
     /// <inheritdoc cref="ModelClient.PredictFileAsync"/>
     Task<FileAnswers> PredictFileAsync(
         Func<Stream> open,

@@ -40,6 +40,18 @@ public sealed class ModelClient : IModelClient
     /// <summary>A version number, an alias or <c>latest</c>; null: the alias <c>champion</c> where it exists, else the newest.</summary>
     public string? Reference { get; }
 
+    private string? Target { get; init; }
+
+    /// <summary>
+    /// Returns a client for files and datasets that also hold true values. An imported model without column names takes the other
+    /// columns in their order.
+    /// </summary>
+    /// <param name="column">The column with the true values.</param>
+    public ModelClient WithTarget(string column) =>
+        new(_transport, _inference, _models, Name, Reference) { Target = column };
+
+    IModelClient IModelClient.WithTarget(string column) => WithTarget(column);
+
     /// <summary>Runs the model on tensors, as its signature names them.</summary>
     /// <param name="inputs">All the model's inputs; the first dimension is the batch.</param>
     /// <param name="outputs">Names of the outputs wanted; none means all.</param>
@@ -156,6 +168,7 @@ public sealed class ModelClient : IModelClient
         var path = Path("api/v1/models")
             .Add("predict", "file")
             .With("name", name)
+            .With("target", Target)
             .With("encoding", options?.Encoding)
             .With("separator", options?.Separator)
             .With("decimal-mark", options?.DecimalMark)
@@ -205,6 +218,7 @@ public sealed class ModelClient : IModelClient
             .With("dataset", dataset)
             .With("version", version)
             .With("split", split)
+            .With("target", Target)
             .Call(HttpMethod.Post) with
         {
             Accept = "application/x-ndjson",

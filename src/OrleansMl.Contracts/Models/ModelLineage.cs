@@ -36,4 +36,8 @@ public sealed record ModelLineage
     /// <summary>The data that the model needs; null: it was imported, or trained by release 0.2.0 or earlier.</summary>
     [Id(10)]
     public DataRequirement? Data { get; init; }
+
+    /// <summary>For an import whose graph was rewritten for serving: the ONNX file as it was uploaded. Null if it is served unchanged.</summary>
+    [Id(20)]
+    public Artifacts.ArtifactId? Original { get; init; }
 }

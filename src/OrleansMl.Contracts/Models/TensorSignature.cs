@@ -24,7 +24,7 @@ public sealed record TensorSignature
     [Id(3)]
     public bool AllowsMissing { get; init; }
 
-    /// <summary>For a model trained in OrleansMl: the dataset column of this input or output, if its name differs.</summary>
+    /// <summary>The table column of this input or output, if its name differs.</summary>
     [Id(4)]
     public string? Column { get; init; }
 
@@ -69,4 +69,8 @@ public sealed record TensorSignature
     /// <summary>The decision threshold of an output with two classes; null: the more probable class is predicted.</summary>
     [Id(20)]
     public DecisionThreshold? Threshold { get; init; }
+
+    /// <summary>For an imported model's input of shape [N, k]: the k table columns that fill it, in order. Null if they were not given at import.</summary>
+    [Id(30)]
+    public IReadOnlyList<string>? Columns { get; init; }
 }

@@ -19,6 +19,7 @@ public static class SignatureChanges
             .Inputs.Select(input => OfInput(input, Named(next.Inputs, input.Name)))
             .Concat(next.Inputs.Select(input => OfAdded(input, Named(served.Inputs, input.Name))))
             .Concat(KnowsColumns(served) && KnowsColumns(next) ? OfColumns(served, next) : [])
+            .Concat(served.Inputs.Select(input => OfPackedColumns(input, Named(next.Inputs, input.Name))))
             .Append(OfClasses(served.ClassLabels, next.ClassLabels))
             .Concat(
                 served.Outputs.Select(output => OfOutput(output, Named(next.Outputs, output.Name)))
@@ -64,6 +65,16 @@ public static class SignatureChanges
             : $"uses the {role} '{tensor.Name}' for the column '{after}' instead of '{before}'";
     }
 
+    // Callers send a packed input's values by name or by position, so both must stay.
+    private static string? OfPackedColumns(TensorSignature served, TensorSignature? next) =>
+        (served.Columns, next?.Columns) switch
+        {
+            (null, _) => null,
+            (_, null) => $"has no column names for the input '{served.Name}'",
+            var (before, after) when before.SequenceEqual(after) => null,
+            _ => $"fills the input '{served.Name}' from other columns, or in another order",
+        };
+
     private static string ColumnOf(TensorSignature tensor) => tensor.Column ?? tensor.Name;
 
     private static string? OfInput(TensorSignature served, TensorSignature? next) =>
@@ -82,9 +93,15 @@ public static class SignatureChanges
 
     private static string? OfOutput(TensorSignature served, TensorSignature? next) =>
         next is null ? $"has no output '{served.Name}'"
-        : next.Datatype != served.Datatype || !Takes(served, next)
+        : next.Datatype != served.Datatype || !Takes(WithRowsOf(next, served), next)
             ? $"returns the output '{served.Name}' as {Form(next)} instead of {Form(served)}"
         : null;
+
+    // Earlier releases registered an imported output with the first dimension 1 that its file declares; one row still gives one row.
+    private static TensorSignature WithRowsOf(TensorSignature next, TensorSignature served) =>
+        served is { Dimensions: not null, Shape: [1, ..] } && next.Shape is [< 0, ..]
+            ? served with { Shape = [-1, .. served.Shape.Skip(1)] }
+            : served;
 
     // Probabilities come in the classes' order: with another one the same place means something else.
     private static string? OfClasses(IReadOnlyList<string> served, IReadOnlyList<string> next)

@@ -14,6 +14,7 @@ public static class RowNotes
             return first ?? second;
         return new JobNotes
         {
+            ColumnMatch = first.ColumnMatch ?? second.ColumnMatch,
             Features = FeatureJoinSummary.Combine(first.Features, second.Features),
             UnansweredRows = first.UnansweredRows + second.UnansweredRows,
             Unanswered = [.. first.Unanswered.Concat(second.Unanswered).Take(JobNotes.MaxNamed)],
@@ -35,6 +36,8 @@ public static class RowNotes
     {
         if (notes is null)
             yield break;
+        if (notes.ColumnMatch is { } match)
+            yield return match;
         if (notes.Features is { } features)
             yield return $"{features}";
         if (notes.UnansweredRows > 0)

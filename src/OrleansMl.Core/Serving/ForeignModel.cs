@@ -12,4 +12,14 @@ public sealed record ForeignModel(
     ModelSignature Signature,
     ModelFileMetadata Facts,
     string? Refusal
-);
+)
+{
+    /// <summary>The file before its graph was rewritten; null: <see cref="Path"/> is unchanged.</summary>
+    public string? OriginalPath { get; init; }
+
+    /// <summary><see cref="Signature"/> with what the graph and test runs show: the task, the classes and the true shapes. Null: nothing more is known.</summary>
+    public ModelSignature? Measured { get; init; }
+
+    /// <summary>What was rewritten and how that was checked, as sentences.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+}

@@ -9,9 +9,9 @@ public interface IInferenceEngine
     /// <exception cref="Contracts.InvalidInputException">The file is no model that this engine can load; the message says why.</exception>
     ModelSignature ReadSignature(string path);
 
-    /// <summary>Reads a model that another tool made, and tries to run it once.</summary>
+    /// <summary>Reads a model that another tool made, rewrites what could not be served, and tries to run it.</summary>
     /// <param name="files">The ONNX file, and those that hold its weights if any do.</param>
-    /// <param name="target">Where to write one file of them all, if there are several.</param>
+    /// <param name="target">A free path, and the prefix of others, for the files that this creates. Empty: read the one file as it is.</param>
     /// <exception cref="Contracts.InvalidInputException">The first file is no model, which the message calls by its name; or a file is missing.</exception>
     ForeignModel Read(IReadOnlyList<ModelSourceFile> files, string target);
 

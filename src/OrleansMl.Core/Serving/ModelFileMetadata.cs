@@ -12,4 +12,8 @@ public sealed record ModelFileMetadata(
 {
     /// <summary>Of a file that nobody looked into.</summary>
     public static ModelFileMetadata None { get; } = new([], [], null);
+
+    /// <summary>By input, some categories of the one-hot encoder that it feeds, which may reject all other values.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>> Categories { get; init; } =
+        new Dictionary<string, IReadOnlyList<string>>();
 }

@@ -38,6 +38,8 @@ public sealed record ModelProbe(
 
     private static readonly int[] Ranks = [1, 2, 0, 3, 4];
 
+    private const int Variations = 31;
+
     // More than a picture has; what is larger would take long for each try.
     private const int MostBytes = 32 << 20;
 
@@ -84,6 +86,42 @@ public sealed record ModelProbe(
             }
         }
         return null;
+    }
+
+    /// <summary>Returns this run and others with random values of the same shapes, as many as the model accepts.</summary>
+    public IReadOnlyList<ModelProbe> Vary(IInferenceSession session, ModelFileMetadata facts)
+    {
+        ArgumentNullException.ThrowIfNull(session);
+        var values = new ProbeValues(facts, seed: 2);
+        List<ModelProbe> runs = [this];
+        for (var i = 0; i < Variations; i++)
+        {
+            var kind = i % 2 == 0 ? ProbeKind.Rows : ProbeKind.Known;
+            var scale = Math.Pow(10, i % 3);
+            List<InferenceTensor> call =
+            [
+                .. session.Signature.Inputs.Zip(
+                    Inputs,
+                    (input, tensor) => values.Of(input, [.. tensor.Shape], kind, scale, rows: 1)
+                ),
+            ];
+            if (TryRun(session, call) is { } run)
+                runs.Add(run);
+        }
+        return runs;
+    }
+
+    /// <summary>Runs the model; null if it rejects the inputs.</summary>
+    internal static ModelProbe? TryRun(IInferenceSession session, IReadOnlyList<InferenceTensor> inputs)
+    {
+        try
+        {
+            return new ModelProbe(inputs, session.Run(inputs, []));
+        }
+        catch (InvalidInputException)
+        {
+            return null;
+        }
     }
 
     private static IEnumerable<List<InferenceTensor>> Calls(

@@ -42,18 +42,39 @@ internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
     )
     {
         var elements = shape.Aggregate(1L, (product, dimension) => product * dimension);
+        byte[] data;
+        if (kind == ProbeKind.Known && facts.Categories.TryGetValue(input.Name, out var categories))
+            data = Categories(input.Datatype, checked((int)elements), categories);
+        else if (input.Datatype == TensorDatatypes.Bytes)
+            data = TensorValues.OfTexts(
+                Enumerable.Range(0, checked((int)elements)).Select(_ => Text(kind))
+            );
+        else
+            data = Numbers(input.Datatype, elements, kind, scale, rows);
+
         return new InferenceTensor
         {
             Name = input.Name,
             Datatype = input.Datatype,
             Shape = shape,
-            Data =
-                input.Datatype == TensorDatatypes.Bytes
-                    ? TensorValues.OfTexts(
-                        Enumerable.Range(0, checked((int)elements)).Select(_ => Text(kind))
-                    )
-                    : Numbers(input.Datatype, elements, kind, scale, rows),
+            Data = data,
         };
+    }
+
+    private byte[] Categories(string datatype, int elements, IReadOnlyList<string> categories)
+    {
+        var chosen = Enumerable.Range(0, elements).Select(_ => categories[_random.Next(categories.Count)]);
+        if (datatype == TensorDatatypes.Bytes)
+            return TensorValues.OfTexts(chosen);
+
+        var size = TensorDatatypes.SizeOf(datatype) ?? 1;
+        var data = new byte[checked(elements * size)];
+        foreach (var (i, category) in chosen.Index())
+        {
+            var value = long.TryParse(category, out var integer) ? integer : 0;
+            TensorValues.Write(datatype, data.AsSpan(i * size, size), value, value);
+        }
+        return data;
     }
 
     private byte[] Numbers(string datatype, long elements, ProbeKind kind, double scale, int rows)

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Core.Watching;
 
@@ -21,13 +22,16 @@ internal static class BaselineRows
             return row.Datatype == TensorDatatypes.Bytes
                 ? new byte[sizeof(uint) * elements]
                 : new byte[row.Data.Length];
+        if (profile?.Packed is { } packed && PackedInputs.Unpack(packed, row) is { Count: > 1 } columns)
+            return PackedInputs.Join(row.Name, [.. columns.Select(column => column with { Data = Of(column, baseline, profile) })]).Data;
+
         var feature = profile?.Features.FirstOrDefault(f => !f.IsOutput && f.Name == row.Name);
         if (feature is { IsCategory: true, Expected.Count: > 0 })
             return Category(row, feature.Categories[0], elements);
         if (feature?.Mean is { } mean)
             return Number(row, mean / feature.Scale);
         throw new InvalidInputException(
-            $"explain: the training mean of the input '{row.Name}' is unknown; set watch.reference in the serving policy to the training dataset, or request the baseline 'zero'."
+            $"explain: the training mean of the input '{row.Name}' is unknown; set watch.reference in the serving policy to the training dataset, or request the baseline 'zero'. For an imported model, you can also pass --dataset and --columns at import."
         );
     }
 

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Core.Watching;
 
@@ -42,13 +43,13 @@ public static class ProfileBuilder
         var columns = new ReferenceColumns(version, reference, policy);
         if (reference is null)
             problems.Add(
-                "No reference dataset is available: the version's lineage has no dataset, and the policy does not set watch.reference."
+                "No reference dataset is available: the version's lineage has no dataset, and the policy does not set watch.reference. Set watch.reference to the training data, or import the model with --dataset."
             );
         else if (!columns.Known)
             problems.Add(
                 $"{reference.Id} has no rows in the split '{policy.ReferenceSplit}' to compare with."
             );
-        var signature = version.Signature;
+        var signature = PackedInputs.Expand(version.Signature);
         var tensors = signature
             .Inputs.Select(tensor => (Tensor: tensor, IsOutput: false))
             .Concat(signature.Outputs.Select(tensor => (Tensor: tensor, IsOutput: true)))
@@ -70,7 +71,10 @@ public static class ProfileBuilder
             features,
             problems,
             Key(features, policy.WindowSeconds)
-        );
+        )
+        {
+            Packed = ReferenceEquals(signature, version.Signature) ? null : version.Signature,
+        };
     }
 
     /// <summary>How a data set's column is counted beside itself.</summary>
@@ -128,7 +132,7 @@ public static class ProfileBuilder
                     : feature;
             if (columns.Known)
                 problems.Add(
-                    $"{(isOutput ? "Output" : "Input")} '{tensor.Name}' is not checked for drift: the reference dataset has no such column; map it to a dataset column in watch.columns."
+                    $"{(isOutput ? "Output" : "Input")} '{tensor.Name}' is not checked for drift: the reference dataset has no such column; {MappingHint(tensor, isOutput)}."
                 );
             return isText
                 ? feature with
@@ -151,6 +155,11 @@ public static class ProfileBuilder
             ? Category(feature, column, SpelledFor(tensor, column, statistics))
             : Number(feature, column, statistics, policy.Bins, problems);
     }
+
+    private static string MappingHint(TensorSignature tensor, bool isOutput) =>
+        !isOutput && tensor is { Dimensions: not null, Shape: [_, > 1] }
+            ? "import the model with --columns, or map it to a vector column in watch.columns"
+            : "map it to a dataset column in watch.columns";
 
     /// <summary>
     /// Compares an output with the model's own predictions for the reference rows. Their true values are distributed differently: a model

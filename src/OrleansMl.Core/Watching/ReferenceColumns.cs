@@ -38,6 +38,7 @@ internal sealed class ReferenceColumns
         }
         foreach (var input in version.Signature.Inputs.Where(input => input.Column is not null))
             _names[input.Name] = input.Column!;
+        AddImported(signature);
         foreach (var (name, column) in policy.Columns)
             _names[name] = column;
     }
@@ -63,5 +64,22 @@ internal sealed class ReferenceColumns
         var column = _manifest?.Schema.FirstOrDefault(c => c.Name == name);
         var statistics = _statistics?.Columns.FirstOrDefault(c => c.Column == name);
         return column is null || statistics is null ? null : (column, statistics);
+    }
+
+    private void AddImported(ModelSignature signature)
+    {
+        var columns = (_manifest?.Schema ?? []).Select(column => column.Name).ToLookup(ImportedColumns.InputNameOf);
+        foreach (var input in signature.Inputs.Where(ImportedColumns.IsUnassigned))
+        {
+            if (columns[input.Name].ToList() is [var only])
+                _names[input.Name] = only;
+        }
+
+        // Class scores, and class numbers that were given names, have no distribution in common with the target column.
+        foreach (var output in signature.Outputs.Where(output => output is { Dimensions: not null, Column: not null }))
+        {
+            if (signature.ClassValues is not null || output.Shape is [_, > 1])
+                _names.Remove(output.Name);
+        }
     }
 }

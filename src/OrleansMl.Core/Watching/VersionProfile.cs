@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Core.Watching;
 
@@ -19,6 +20,24 @@ public sealed record VersionProfile(
     string Key
 )
 {
+    /// <summary>The version's signature if it has packed inputs, whose columns are monitored one by one; otherwise null.</summary>
+    public ModelSignature? Packed { get; init; }
+
+    /// <summary>Returns a call with a tensor for each column of its packed inputs.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="except">Inputs to leave as they are.</param>
+    public WatchedCall Unpack(WatchedCall call, IReadOnlyList<string> except)
+    {
+        ArgumentNullException.ThrowIfNull(call);
+        if (Packed is null)
+            return call;
+
+        return call with
+        {
+            Inputs = [.. call.Inputs.SelectMany(input => except.Contains(input.Name) ? [input] : PackedInputs.Unpack(Packed, input))],
+        };
+    }
+
     /// <summary>The number of the window that a moment is in.</summary>
     public long WindowOf(DateTimeOffset at) => at.ToUnixTimeSeconds() / WindowSeconds;
 

@@ -22,10 +22,23 @@ internal sealed class GraphNode
     /// <summary>Some numbers that it looks up.</summary>
     public List<long> Integers { get; } = [];
 
+    /// <summary>All class labels of a classifier or a ZipMap.</summary>
+    public List<string> Classes { get; } = [];
+
+    /// <summary>Whether <see cref="Classes"/> are strings; otherwise they are integers.</summary>
+    public bool HasStringClasses { get; private set; }
+
+    /// <summary>The locale of a StringNormalizer; null: the runtime's default.</summary>
+    public string? Locale { get; private set; }
+
+    /// <summary>Whether it changes at most the shape or the type of its first input.</summary>
+    public bool KeepsValues =>
+        Inputs.Count > 0 && Type is "Identity" or "Cast" or "Reshape" or "Flatten" or "Squeeze" or "Unsqueeze";
+
     /// <summary>Whether it has a place for a missing value.</summary>
     public bool TakesMissing { get; private set; }
 
-    /// <summary>Whether it hands its input's elements on as they are.</summary>
+    /// <summary>Whether a missing value in its input is still missing in its output.</summary>
     public bool PassesOn =>
         Type
             is "Identity"
@@ -39,6 +52,7 @@ internal sealed class GraphNode
                 or "Gather"
                 or "Slice"
                 or "Split"
+                or "Scaler"
                 or "ArrayFeatureExtractor"
                 or "FeatureVectorizer";
 
@@ -80,6 +94,18 @@ internal sealed class GraphNode
             {
                 case OnnxFields.AttributeName:
                     name = Encoding.UTF8.GetString(fields.Content);
+                    break;
+                case OnnxFields.AttributeString when name == "locale":
+                    Locale = Encoding.UTF8.GetString(fields.Content);
+                    break;
+                case OnnxFields.AttributeStrings when name == "classlabels_strings":
+                    Classes.Add(Encoding.UTF8.GetString(fields.Content));
+                    HasStringClasses = true;
+                    break;
+                case OnnxFields.AttributeInts when name is "classlabels_ints" or "classlabels_int64s":
+                    var labels = new List<long>();
+                    fields.AddTo(labels, int.MaxValue);
+                    Classes.AddRange(labels.Select(label => $"{label}"));
                     break;
                 case OnnxFields.AttributeStrings when Texts.Count < MostKnown:
                     Texts.Add(Encoding.UTF8.GetString(fields.Content));

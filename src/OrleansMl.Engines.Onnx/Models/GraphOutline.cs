@@ -7,10 +7,36 @@ namespace OrleansMl.Engines.Onnx.Models;
 internal sealed class GraphOutline
 {
     private const int MostKnown = 500;
+    private const ulong DoubleType = 11;
     private readonly List<GraphNode> _nodes = [];
     private readonly HashSet<string> _shaped = [];
+    private readonly List<string> _inputs = [];
+    private readonly List<string> _outputs = [];
+    private readonly Dictionary<string, GraphNode> _producers = [];
+    private bool _importsMlOperators;
 
     private GraphOutline() { }
+
+    /// <summary>The nodes, in the file's order.</summary>
+    public IReadOnlyList<GraphNode> Nodes => _nodes;
+
+    /// <summary>The names of the graph's inputs.</summary>
+    public IReadOnlyList<string> Inputs => _inputs;
+
+    /// <summary>Whether an input holds 64-bit floats.</summary>
+    public bool HasDoubleInputs { get; private set; }
+
+    /// <summary>The names of the graph's outputs.</summary>
+    public IReadOnlyList<string> Outputs => _outputs;
+
+    /// <summary>The tool that wrote the file.</summary>
+    public string Producer { get; private set; } = "";
+
+    /// <summary>The version of the default operator set; 0 if the file does not import it.</summary>
+    public long Opset { get; private set; }
+
+    /// <summary>Whether the model is a converted scikit-learn estimator, tree ensemble or the like, as opposed to a neural network's export.</summary>
+    public bool IsTabular => _importsMlOperators || Producer == "skl2onnx";
 
     /// <summary>What the model can be tried with.</summary>
     public ModelFileMetadata Facts =>
@@ -20,7 +46,26 @@ internal sealed class GraphOutline
             _nodes
                 .Find(node => node.Type is "DynamicQuantizeLinear" or "DynamicQuantizeMatMul")
                 ?.Type
-        );
+        )
+        {
+            Categories = FindCategories(),
+        };
+
+    /// <summary>Follows a tensor back through the nodes that <paramref name="skips"/> accepts, and returns the names on the way, the earliest last.</summary>
+    public List<string> Trace(string tensor, Func<GraphNode, bool> skips)
+    {
+        List<string> names = [tensor];
+        // The bound ends the cycle of a malformed graph.
+        while (names.Count <= _nodes.Count && ProducerOf(names[^1]) is { Inputs.Count: > 0 } node && skips(node))
+            names.Add(node.Inputs[0]);
+        return names;
+    }
+
+    /// <summary>Returns the tensor whose values another one holds, in whatever shape or type.</summary>
+    public string SourceOf(string tensor) => Trace(tensor, node => node.KeepsValues)[^1];
+
+    /// <summary>Returns the node that computes a tensor; null for an input or a constant.</summary>
+    public GraphNode? ProducerOf(string tensor) => _producers.GetValueOrDefault(tensor);
 
     /// <summary>Whether the file declares a shape for an input or output; that of a scalar is one, too.</summary>
     public bool HasShape(string tensor) => _shaped.Contains(tensor);
@@ -34,7 +79,8 @@ internal sealed class GraphOutline
         {
             if (!node.Inputs.Exists(reached.Contains))
                 continue;
-            if (node.TakesMissing)
+            // CatBoost's trees send NaN down the false branch by design, so no node marks it.
+            if (node.TakesMissing || Producer == "CatBoost")
                 return true;
             if (node.PassesOn)
                 reached.UnionWith(node.Outputs);
@@ -51,8 +97,40 @@ internal sealed class GraphOutline
         {
             if (fields.Field == OnnxFields.ModelGraph && fields.HasContent)
                 outline.ReadGraph(fields.Content);
+            else if (fields.Field == OnnxFields.ModelProducer)
+                outline.Producer = Encoding.UTF8.GetString(fields.Content);
+            else if (fields.Field == OnnxFields.ModelOpset)
+                outline.ReadOpset(fields.Content);
         }
+
+        foreach (var node in outline._nodes)
+            node.Outputs.ForEach(output => outline._producers.TryAdd(output, node));
         return outline;
+    }
+
+    private Dictionary<string, IReadOnlyList<string>> FindCategories()
+    {
+        Dictionary<string, IReadOnlyList<string>> found = [];
+        foreach (var node in _nodes.Where(node => node is { Type: "OneHotEncoder", Inputs.Count: 1 }))
+        {
+            var source = SourceOf(node.Inputs[0]);
+            List<string> categories = [.. node.Texts, .. node.Integers.Select(value => $"{value}")];
+            if (categories.Count > 0 && _inputs.Contains(source))
+                found.TryAdd(source, categories);
+        }
+        return found;
+    }
+
+    private void ReadOpset(ReadOnlySpan<byte> opset)
+    {
+        var domain = ProtoFields.FindText(opset, OnnxFields.OpsetDomain);
+        _importsMlOperators |= domain == "ai.onnx.ml";
+        var fields = new ProtoFields(opset);
+        while (fields.Read())
+        {
+            if (fields.Field == OnnxFields.OpsetVersion && domain is "" or "ai.onnx")
+                Opset = (long)fields.Number;
+        }
     }
 
     private void ReadGraph(ReadOnlySpan<byte> graph)
@@ -62,12 +140,27 @@ internal sealed class GraphOutline
         {
             if (fields.Field == OnnxFields.GraphNode)
                 _nodes.Add(GraphNode.Read(fields.Content));
-            else if (
-                fields.Field is OnnxFields.GraphInput or OnnxFields.GraphOutput
-                && Shaped(fields.Content) is { } name
-            )
-                _shaped.Add(name);
+            else if (fields.Field == OnnxFields.GraphInput)
+                ReadInput(fields.Content);
+            else if (fields.Field == OnnxFields.GraphOutput)
+                ReadValue(fields.Content, _outputs);
         }
+    }
+
+    private void ReadInput(ReadOnlySpan<byte> value)
+    {
+        ReadValue(value, _inputs);
+        var type = ProtoFields.Find(ProtoFields.Find(value, OnnxFields.ValueType), OnnxFields.TypeTensor);
+        var fields = new ProtoFields(type);
+        while (fields.Read())
+            HasDoubleInputs |= fields is { Field: OnnxFields.TensorTypeElement, Number: DoubleType };
+    }
+
+    private void ReadValue(ReadOnlySpan<byte> value, List<string> names)
+    {
+        names.Add(ProtoFields.FindText(value, OnnxFields.ValueName));
+        if (Shaped(value) is { } name)
+            _shaped.Add(name);
     }
 
     // The name of an input or output whose type has a shape.

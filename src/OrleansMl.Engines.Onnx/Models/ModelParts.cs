@@ -154,15 +154,8 @@ internal sealed class ModelParts
     // The key and length before a field's content.
     private static FilePiece Head(int field, long length)
     {
-        var bytes = new List<byte>();
-        foreach (var number in (ulong[])[((ulong)field << 3) | 2, (ulong)length])
-        {
-            var rest = number;
-            for (; rest >= 0x80; rest >>= 7)
-                bytes.Add((byte)(rest | 0x80));
-            bytes.Add((byte)rest);
-        }
-        return new FilePiece(null, 0, bytes.Count, [.. bytes]);
+        var bytes = ProtoWriter.Head(field, length);
+        return new FilePiece(null, 0, bytes.Length, bytes);
     }
 
     private static void Copy(

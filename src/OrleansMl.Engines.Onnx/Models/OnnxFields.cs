@@ -3,11 +3,18 @@ namespace OrleansMl.Engines.Onnx.Models;
 /// <summary>ONNX's field numbers.</summary>
 internal static class OnnxFields
 {
+    public const int ModelProducer = 2;
     public const int ModelGraph = 7;
+    public const int ModelOpset = 8;
+
+    public const int OpsetDomain = 1;
+    public const int OpsetVersion = 2;
 
     public const int GraphNode = 1;
+    public const int GraphInitializer = 5;
     public const int GraphInput = 11;
     public const int GraphOutput = 12;
+    public const int GraphValueInfo = 13;
 
     public const int NodeInput = 1;
     public const int NodeOutput = 2;
@@ -15,11 +22,17 @@ internal static class OnnxFields
     public const int NodeAttribute = 5;
 
     public const int AttributeName = 1;
+    public const int AttributeInt = 3;
+    public const int AttributeString = 4;
     public const int AttributeInts = 8;
     public const int AttributeStrings = 9;
+    public const int AttributeType = 20;
 
     public const int TensorDimensions = 1;
     public const int TensorType = 2;
+    public const int TensorInt32Data = 5;
+    public const int TensorStringData = 6;
+    public const int TensorInt64Data = 7;
     public const int TensorName = 8;
     public const int TensorRawData = 9;
     public const int TensorExternalData = 13;
@@ -28,7 +41,15 @@ internal static class OnnxFields
     public const int ValueName = 1;
     public const int ValueType = 2;
     public const int TypeTensor = 1;
+    public const int TypeSequence = 4;
+    public const int TypeMap = 5;
+    public const int TensorTypeElement = 1;
     public const int TensorTypeShape = 2;
+    public const int SequenceElement = 1;
+    public const int MapKey = 1;
+    public const int MapValue = 2;
+    public const int ShapeDimension = 1;
+    public const int DimensionSize = 1;
 
     public const int EntryKey = 1;
     public const int EntryValue = 2;

@@ -24,6 +24,22 @@ internal ref struct ProtoFields(ReadOnlySpan<byte> message)
     /// <summary>Where it ends.</summary>
     public readonly int End => _at;
 
+    /// <summary>Returns the content of a message's field; empty if it is absent.</summary>
+    public static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> message, int field)
+    {
+        var fields = new ProtoFields(message);
+        while (fields.Read())
+        {
+            if (fields.Field == field)
+                return fields.Content;
+        }
+        return [];
+    }
+
+    /// <summary>Returns a message's string field; empty if it is absent.</summary>
+    public static string FindText(ReadOnlySpan<byte> message, int field) =>
+        System.Text.Encoding.UTF8.GetString(Find(message, field));
+
     /// <summary>Goes to the next field.</summary>
     /// <exception cref="InvalidDataException">The bytes are no message.</exception>
     public bool Read()

@@ -1,5 +1,6 @@
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
+using OrleansMl.Engines.Onnx.Models;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
@@ -9,11 +10,11 @@ internal static class OnnxErrors
     private const int MaxLength = 500;
 
     /// <summary>A file that could not be made a session.</summary>
-    public static Exception OfLoad(string file, string path, OnnxRuntimeException error) =>
+    public static Exception OfLoad(string file, string path, OnnxRuntimeException error, GraphOutline graph) =>
         OutOfMemory(error) is { } memory
             ? memory
             : new InvalidInputException(
-                $"{file} cannot be loaded as an ONNX model: {Shorten(error.Message.Replace(path, file, StringComparison.Ordinal))}",
+                $"{file} cannot be loaded as an ONNX model: {FindFix(error.Message, graph)}{Shorten(error.Message.Replace(path, file, StringComparison.Ordinal))}",
                 error
             );
 
@@ -29,6 +30,26 @@ internal static class OnnxErrors
                 $"the model rejected the input: {Shorten(error.Message)}",
                 error
             );
+
+    /// <summary>Returns the cause and the fix of a failure that converters' default settings produce; empty for any other.</summary>
+    private static string FindFix(string message, GraphOutline graph)
+    {
+        const string Details = "\nONNX Runtime reported: ";
+        if (message.Contains("locale", StringComparison.OrdinalIgnoreCase) && graph.Nodes.Any(node => node.Type == "StringNormalizer"))
+            return $"its text locale is not installed. Install it on every silo, or convert the model with another one:\n  onx = to_onnx(model, X[:1], options={{TfidfVectorizer: {{\"locale\": \"{GraphRewrite.PortableLocale}\"}}}}){Details}";
+
+        var isUnsupported = message.Contains("Could not find an implementation", StringComparison.Ordinal);
+        if (graph.Producer != "skl2onnx" && !(isUnsupported && message.Contains("Imputer", StringComparison.Ordinal)))
+            return "";
+        if (!graph.HasDoubleInputs || !(isUnsupported || message.Contains("tensor(double)", StringComparison.Ordinal)))
+            return "";
+
+        var step = message.Contains("Imputer", StringComparison.Ordinal) ? "an Imputer" : "one of its steps";
+        var sample = graph.Inputs.Count > 1
+            ? "X[:1].astype({c: \"float32\" for c in X.select_dtypes(\"float64\")})"
+            : "X[:1].astype(\"float32\")";
+        return $"it was converted from float64 data, and ONNX Runtime cannot run {step} in double precision. Convert it from float32; it needs no retraining:\n  onx = to_onnx(model, {sample}){Details}";
+    }
 
     private static UnavailableException? OutOfMemory(OnnxRuntimeException error) =>
         error.Message.Contains("bad_alloc", StringComparison.Ordinal)

@@ -59,59 +59,6 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         return OnnxSignature.Of(session, outline);
     }
 
-    private ForeignModel ReadHere(IReadOnlyList<ModelSourceFile> files, string target)
-    {
-        var path = UniteFiles(files, target);
-        var opened = Open(path, files[0].Name, out var outline);
-        try
-        {
-            var signature = OnnxSignature.Of(opened, outline);
-            using var session = new OnnxInferenceSession(
-                opened,
-                signature,
-                _options.MaxOutputBytes
-            );
-            using var limit = new Deadline(_time, _options.LoadTimeout, session.Terminate);
-            var probe = ModelProbe.Find(session, outline.Facts, out var refusal);
-            if (limit.Passed)
-                throw TooSlow("first run", refusal!);
-            return new ForeignModel(
-                path,
-                probe is null ? signature : OnnxSignature.Correct(signature, probe.Outputs),
-                outline.Facts,
-                probe is null ? refusal!.Message : null
-            );
-        }
-        catch
-        {
-            opened.Dispose();
-            throw;
-        }
-    }
-
-    // One file, as every version has it.
-    private string UniteFiles(IReadOnlyList<ModelSourceFile> files, string target)
-    {
-        CheckSize(files[0].Name, new FileInfo(files[0].Path));
-        using var model = new MappedFile(files[0].Path);
-        try
-        {
-            var tensors = ExternalData.Find(model.Bytes);
-            if (tensors.Count == 0)
-                return files[0].Path;
-            ModelParts.Write(files, model.Bytes, tensors, target, _options.MaxModelBytes);
-            return target;
-        }
-        catch (InvalidDataException error)
-        {
-            throw OnnxErrors.InvalidModel(
-                files[0].Name,
-                ModelFormatDetector.Describe(files[0].Path, model.Bytes) ?? error.Message,
-                error
-            );
-        }
-    }
-
     private OnnxInferenceSession LoadHere(string path, ModelSignature signature)
     {
         var began = _time.GetTimestamp();
@@ -184,7 +131,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             using var file = new MappedFile(path);
             throw ModelFormatDetector.Describe(path, file.Bytes) is { } known
                 ? OnnxErrors.InvalidModel(name, known, e)
-                : OnnxErrors.OfLoad(name, path, e);
+                : OnnxErrors.OfLoad(name, path, e, outline);
         }
     }
 

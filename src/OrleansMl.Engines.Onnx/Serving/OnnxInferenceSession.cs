@@ -41,7 +41,10 @@ internal sealed class OnnxInferenceSession(
             );
         try
         {
-            return RunInside(inputs, outputs.Count == 0 ? _outputs : outputs, memory);
+            var wanted = outputs.Count == 0 ? _outputs : outputs;
+            return signature.RowByRow && inputs is [{ Shape: [not 1, ..] }, ..]
+                ? RunRows(inputs, wanted, memory)
+                : RunInside(inputs, wanted, memory);
         }
         finally
         {
@@ -56,6 +59,22 @@ internal sealed class OnnxInferenceSession(
         session.Dispose();
         _options.Dispose();
         _gate.Dispose();
+    }
+
+    private InferenceTensor[] RunRows(
+        IReadOnlyList<InferenceTensor> inputs,
+        IReadOnlyList<string> outputs,
+        TensorMemory? memory
+    )
+    {
+        CheckNames(inputs, outputs);
+        return RowByRowRun.Run(
+            inputs,
+            [.. outputs.Select(name => signature.Outputs.First(output => output.Name == name))],
+            row => RunInside(row, outputs, memory: null),
+            maxOutputBytes,
+            memory
+        );
     }
 
     private InferenceTensor[] RunInside(

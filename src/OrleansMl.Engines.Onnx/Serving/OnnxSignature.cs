@@ -82,7 +82,7 @@ internal static class OnnxSignature
     {
         if (!metadata.IsTensor)
             throw new InvalidInputException(
-                $"the model's {what} '{name}' is {Describe(metadata.OnnxValueType)}, expected a tensor; export the model with tensors only (for scikit-learn: zipmap=False)."
+                $"the model's {what} '{name}' is {Describe(metadata.OnnxValueType)}, expected a tensor; export the model with tensors only."
             );
         var datatype =
             OnnxDatatypes.NameOf(metadata.ElementDataType)
@@ -124,9 +124,11 @@ internal static class OnnxSignature
                 ?? throw new InvalidInputException(
                     $"the signature declares the {what} '{tensor.Name}', which the model does not have; it has {names}."
                 );
+            // An imported model's output shapes were measured, and the warm-up checks them against a run.
+            var isMeasured = what == "output" && tensor.Dimensions is not null;
             if (
                 tensor.Datatype != actual.Datatype
-                || !(tensor.AnyRank || actual.AnyRank || Fits(tensor.Shape, actual.Shape))
+                || !(isMeasured || tensor.AnyRank || actual.AnyRank || Fits(tensor.Shape, actual.Shape))
             )
                 throw new InvalidInputException(
                     $"the signature declares the {what} {Describe(tensor)}, but the model has {Describe(actual)}."

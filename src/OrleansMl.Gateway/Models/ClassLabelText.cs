@@ -4,12 +4,12 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Models;
 
-/// <summary>Reads the names of a model's classes: one a line, or as JSON, a list or numbers with their names.</summary>
+/// <summary>Reads the names of a model's classes or columns: one a line, or as JSON, a list or numbers with their names.</summary>
 internal static class ClassLabelText
 {
     /// <summary>The names by class index, to the letter.</summary>
     /// <exception cref="RequestException">The JSON is none, or lacks a class.</exception>
-    public static IReadOnlyList<string> Read(ReadOnlySpan<byte> utf8)
+    public static IReadOnlyList<string> Read(ReadOnlySpan<byte> utf8, string part = "labels")
     {
         string text;
         try
@@ -24,7 +24,7 @@ internal static class ClassLabelText
         text = text.TrimStart('\uFEFF');
         var start = text.AsSpan().TrimStart();
         if (start.StartsWith("[\"") || start.StartsWith("{") || IsList(start))
-            return ReadJson(text);
+            return ReadJson(text, part);
         var lines = text.Split('\n').Select(line => line.TrimEnd('\r')).ToList();
         while (lines is [.., ""])
             lines.RemoveAt(lines.Count - 1);
@@ -34,7 +34,7 @@ internal static class ClassLabelText
     private static bool IsList(ReadOnlySpan<char> text) =>
         text.StartsWith("[") && text.TrimEnd().EndsWith("]") && text.Contains('"');
 
-    private static string[] ReadJson(string text)
+    private static string[] ReadJson(string text, string part)
     {
         try
         {
@@ -52,7 +52,7 @@ internal static class ClassLabelText
                     || labels[index] is not null
                 )
                     throw RequestException.Invalid(
-                        $"labels: expected the class numbers 0 to {labels.Length - 1} with their names, got '{property.Name}'."
+                        $"{part}: expected the class numbers 0 to {labels.Length - 1} with their names, got '{property.Name}'."
                     );
                 labels[index] = property.Value.ToString();
             }
@@ -61,7 +61,7 @@ internal static class ClassLabelText
         catch (JsonException error)
         {
             throw RequestException.Invalid(
-                $"labels: expected one label per line, or a JSON list of strings: {error.Message}"
+                $"{part}: expected one name per line, or a JSON list of strings: {error.Message}"
             );
         }
     }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Gateway.Models;
 
@@ -11,13 +12,13 @@ internal static class ImportedSignature
     /// <exception cref="InvalidInputException">It doesn't fit the model.</exception>
     public static ModelSignature Of(ModelSignature signature, ModelImportOptions options)
     {
-        CheckLabels(signature, options.Labels.Count);
+        signature = ImportedTable.WithColumns(WithClasses(signature, options), options.Columns);
+        signature = ImportedTable.WithTarget(signature, options.Target);
         foreach (var name in options.Missing)
             CheckMissing(signature, name);
         return signature with
         {
-            ClassLabels = Distinct(options.Labels),
-            Task = options.Task,
+            Task = options.Task == "unknown" ? signature.Task : options.Task,
             Inputs =
             [
                 .. signature.Inputs.Select(input =>
@@ -31,6 +32,29 @@ internal static class ImportedSignature
                 ),
             ],
         };
+    }
+
+    /// <summary>Keeps the graph's classes, unless the owner names them or declares a regression.</summary>
+    private static ModelSignature WithClasses(ModelSignature signature, ModelImportOptions options)
+    {
+        if (options.Task == "regression")
+            signature = signature with { ClassLabels = [], LabelOutput = null, ProbabilitiesOutput = null };
+
+        var (own, given) = (signature.ClassLabels, options.Labels);
+        if (given.Count == 0 || given.SequenceEqual(own))
+            return signature;
+        if (own.Count == 0)
+        {
+            CheckLabels(signature, given.Count);
+            return signature with { ClassLabels = Distinct(given) };
+        }
+
+        // The graph's own names in another order would swap the classes.
+        if (given.Count != own.Count || own.ToHashSet().SetEquals(given))
+            throw new InvalidInputException(
+                $"label: the model's classes are {ImportedColumns.Quote(own)}; got {ImportedColumns.Quote(given)}. Omit the labels, or give one new name per class in the model's order."
+            );
+        return signature with { ClassLabels = Distinct(given), ClassValues = own };
     }
 
     /// <summary>Labels that stand for several classes get the class's number behind them: an answer names its classes by them.</summary>

@@ -20,9 +20,7 @@ namespace OrleansMl.Gateway.Models;
 /// <summary>List, show, alias, import and download models.</summary>
 internal static class ModelEndpoints
 {
-    private const int MaxLabels = 100_000;
     private const string OnnxType = "application/octet-stream";
-    private static readonly string[] Tasks = ["classification", "binary", "regression", "unknown"];
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -87,7 +85,10 @@ internal static class ModelEndpoints
                 "A class label; repeat for each class, in index order.",
                 isList: true
             )
-            .TakesQuery("task", "classification, binary, regression or unknown.")
+            .TakesQuery("column", "A table column that the model reads; repeat for each, in training order.", isList: true)
+            .TakesQuery("target", "The table column with the true values.")
+            .TakesQuery("dataset", "The training data, as name or name@version: the reference for drift and explanations.")
+            .TakesQuery("task", "classification, binary, regression or unknown. Default: read from the graph.")
             .TakesQuery("source", "A description of the model's origin.")
             .TakesQuery(
                 "missing",
@@ -99,6 +100,7 @@ internal static class ModelEndpoints
         models
             .MapMethods("/{model}/versions/{reference}/onnx", ["GET", "HEAD"], DownloadOnnxAsync)
             .WithSummary("Download a version's ONNX file")
+            .TakesQuery("original", "true: the file as it was imported, before its graph was rewritten for serving.", JsonSchemaType.Boolean)
             .Produces<Stream>(StatusCodes.Status200OK, OnnxType);
         models
             .MapMethods(
@@ -262,7 +264,7 @@ internal static class ModelEndpoints
     )
     {
         QueryReading.Name(model, "model");
-        var import = ReadOptions(context);
+        var import = await ModelImportQuery.ReadAsync(model, context);
         using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
         var upload = await ModelUploads.ReadAsync(
@@ -272,50 +274,16 @@ internal static class ModelEndpoints
             folder,
             context.Options
         );
-        if (upload.Labels is { } labels)
-            import = import with
-            {
-                Labels = CheckLabels(labels),
-                Task = QueryReading.Text(context.Request, "task") ?? "classification",
-            };
         var version = await imports.ImportAsync(
             model,
             upload,
             folder.NextFile(),
-            import,
+            ModelImportQuery.Complete(import, upload, context.Request),
             context.RequestAborted
         );
         modelRoutes.Invalidate(model);
         context.Response.Headers.Location = $"/api/v1/models/{model}/versions/{version.Id.Version}";
         return JsonResults.Of(version, StatusCodes.Status201Created);
-    }
-
-    private static IReadOnlyList<string> CheckLabels(IReadOnlyList<string> labels) =>
-        labels.Count <= MaxLabels
-            ? labels
-            : throw RequestException.Invalid(
-                $"labels: expected at most {MaxLabels}, got {labels.Count}."
-            );
-
-    private static ModelImportOptions ReadOptions(HttpContext context)
-    {
-        var request = context.Request;
-        string[] labels = [.. request.Query["label"].OfType<string>()];
-        var task =
-            QueryReading.Text(request, "task")
-            ?? (labels.Length > 0 ? "classification" : "unknown");
-        return Tasks.Contains(task)
-            ? new ModelImportOptions(
-                CommandIds.Take(QueryReading.Text(request, "commandId")),
-                CheckLabels(labels),
-                task,
-                QueryReading.Text(request, "source") ?? "upload",
-                [.. request.Query["missing"].OfType<string>()],
-                Caller.Name(context)
-            )
-            : throw RequestException.Invalid(
-                $"task: expected one of {string.Join(", ", Tasks)}, got '{task}'."
-            );
     }
 
     private static async Task<IResult> DownloadOnnxAsync(
@@ -325,9 +293,10 @@ internal static class ModelEndpoints
         HttpContext context
     )
     {
+        var isOriginal = QueryReading.Flag(context.Request, "original");
         var version = await FindVersionAsync(model, reference, context);
         return await ArtifactDownload.SendAsync(
-            version.Onnx,
+            isOriginal ? version.Lineage.Original ?? version.Onnx : version.Onnx,
             $"{model}-{version.Id.Version}.onnx",
             artifacts,
             context

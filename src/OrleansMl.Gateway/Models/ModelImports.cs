@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Orleans;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
@@ -37,9 +38,10 @@ internal sealed class ModelImports(
         CancellationToken cancellationToken
     )
     {
+        var isUpgraded = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
         // Parsing, optimizing and running a graph is CPU work of seconds: never on the pool (invariant 4).
-        var (path, registration) = await Task.Factory.StartNew(
-            () => Try(model, upload, target, options),
+        var (read, registration) = await Task.Factory.StartNew(
+            () => Try(model, upload, target, options, isUpgraded),
             cancellationToken,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
@@ -53,42 +55,65 @@ internal sealed class ModelImports(
                 "Models with no inputs, optional inputs or inputs of any rank",
                 cancellationToken
             );
-        ArtifactInfo stored;
-        await using (var file = File.OpenRead(path))
-            stored = await artifacts.PutAsync(file, cancellationToken);
-        return await grains
-            .GetGrain<IModelGrain>(model)
-            .RegisterVersionAsync(registration with { Onnx = stored.Id }, cancellationToken);
+        if (read.OriginalPath is not null || options.Columns.Count > 0 || options.Target is not null)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Models with column names, a target or a graph that must be rewritten",
+                cancellationToken
+            );
+
+        registration = registration with
+        {
+            Onnx = await StoreAsync(read.Path, cancellationToken),
+            Lineage = registration.Lineage with
+            {
+                Original = read.OriginalPath is { } original ? await StoreAsync(original, cancellationToken) : (ArtifactId?)null,
+            },
+        };
+        return await grains.GetGrain<IModelGrain>(model).RegisterVersionAsync(registration, cancellationToken);
     }
 
-    private (string Path, ModelRegistration Registration) Try(
+    private async Task<ArtifactId> StoreAsync(string path, CancellationToken cancellationToken)
+    {
+        await using var file = File.OpenRead(path);
+        return (await artifacts.PutAsync(file, cancellationToken)).Id;
+    }
+
+    private (ForeignModel Read, ModelRegistration Registration) Try(
         string model,
         ModelUpload upload,
         string target,
-        ModelImportOptions options
+        ModelImportOptions options,
+        bool isUpgraded
     )
     {
         var read = engine.Read(upload.Files, target);
-        var signature = ImportedSignature.Of(read.Signature, options);
+        // Silos of release 0.2.0 serve only the signature that the file declares.
+        var measured = isUpgraded ? read.Measured : null;
+        var signature = ImportedSignature.Of(measured ?? read.Signature, options);
         using var session = engine.Load(read.Path, signature);
         var sample = upload.Sample is { } json ? RunSample(model, session, json) : null;
-        var notes = new List<string>();
+        List<string> notes = [.. read.Notes];
+        if (!isUpgraded && read.Measured is { RowByRow: true } or { ClassLabels.Count: > 0 })
+            notes.Add(
+                "A cluster upgrade is in progress, so the model's classes were not read and a fixed batch size still applies. Import it again after 'oml upgrade finish'."
+            );
         if (sample is null && read.Refusal is { } refusal)
             notes.Add(
                 $"The model could not be test-run because it rejected synthetic inputs: {refusal.TrimEnd('.')}. To verify that it runs, provide a sample request with the next import."
             );
-        if (!signature.ClassLabels.SequenceEqual(options.Labels))
+        if (options.Labels.Count > 0 && !signature.ClassLabels.SequenceEqual(options.Labels))
             notes.Add(
                 "Some class labels are used for more than one class; the class index was appended to those labels."
             );
         return (
-            read.Path,
+            read,
             new ModelRegistration
             {
                 CommandId = options.CommandId,
                 Onnx = default,
                 Signature = signature,
-                Lineage = new ModelLineage { Source = options.Source },
+                Lineage = new ModelLineage { Source = options.Source, Dataset = options.Dataset },
                 RegisteredBy = options.By,
                 Unbatched = BatchSafetyCheck.Run(session, read.Facts, sample, time) ?? "",
                 Notes = notes,

@@ -10,4 +10,8 @@ internal sealed record ModelUpload(
     IReadOnlyList<ModelSourceFile> Files,
     IReadOnlyList<string>? Labels,
     byte[]? Sample
-);
+)
+{
+    /// <summary>The part <c>columns</c>; null: there was none.</summary>
+    public IReadOnlyList<string>? Columns { get; init; }
+}

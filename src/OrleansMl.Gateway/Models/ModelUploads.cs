@@ -11,6 +11,7 @@ namespace OrleansMl.Gateway.Models;
 internal static class ModelUploads
 {
     private const string LabelsPart = "labels";
+    private const string ColumnsPart = "columns";
     private const string SamplePart = "sample";
     private const string Extension = ".onnx";
 
@@ -40,6 +41,7 @@ internal static class ModelUploads
         spool.RequireSpace(request.ContentLength ?? 0);
         var files = new List<ModelSourceFile>();
         IReadOnlyList<string>? labels = null;
+        IReadOnlyList<string>? columns = null;
         byte[]? sample = null;
         long total = 0;
         if (isMultipart)
@@ -49,7 +51,7 @@ internal static class ModelUploads
         if (!isMultipart && total == 0)
             throw RequestException.Invalid("The body is empty: expected an ONNX file.");
         return files.Count > 0
-            ? new ModelUpload(ModelFirst(files), labels, sample)
+            ? new ModelUpload(ModelFirst(files), labels, sample) { Columns = columns }
             : throw RequestException.Invalid(
                 "The upload contains no model. Send the ONNX file as a multipart part with a filename."
             );
@@ -60,7 +62,7 @@ internal static class ModelUploads
         )
         {
             var part = MultipartParts.Unquote(disposition?.Name.Value ?? "");
-            if (part is LabelsPart or SamplePart)
+            if (part is LabelsPart or ColumnsPart or SamplePart)
             {
                 var text = await MultipartParts.ReadSmallAsync(
                     section,
@@ -70,6 +72,8 @@ internal static class ModelUploads
                 );
                 if (part == LabelsPart)
                     labels = ClassLabelText.Read(text);
+                else if (part == ColumnsPart)
+                    columns = ClassLabelText.Read(text, part);
                 else
                     sample = text;
             }
@@ -84,7 +88,7 @@ internal static class ModelUploads
             else
             {
                 throw RequestException.Invalid(
-                    $"The part '{part}' has no filename: expected the model's files and, optionally, the parts '{LabelsPart}' and '{SamplePart}'."
+                    $"The part '{part}' has no filename: expected the model's files and, optionally, the parts '{LabelsPart}', '{ColumnsPart}' and '{SamplePart}'."
                 );
             }
         }

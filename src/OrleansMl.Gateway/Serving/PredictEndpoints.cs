@@ -15,6 +15,8 @@ namespace OrleansMl.Gateway.Serving;
 /// <summary>Predictions for examples by name, for app developers.</summary>
 internal static class PredictEndpoints
 {
+    private const string TargetHelp = "A column with true values, to leave out when an imported model takes the columns in their order.";
+
     public static void Map(IEndpointRouteBuilder routes)
     {
         var models = routes
@@ -55,6 +57,7 @@ internal static class PredictEndpoints
             )
             .TakesQuery("name", "The file name, used in messages and to detect the format.")
             .TakesQuery("format", "The file format, if the name does not indicate it.")
+            .TakesQuery("target", TargetHelp)
             .TakesTableKeys()
             .Accepts<Stream>("text/csv", "application/octet-stream", "*/*")
             .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");
@@ -68,6 +71,7 @@ internal static class PredictEndpoints
             .WithSummary("Get predictions for the rows of a file from a specific version")
             .TakesQuery("name", "The file name, used in messages and to detect the format.")
             .TakesQuery("format", "The file format, if the name does not indicate it.")
+            .TakesQuery("target", TargetHelp)
             .TakesTableKeys()
             .Accepts<Stream>("text/csv", "application/octet-stream", "*/*")
             .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");
@@ -104,6 +108,7 @@ internal static class PredictEndpoints
             .TakesQuery("dataset", "The dataset's name.", isRequired: true)
             .TakesQuery("version", "The dataset's version; default latest.")
             .TakesQuery("split", "train, validation or test; default: all rows.")
+            .TakesQuery("target", TargetHelp)
             .TakesNoBody()
             .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");
 

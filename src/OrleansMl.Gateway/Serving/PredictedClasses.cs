@@ -7,7 +7,7 @@ namespace OrleansMl.Gateway.Serving;
 /// <summary>
 /// The classes in a classifier's answer. Models trained here give <c>{name}</c>, the label, beside <c>{name}_probabilities</c>, or
 /// <c>{name}_probability</c> of true. A foreign one gives scores, one a label of its signature; they count as probabilities when they look
-/// like some: from 0 to 1, with a sum of 1.
+/// like some: from 0 to 1, with a sum of 1. If its signature names a label output, that output decides the class.
 /// </summary>
 internal sealed class PredictedClasses
 {
@@ -15,19 +15,19 @@ internal sealed class PredictedClasses
     private const string ProbabilitySuffix = "_probability";
     private const double SumTolerance = 1e-3;
 
-    private readonly TensorRows _scores;
+    private readonly TensorRows? _scores;
     private readonly TensorRows? _label;
     private readonly IReadOnlyList<string> _labels;
     private readonly bool _isBinary;
 
     private PredictedClasses(
-        InferenceTensor scores,
+        InferenceTensor? scores,
         InferenceTensor? label,
         IReadOnlyList<string> labels,
         bool isBinary
     ) =>
         (_scores, _label, _labels, _isBinary) = (
-            new TensorRows(scores),
+            scores is null ? null : new TensorRows(scores),
             label is null ? null : new TensorRows(label),
             labels,
             isBinary
@@ -36,9 +36,15 @@ internal sealed class PredictedClasses
     /// <summary>The classes.</summary>
     public IReadOnlyList<string> Names => _labels;
 
+    /// <summary>The signature of an imported classifier, whose classes may have been renamed.</summary>
+    private ModelSignature? Imported { get; init; }
+
     /// <summary>Null when the answer has no classes.</summary>
     public static PredictedClasses? Find(InferenceResponse response, ModelSignature signature)
     {
+        if (signature.LabelOutput is not null)
+            return FindImported(response, signature);
+
         foreach (var output in response.Outputs)
         {
             if (!IsScore(output))
@@ -77,6 +83,12 @@ internal sealed class PredictedClasses
     /// <summary>An example's answer.</summary>
     public ClassAnswer Read(int row)
     {
+        if (_scores is null)
+        {
+            var only = ReadLabel(row);
+            return new ClassAnswer(only, IndexOf(only, 0), [], false);
+        }
+
         var cursor = _scores[row];
         var scores = new double[_labels.Count];
         if (_isBinary)
@@ -99,7 +111,7 @@ internal sealed class PredictedClasses
         var label = _labels[best];
         if (_label is not null)
         {
-            label = _label[row].NextText();
+            label = ReadLabel(row);
             if (_isBinary)
                 label = _labels[label == "true" ? 1 : 0];
             best = IndexOf(label, best);
@@ -109,7 +121,8 @@ internal sealed class PredictedClasses
         foreach (var score in scores)
         {
             sum += score;
-            areProbabilities &= score is >= 0 and <= 1;
+            // A converted model's rounding can leave a probability just outside its range.
+            areProbabilities &= score is >= 0 and <= 1 || Imported is not null;
         }
         return new ClassAnswer(
             label,
@@ -136,10 +149,25 @@ internal sealed class PredictedClasses
         writer.WriteEndObject();
     }
 
+    private static PredictedClasses? FindImported(InferenceResponse response, ModelSignature signature)
+    {
+        if (response.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput) is not { } label)
+            return null;
+
+        var scores = response.Outputs.FirstOrDefault(output => output.Name == signature.ProbabilitiesOutput);
+        return new(scores, label, signature.ClassLabels, isBinary: false) { Imported = signature };
+    }
+
+    private string ReadLabel(int row)
+    {
+        var value = _label![row].NextText();
+        return Imported?.LabelOf(value) ?? value;
+    }
+
     // As many digits as the model gave: a float widened to a double would show more.
     private void WriteScore(Utf8JsonWriter writer, double score)
     {
-        if (_scores.Tensor.Datatype == "FP64")
+        if (_scores?.Tensor.Datatype == "FP64")
             writer.WriteNumberValue(score);
         else
             writer.WriteNumberValue((float)score);

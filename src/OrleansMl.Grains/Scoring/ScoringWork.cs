@@ -58,6 +58,7 @@ internal sealed class ScoringWork(
             {
                 FeatureSources = job.Spec.FeatureSources,
                 Now = job.SubmittedAt,
+                AllowsOrder = true,
             };
             using var inputs = await signatures.OfRowsAsync(job.Spec.Model, rows, stop);
             result = await datasets.RunAsync(job, manifest, inputs, batchRows, report, stop);

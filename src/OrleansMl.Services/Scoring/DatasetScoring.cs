@@ -91,7 +91,7 @@ public sealed class DatasetScoring(
     )
     {
         List<ScoredRows> scored = [];
-        JobNotes? notes = null;
+        var notes = plan.Inputs.Note is { } match ? new JobNotes { ColumnMatch = match } : null;
         using (var file = await artifacts.AcquireAsync(shard, cancellationToken))
         {
             var read = await ScoringCalls.OffPoolAsync(

@@ -223,14 +223,14 @@ internal sealed partial class CallWatcher(
         {
             if (call.Draw < watch.Sample)
             {
-                var outliers = counter.Add(call.Call, watch.Outliers);
+                var outliers = counter.Add(counter.Profile.Unpack(call.Call, except: []), watch.Outliers);
                 WatchTelemetry.Calls.Add(1);
                 if (outliers > 0)
                     WatchTelemetry.Outliers.Add(outliers);
             }
             if (watch.Payloads is { } payloads && call.Draw < payloads.Sample)
             {
-                if (!rows.TryAdd(call.Call, payloads))
+                if (!rows.TryAdd(counter.Profile.Unpack(call.Call, payloads.Exclude), payloads))
                     WatchTelemetry.Dropped.Add(1, GrainTelemetry.Tag("reason", "payloads"));
             }
         }

@@ -35,4 +35,8 @@ public sealed record JobNotes
         get => field ?? [];
         init;
     }
+
+    /// <summary>How columns were matched to an imported model's inputs, if not by their exact names; otherwise null.</summary>
+    [Id(20)]
+    public string? ColumnMatch { get; init; }
 }

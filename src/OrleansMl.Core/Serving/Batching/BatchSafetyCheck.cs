@@ -67,7 +67,7 @@ public sealed class BatchSafetyCheck
         ArgumentNullException.ThrowIfNull(session);
         facts ??= ModelFileMetadata.None;
         return BatchShapes.FindBatchingObstacle(session.Signature)
-            ?? BatchShapes.FindRowAlignmentRisk(session.Signature)
+            ?? FindShapelessOutput(session)
             ?? (
                 facts.Coupling is { } type
                     ? $"the model's {type} operator computes across all rows of a batch"
@@ -78,6 +78,11 @@ public sealed class BatchSafetyCheck
                     ).Prove()
             );
     }
+
+    private static string? FindShapelessOutput(IInferenceSession session) =>
+        session.Signature.Outputs.FirstOrDefault(output => output.AnyRank) is { } shapeless
+            ? $"output '{shapeless.Name}' has no shape in the model file"
+            : null;
 
     private string? Prove()
     {

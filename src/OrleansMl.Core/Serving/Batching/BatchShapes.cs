@@ -12,6 +12,8 @@ public static class BatchShapes
         var inputs = signature.Inputs.Where(input => !input.Optional).ToList();
         if (inputs.Count == 0 || signature.Outputs.Count == 0)
             return "the model has no inputs or no outputs";
+        if (signature.RowByRow)
+            return "the model file has a fixed batch size of 1, so each row is run separately";
         foreach (var input in inputs)
         {
             if (input.AnyRank)
@@ -34,7 +36,7 @@ public static class BatchShapes
         return null;
     }
 
-    /// <summary>Why it isn't told that a row of the outputs belongs to the same row of the inputs; null: it is.</summary>
+    /// <summary>Why the file does not declare that output rows belong to input rows; null: it does. Versions imported by release 0.1.0 need this to be batched.</summary>
     public static string? FindRowAlignmentRisk(ModelSignature signature)
     {
         ArgumentNullException.ThrowIfNull(signature);

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Core.Serving.Batching;
 
 /// <summary>Compares what a model gave in two runs.</summary>
-internal static class TensorCloseness
+public static class TensorCloseness
 {
     // One in the last place of a number of 16 bits: 11 of FP16's count, 8 of BF16's.
     private const double HalfStep = 1.0 / 1_024;
@@ -14,6 +14,8 @@ internal static class TensorCloseness
     /// <summary>Whether two tensors hold the same, up to a part of the largest number that is usual.</summary>
     public static bool IsClose(InferenceTensor a, InferenceTensor b, double tolerance, double usual)
     {
+        ArgumentNullException.ThrowIfNull(a);
+        ArgumentNullException.ThrowIfNull(b);
         if (!a.Shape.SequenceEqual(b.Shape) || a.Data.Length != b.Data.Length)
             return false;
         if (a.Data.Span.SequenceEqual(b.Data.Span))
@@ -36,11 +38,11 @@ internal static class TensorCloseness
     }
 
     /// <summary>The largest finite number without its sign; 0 for what has no fractions.</summary>
-    public static double Largest(InferenceTensor tensor) =>
+    internal static double Largest(InferenceTensor tensor) =>
         Numbers(tensor) is { } numbers ? Largest(numbers) : 0;
 
     /// <summary>A number for a tensor's first row, or its first text, by which answers are told apart.</summary>
-    public static int DigestOfFirst(InferenceTensor tensor)
+    internal static int DigestOfFirst(InferenceTensor tensor)
     {
         var data = tensor.Data.Span;
         var rows = (int)tensor.Shape[0];

@@ -13,30 +13,36 @@ namespace OrleansMl.Core.Serving.Rows;
 public sealed class DatasetInputs
 {
     private readonly InputColumn[] _columns;
+    private readonly ModelSignature _signature;
 
-    private DatasetInputs(InputColumn[] columns)
+    private DatasetInputs(ModelSignature signature, InputColumn[] columns)
     {
+        _signature = signature;
         _columns = columns;
         Columns = [.. columns.Select(column => column.Column)];
     }
 
-    /// <summary>The columns to read, one an input, in the signature's order.</summary>
+    /// <summary>The columns to read, in the order of the inputs that they fill.</summary>
     public IReadOnlyList<DatasetColumn> Columns { get; }
+
+    /// <summary>How columns were matched to an imported model's inputs; null: all by their exact names.</summary>
+    public string? Note { get; private init; }
 
     /// <summary>Finds each input's column.</summary>
     /// <exception cref="InvalidInputException">A column is missing or can't be an input's; the message names both.</exception>
     public static DatasetInputs Of(ModelSignature signature, IReadOnlyList<DatasetColumn> schema) =>
-        Of(signature, schema, (_, column) => column);
+        Of(signature, new RowSource("the dataset", schema), (_, column) => column);
 
     /// <summary>Finds each input's column where columns can still be read as an input needs them.</summary>
     internal static DatasetInputs Of(
-        ModelSignature signature,
-        IReadOnlyList<DatasetColumn> schema,
+        ModelSignature model,
+        RowSource table,
         Func<TensorSignature, DatasetColumn, DatasetColumn> read
     )
     {
-        ArgumentNullException.ThrowIfNull(signature);
-        ArgumentNullException.ThrowIfNull(schema);
+        ArgumentNullException.ThrowIfNull(model);
+        var (matched, note) = ImportedColumns.Match(model, table);
+        var (signature, schema) = (PackedInputs.Expand(matched), table.Schema);
         var inputs = ModelInputs.Of(signature);
         var byName = new Dictionary<string, DatasetColumn>(schema.Count);
         foreach (var column in schema)
@@ -61,7 +67,7 @@ public sealed class DatasetInputs
                     $"The model's input '{input.Name}' is {input.Datatype} [{string.Join(", ", input.Shape)}]{(input.Kind is ColumnKind.Date ? " of dates" : "")}, and column '{column.Name}' ({DatasetSchemas.Describe(column)}) cannot be converted to it."
                 );
         }
-        return new DatasetInputs(columns);
+        return new DatasetInputs(matched, columns) { Note = note };
     }
 
     /// <summary>Some rows of a batch as the model's inputs. A value that an input can't take costs its row alone; a missing one is imputed if the signature has a value for it.</summary>
@@ -97,7 +103,7 @@ public sealed class DatasetInputs
             tensors[i] = _columns[i]
                 .Read(columns[i], rows, refused, unseen, imputes ? imputed : null);
         if (refused.Count == 0)
-            return new InputRows(rows, tensors, [], unseen)
+            return new InputRows(rows, PackedInputs.Pack(_signature, tensors), [], unseen)
             {
                 // Several inputs may read one column.
                 Imputed = [.. imputed.DistinctBy(cell => (cell.Row, cell.Column))],

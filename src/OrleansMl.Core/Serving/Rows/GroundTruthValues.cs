@@ -9,6 +9,7 @@ namespace OrleansMl.Core.Serving.Rows;
 public sealed class GroundTruthValues
 {
     private readonly ModelInput _target;
+    private readonly bool _hasBinaryCodes;
 
     /// <summary>Those of an output.</summary>
     /// <param name="output">The output with the predicted value itself.</param>
@@ -17,6 +18,7 @@ public sealed class GroundTruthValues
     {
         ArgumentNullException.ThrowIfNull(output);
         ArgumentNullException.ThrowIfNull(labels);
+        _hasBinaryCodes = output.Dimensions is not null && labels is ["0", "1"] or ["false", "true"] or ["False", "True"];
         _target = new ModelInput(
             output with
             {
@@ -55,6 +57,9 @@ public sealed class GroundTruthValues
                 && Cut(written),
             JsonValueKind.Number => _target.TryWriteNumber(text, target, out var written)
                 && Cut(written),
+            // Converters store the classes False and True as 0 and 1.
+            JsonValueKind.String when _hasBinaryCodes && BooleanText.Read(value.GetString()) is { } truth =>
+                _target.TryWrite(truth, text, target, out var written) && Cut(written),
             JsonValueKind.String => text.Length > 0
                 && _target.TryWrite(text, target, out var written)
                 && Cut(written),

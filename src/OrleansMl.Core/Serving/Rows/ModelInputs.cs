@@ -84,6 +84,13 @@ public sealed class ModelInputs
             ? place
             : Find(name, out _);
 
+    /// <summary>Finds the input of an imported model whose converter changed a column's name, as in <c>monthly_fee</c>; -1: none.</summary>
+    public int FindConverted(string column) =>
+        Find(Encoding.UTF8.GetBytes(ImportedColumns.InputNameOf(column)), out _) is >= 0 and var place
+        && ImportedColumns.IsUnassigned(_inputs[place].Signature)
+            ? place
+            : -1;
+
     /// <summary>Whether a name is both an input's name and another input's column, as <c>margin</c> can be with the columns <c>margin %</c> and <c>margin</c>.</summary>
     public bool HasAmbiguousNames => _shadowed.Count > 0;
 

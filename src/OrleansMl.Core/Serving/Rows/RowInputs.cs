@@ -28,10 +28,14 @@ public sealed class RowInputs : IDisposable
         var features = (join?.Features ?? []).Index().ToDictionary(f => f.Item.Name, f => f.Index);
         Mapping = DatasetInputs.Of(
             signature,
-            [
-                .. source.Schema.Where(column => !features.ContainsKey(column.Name)),
-                .. join?.Features ?? [],
-            ],
+            source with
+            {
+                Schema =
+                [
+                    .. source.Schema.Where(column => !features.ContainsKey(column.Name)),
+                    .. join?.Features ?? [],
+                ],
+            },
             (input, column) =>
                 features.ContainsKey(column.Name) ? column : source.ReadFor(input, column)
         );

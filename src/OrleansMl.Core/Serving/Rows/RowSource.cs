@@ -16,6 +16,12 @@ public sealed record RowSource(string Name, IReadOnlyList<DatasetColumn> Schema)
     /// <summary>The time at which rows without a time column get their features; null: the current time.</summary>
     public DateTimeOffset? Now { get; init; }
 
+    /// <summary>Whether columns may fill an imported model's input in their order. Set it only if the user is shown <see cref="DatasetInputs.Note"/>.</summary>
+    public bool AllowsOrder { get; init; }
+
+    /// <summary>A column with true values, which is left out when columns are matched by their order.</summary>
+    public string? Target { get; init; }
+
     /// <summary>Returns the rows of a dataset version.</summary>
     public static RowSource Of(DatasetManifest dataset)
     {
@@ -40,6 +46,8 @@ public sealed record RowSource(string Name, IReadOnlyList<DatasetColumn> Schema)
                 { Datatype: "BOOL" } => ColumnKind.Boolean,
                 // Booleans with missing values, which BOOL cannot represent.
                 { Kind: ColumnKind.Boolean, Datatype: "FP32" } => ColumnKind.Boolean,
+                // Other tools train on a data frame's booleans as 0 and 1.
+                { Dimensions: not null } when column.Kind is ColumnKind.Boolean => ColumnKind.Boolean,
                 { Datatype: "FP16" or "FP32" or "FP64" or "BF16" } => ColumnKind.Number,
                 // Data frames write 1.0 for 1 in an integer column with missing values.
                 _ => column.Kind is ColumnKind.Integer ? ColumnKind.Integer : ColumnKind.Number,

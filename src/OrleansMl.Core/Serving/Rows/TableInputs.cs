@@ -26,7 +26,13 @@ public sealed class TableInputs
             )
                 continue;
             // Dates can only be class labels, which are text.
-            var column = source.ReadFor(output, truth);
+            var column = source.ReadFor(
+                // An imported classifier's output may hold scores or class numbers where the table has class names.
+                output is { Dimensions: not null } && inputs.Signature.ClassLabels.Count > 0
+                    ? output with { Datatype = TensorDatatypes.Bytes }
+                    : output,
+                truth
+            );
             truths.Add(
                 (
                     output,
@@ -67,7 +73,7 @@ public sealed class TableInputs
         ArgumentNullException.ThrowIfNull(signature);
         return
         [
-            .. signature
+            .. PackedInputs.Expand(signature)
                 .Inputs.Concat(signature.Outputs)
                 .SelectMany(tensor => new[] { tensor.Name, tensor.Column ?? tensor.Name })
                 .Distinct(),

@@ -30,6 +30,12 @@ public static class PredictedValues
     {
         ArgumentNullException.ThrowIfNull(signature);
         ArgumentNullException.ThrowIfNull(outputs);
+        if (outputs.FirstOrDefault(output => output.Name == signature.LabelOutput) is { } predicted)
+            return OfImportedClassifier(signature, predicted, outputs);
+        // The margins of a classifier without probabilities do not show its class.
+        if (signature is { LabelOutput: not null, ProbabilitiesOutput: null })
+            return [];
+
         if (signature.Task != "regression")
         {
             foreach (var output in outputs.Where(IsScore))
@@ -79,6 +85,18 @@ public static class PredictedValues
             ];
     }
 
+    private static PredictedValue[] OfImportedClassifier(
+        ModelSignature signature,
+        InferenceTensor label,
+        IReadOnlyList<InferenceTensor> outputs
+    )
+    {
+        var texts = Array.ConvertAll(Texts(label), value => signature.LabelOf(value ?? ""));
+        return outputs.FirstOrDefault(output => output.Name == signature.ProbabilitiesOutput) is { } scores
+            ? Classes(scores, signature.ClassLabels, texts)
+            : Array.ConvertAll(texts, text => new PredictedValue { Label = text });
+    }
+
     private static PredictedValue[] Binary(
         InferenceTensor probability,
         InferenceTensor? label,
@@ -101,9 +119,10 @@ public static class PredictedValues
         InferenceTensor scores,
         InferenceTensor? label,
         IReadOnlyList<string> labels
-    )
+    ) => Classes(scores, labels, label is null ? null : Texts(label));
+
+    private static PredictedValue[] Classes(InferenceTensor scores, IReadOnlyList<string> labels, IReadOnlyList<string?>? texts)
     {
-        var texts = label is null ? null : Texts(label);
         var values = new PredictedValue[TensorElement.Rows(scores)];
         var row = new double[labels.Count];
         for (var i = 0; i < values.Length; i++)

@@ -11,6 +11,7 @@ internal sealed class CsvRows : IRowFormat
 {
     private const string Note = "note";
 
+    private readonly ModelSignature _signature;
     private readonly TableInputs _inputs;
     private readonly IReadOnlyList<PredictionColumn> _answers;
     private readonly List<string> _names;
@@ -18,6 +19,7 @@ internal sealed class CsvRows : IRowFormat
 
     public CsvRows(ModelSignature signature, TableInputs inputs)
     {
+        _signature = signature;
         _inputs = inputs;
         _answers = PredictionColumn.Of(signature);
         _names = [.. inputs.Columns.Skip(inputs.Written).Select(column => column.Name)];
@@ -45,6 +47,7 @@ internal sealed class CsvRows : IRowFormat
         var outputs = answers.Response?.Outputs.Select(output => new TensorRows(output)).ToList();
         var columns = _answers.Select(column => outputs is null ? null : column.Find(outputs));
         TensorRows?[] found = [.. columns];
+        var classes = answers.Response is { } response ? PredictedClasses.Find(response, _signature) : null;
         foreach (var (row, answer, refused) in answers.Each())
         {
             for (var i = _inputs.Written; i < _inputs.Columns.Count; i++)
@@ -58,7 +61,7 @@ internal sealed class CsvRows : IRowFormat
                     _text,
                     answer < 0 || found[i] is not { } output
                         ? ""
-                        : _answers[i].Text(output, answer),
+                        : _answers[i].Text(output, answer, classes),
                     false
                 );
             CsvText.Append(

@@ -28,8 +28,26 @@ internal sealed class PredictionColumn
     /// <summary>The decision threshold of the class whose probability this column shows; null: the likeliest class is predicted.</summary>
     private DecisionThreshold? Threshold { get; init; }
 
+    /// <summary>Whether the column shows an imported classifier's label, or that label's probability.</summary>
+    private bool ShowsClass { get; init; }
+
     /// <summary>The columns of a model's answers.</summary>
     public static IReadOnlyList<PredictionColumn> Of(ModelSignature signature) =>
+        signature.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput) is { } label
+            ? [.. signature.Outputs.Select(output => OfImportedClassifier(output, label, signature))]
+            : OfOutputs(signature);
+
+    private static PredictionColumn OfImportedClassifier(TensorSignature output, TensorSignature label, ModelSignature signature)
+    {
+        var isProbability = output.Name == signature.ProbabilitiesOutput;
+        var name = isProbability ? $"{NameOf(label, signature)}_probability" : NameOf(output, signature);
+        return new PredictionColumn($"predicted_{name}", output.Name, labels: [], isProbability)
+        {
+            ShowsClass = isProbability || output.Name == label.Name,
+        };
+    }
+
+    private static IReadOnlyList<PredictionColumn> OfOutputs(ModelSignature signature) =>
         [
             .. signature.Outputs.Select(output =>
             {
@@ -65,8 +83,11 @@ internal sealed class PredictionColumn
         outputs.FirstOrDefault(output => output.Tensor.Name == _output);
 
     /// <summary>An example's value.</summary>
-    public string Text(TensorRows output, int row)
+    public string Text(TensorRows output, int row, PredictedClasses? classes)
     {
+        if (ShowsClass && classes?.Read(row) is { } answer)
+            return _isProbability ? Number(answer.Scores[answer.Class], output.Tensor.Datatype) : answer.Label;
+
         var cursor = output[row];
         if (cursor.AtEnd)
             return "";

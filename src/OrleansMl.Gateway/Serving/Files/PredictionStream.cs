@@ -40,7 +40,11 @@ internal sealed class PredictionStream(
     public async Task WriteAsync(ModelVersionId version, ScoredTable table, HttpContext context)
     {
         var aborted = context.RequestAborted;
-        using var rowInputs = await signatures.OfRowsAsync(version, table.Source, aborted);
+        var source = table.Source with { AllowsOrder = true, Target = QueryReading.Text(context.Request, "target") };
+        using var rowInputs = await signatures.OfRowsAsync(version, source, aborted);
+        if (rowInputs.Mapping.Note is { } note)
+            table = table with { Reading = [note.ReplaceLineEndings(" "), .. table.Reading] };
+
         var inputs = new TableInputs(rowInputs);
         IRowFormat format = WantsLines(context.Request)
             ? new JsonRows(rowInputs.Signature, inputs)
@@ -120,14 +124,23 @@ internal sealed class PredictionStream(
     )
     {
         context.Response.ContentType = format.ContentType;
-        var reading = Uri.EscapeDataString(string.Join('\n', table.Reading));
-        if (reading.Length is > 0 and <= MaxReading)
-            context.Response.Headers[ReadingHeader] = reading;
+        if (table.Reading.Count > 0)
+            context.Response.Headers[ReadingHeader] = EncodeReading(table.Reading);
         if (features is not null)
             context.Response.Headers[FeaturesHeader] = Uri.EscapeDataString(
                 JsonSerializer.Serialize(Shorten(features), ContractsJson.Options)
             );
         format.WriteHead(context.Response.BodyWriter);
+    }
+
+    // Long column names must not cost the user the note on how columns were matched.
+    private static string EncodeReading(IReadOnlyList<string> sentences)
+    {
+        var text = string.Join('\n', sentences);
+        var encoded = Uri.EscapeDataString(text);
+        for (var length = text.Length / 2; encoded.Length > MaxReading; length /= 2)
+            encoded = Uri.EscapeDataString($"{text[..length]}…");
+        return encoded;
     }
 
     // Proxies limit the size of headers; the row counts stay exact.

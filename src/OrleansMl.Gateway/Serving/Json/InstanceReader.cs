@@ -29,10 +29,13 @@ internal static class InstanceReader
         var cursor = new JsonCursor(utf8, InferenceRequestReader.MaxDepth);
         try
         {
-            return Read(
+            var columns = PackedInputs.Expand(signature);
+            var byColumn = !ReferenceEquals(columns, signature) && NamesColumns(utf8, signature);
+            var parsed = Read(
                 ref cursor,
-                new InstanceTable(ModelInputs.Of(signature), maxInstances, memory)
+                new InstanceTable(ModelInputs.Of(byColumn ? columns : signature), maxInstances, memory)
             );
+            return byColumn ? parsed with { Inputs = PackedInputs.Pack(signature, parsed.Inputs) } : parsed;
         }
         catch (JsonException) when (cursor.HasSkipped)
         {
@@ -81,6 +84,29 @@ internal static class InstanceReader
         // What comes after the object is refused by the reader.
         cursor.Reader.Read();
         return new ParsedInstances(inputs ?? throw Expected(), explain, table.Unseen);
+    }
+
+    /// <summary>Checks whether the first example names the columns of a packed input, instead of giving the input as an array.</summary>
+    private static bool NamesColumns(ReadOnlySpan<byte> utf8, ModelSignature signature)
+    {
+        var reader = NewReader(utf8);
+        reader.Read();
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName && !reader.ValueTextEquals("instances"u8))
+            reader.Skip();
+        if (!reader.Read() || !reader.Read() || reader.TokenType != JsonTokenType.StartObject)
+            return false;
+
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var isPacked = false;
+            foreach (var input in signature.Inputs)
+                isPacked |= input.Columns is not null && reader.ValueTextEquals(input.Name);
+            reader.Read();
+            if (isPacked && reader.TokenType == JsonTokenType.StartArray)
+                return false;
+            reader.Skip();
+        }
+        return true;
     }
 
     private static ExplanationRequest? ReadParameters(ref Utf8JsonReader reader)

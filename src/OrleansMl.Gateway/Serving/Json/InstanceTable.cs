@@ -132,8 +132,10 @@ internal sealed class InstanceTable
         if (byInputName)
             input = _inputs.FindByInputName(key);
         if (input < 0)
+            (input, name) = (_inputs.FindConverted(reader.GetString()!), key.ToArray());
+        if (input < 0)
             throw new InvalidInputException(
-                $"{InstanceReader.Instances}[{index}]: unknown input '{reader.GetString()}'; expected {Names()}."
+                $"{InstanceReader.Instances}[{index}]: unknown input '{reader.GetString()}'; expected {Names()}.{ColumnsHint()}"
             );
         if (place < _order.Length)
             (_order[place], _names[place]) = (input, name!);
@@ -168,6 +170,11 @@ internal sealed class InstanceTable
     private string NameOf(int input) =>
         (_inputs.HasAmbiguousNames ? _inputs[input].Signature.Column : null)
         ?? _columns[input].Name;
+
+    private string ColumnsHint() =>
+        _inputs.Count == 1 && _inputs[0].Signature is { Dimensions: not null, Shape: [_, > 1 and var width] }
+            ? $" Send each example as an array of {width} values, or import the model with --columns to send them by name."
+            : "";
 
     private string Names() =>
         string.Join(", ", _columns.Take(MaxNamed).Select((_, input) => $"'{NameOf(input)}'"))

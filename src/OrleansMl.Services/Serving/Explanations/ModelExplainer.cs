@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Watching;
 using OrleansMl.Core.Watching.Explanations;
 using OrleansMl.Services.Serving.Prediction;
@@ -113,7 +114,7 @@ public sealed class ModelExplainer(
         var isLarge =
             signature.Inputs.Any(input => input.Kind is not null)
             && signature.Outputs.Any(o => o.Name == output && o.Datatype == "FP64");
-        return Outputs(request.Inputs, maps, results, isLarge);
+        return Outputs(signature, request.Inputs, maps, results, isLarge);
     }
 
     /// <summary>The player of a feature that trees get of an input: of a vector that of its element, else the input itself.</summary>
@@ -204,6 +205,7 @@ public sealed class ModelExplainer(
     }
 
     private static InferenceTensor[] Outputs(
+        ModelSignature signature,
         IReadOnlyList<InferenceTensor> inputs,
         PlayerMap[] maps,
         (AttributionResult Result, int Target)[] rows,
@@ -216,12 +218,13 @@ public sealed class ModelExplainer(
         {
             var count = maps[i].Count;
             var begin = first;
-            outputs.Add(
-                Floats(
-                    $"explanation_{inputs[i].Name}",
-                    [rows.Length, .. maps[i].Shape],
-                    rows.SelectMany(r => r.Result.Contributions.Skip(begin).Take(count))
-                )
+            var contributions = Floats(
+                inputs[i].Name,
+                [rows.Length, .. maps[i].Shape],
+                rows.SelectMany(r => r.Result.Contributions.Skip(begin).Take(count))
+            );
+            outputs.AddRange(
+                PackedInputs.Unpack(signature, contributions).Select(column => column with { Name = $"explanation_{column.Name}" })
             );
             first += count;
         }

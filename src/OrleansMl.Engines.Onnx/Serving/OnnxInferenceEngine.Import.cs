@@ -1,0 +1,142 @@
+using Microsoft.ML.OnnxRuntime;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Serving;
+using OrleansMl.Core.Serving.Importing;
+using OrleansMl.Engines.Onnx.Models;
+
+namespace OrleansMl.Engines.Onnx.Serving;
+
+// Reads the models of other tools: unites their files, rewrites their graphs and tests them.
+internal sealed partial class OnnxInferenceEngine
+{
+    private ForeignModel ReadHere(IReadOnlyList<ModelSourceFile> files, string target)
+    {
+        var (name, original) = (files[0].Name, UniteFiles(files, target));
+        using var file = new MappedFile(original);
+        var graph = ReadOutline(original, name, file.Bytes);
+        var rewrite = new GraphRewrite(graph);
+        var isRewritten = target.Length > 0 && rewrite.IsNeeded;
+        var path = isRewritten ? $"{target}.rewritten" : original;
+        if (isRewritten)
+            rewrite.Write(file.Bytes, path, keepZipMaps: false);
+
+        using var opened = Open(path, name, out var outline);
+        var signature = OnnxSignature.Of(opened, outline);
+        using var session = new OnnxInferenceSession(opened, signature, _options.MaxOutputBytes);
+        using var limit = new Deadline(_time, _options.LoadTimeout, session.Terminate);
+        var facts = outline.Facts;
+        var probe = ModelProbe.Find(session, facts, out var refusal);
+        if (limit.Passed)
+            throw TooSlow("first run", refusal!);
+
+        signature = probe is null ? signature : OnnxSignature.Correct(signature, probe.Outputs);
+        var model = new ForeignModel(path, signature, facts, probe is null ? refusal!.Message : null);
+        if (target.Length == 0)
+            return model;
+
+        var runs = probe is not null && (graph.IsTabular || isRewritten) ? probe.Vary(session, facts) : [];
+        model = model with { Measured = Measure(signature, graph, file.Bytes, session, runs) };
+        if (!isRewritten)
+            return model;
+
+        return model with
+        {
+            OriginalPath = original,
+            Notes = [.. DescribeRewrite(rewrite), CheckRewrite(rewrite, files[0] with { Path = original }, target, runs)],
+        };
+    }
+
+    private static ModelSignature Measure(
+        ModelSignature signature,
+        GraphOutline graph,
+        ReadOnlySpan<byte> file,
+        IInferenceSession session,
+        IReadOnlyList<ModelProbe> runs
+    )
+    {
+        if (!graph.IsTabular)
+            return MeasuredSignature.WithAnyRows(signature);
+
+        signature = GraphTask.Describe(signature, graph, file);
+        if (runs.Count > 0)
+            signature = MeasuredSignature.WithTrueShapes(signature, session, runs[0]);
+        return MeasuredSignature.WithAnyRows(MeasuredSignature.WithProbabilities(signature, runs));
+    }
+
+    private static IEnumerable<string> DescribeRewrite(GraphRewrite rewrite)
+    {
+        foreach (var zipMap in rewrite.ZipMaps)
+            yield return $"ZipMap was removed: the output '{zipMap.Name}' is a tensor with one column per class.";
+        if (rewrite.Locale is { } locale)
+            yield return $"The text locale {locale} was replaced by {GraphRewrite.PortableLocale}, which needs no installation.";
+    }
+
+    /// <summary>Compares the rewritten graph's test runs with the original, and returns a sentence about the result.</summary>
+    private string CheckRewrite(
+        GraphRewrite rewrite,
+        ModelSourceFile original,
+        string target,
+        IReadOnlyList<ModelProbe> runs
+    )
+    {
+        if (runs.Count == 0)
+            return "The rewritten graph was not compared with the original, because the model rejected synthetic inputs.";
+
+        using var unchanged = TryOpen(original);
+        if (unchanged is null && rewrite.ZipMaps.Count == 0)
+            return "The rewritten graph was not compared with the original, which this machine cannot load.";
+
+        using var repaired = unchanged is null ? OpenRepaired(rewrite, original, $"{target}.repaired") : null;
+        using var options = new RunOptions { LogSeverityLevel = OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL };
+        using var limit = new Deadline(_time, _options.LoadTimeout, () => options.Terminate = true);
+        foreach (var run in runs)
+            RewriteCheck.Compare(unchanged ?? repaired!, options, rewrite.ZipMaps, run);
+
+        var repair = rewrite.Locale is null ? "32-bit probabilities" : "the new locale";
+        return $"The rewritten graph returned the same outputs as the original{(unchanged is null ? $" (loaded with {repair})" : "")} for {runs.Count} test inputs.";
+    }
+
+    private InferenceSession? TryOpen(ModelSourceFile model)
+    {
+        try
+        {
+            return Open(model.Path, model.Name, out _);
+        }
+        catch (InvalidInputException)
+        {
+            // ONNX Runtime loads neither a ZipMap of doubles nor a locale that is not installed.
+            return null;
+        }
+    }
+
+    private InferenceSession OpenRepaired(GraphRewrite rewrite, ModelSourceFile original, string path)
+    {
+        using (var file = new MappedFile(original.Path))
+            rewrite.Write(file.Bytes, path, keepZipMaps: true);
+        return Open(path, original.Name, out _);
+    }
+
+    // One file, as every version has it.
+    private string UniteFiles(IReadOnlyList<ModelSourceFile> files, string target)
+    {
+        CheckSize(files[0].Name, new FileInfo(files[0].Path));
+        using var model = new MappedFile(files[0].Path);
+        try
+        {
+            var tensors = ExternalData.Find(model.Bytes);
+            if (tensors.Count == 0)
+                return files[0].Path;
+            ModelParts.Write(files, model.Bytes, tensors, target, _options.MaxModelBytes);
+            return target;
+        }
+        catch (InvalidDataException error)
+        {
+            throw OnnxErrors.InvalidModel(
+                files[0].Name,
+                ModelFormatDetector.Describe(files[0].Path, model.Bytes) ?? error.Message,
+                error
+            );
+        }
+    }
+}

@@ -1,0 +1,88 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Serving.Rows;
+
+namespace OrleansMl.Gateway.Models;
+
+/// <summary>Records in an imported model's signature which table columns it reads and which one it predicts.</summary>
+internal static class ImportedTable
+{
+    /// <summary>Assigns columns to the inputs: by name if every input is named after one, otherwise in order.</summary>
+    /// <exception cref="InvalidInputException">The columns do not fit the inputs.</exception>
+    public static ModelSignature WithColumns(ModelSignature signature, IReadOnlyList<string> columns)
+    {
+        if (columns.Count == 0)
+            return signature;
+        if (columns.Any(column => column.Length == 0))
+            throw new InvalidInputException("columns: expected column names, got an empty one.");
+        if (columns.CountBy(column => column).FirstOrDefault(pair => pair.Value > 1).Key is { } twice)
+            throw new InvalidInputException($"columns: '{twice}' is listed twice.");
+
+        List<TensorSignature> inputs = [.. signature.Inputs.Where(input => !input.Optional)];
+        // A file may leave the number of columns open.
+        if (inputs is [{ Shape: [< 0, < 0] } open])
+            inputs[0] = open with { Shape = [-1, columns.Count] };
+
+        var widths = inputs.ConvertAll(WidthOf);
+        if (widths.Sum() != columns.Count)
+            throw new InvalidInputException(
+                $"columns: expected {widths.Sum()} names for the model's {(inputs.Count == 1 ? "input" : "inputs")} {ImportedColumns.Quote(inputs.ConvertAll(input => input.Name))}, got {columns.Count}. List the columns that it was trained on, in their order, without the target."
+            );
+
+        return signature with
+        {
+            Inputs = [.. Assign(inputs, widths, columns), .. signature.Inputs.Skip(inputs.Count)],
+        };
+    }
+
+    /// <summary>Names the column with the true values of the model's prediction.</summary>
+    /// <exception cref="InvalidInputException">No output predicts a single column.</exception>
+    public static ModelSignature WithTarget(ModelSignature signature, string? target)
+    {
+        if (target is null)
+            return signature;
+        if (PackedInputs.Expand(signature).Inputs.Any(input => (input.Column ?? input.Name) == target))
+            throw new InvalidInputException($"target: '{target}' is one of the model's input columns.");
+
+        var predicted =
+            signature.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput)
+            ?? signature.Outputs.FirstOrDefault(output => output.Shape is [_] or [_, 1])
+            ?? signature.Outputs.FirstOrDefault(output => output.Shape is [_, var width] && width == signature.ClassLabels.Count)
+            ?? throw new InvalidInputException(
+                $"target: no output of the model has one value per row to compare with '{target}'. If the model returns class scores, also pass its class labels."
+            );
+        return signature with
+        {
+            Outputs = [.. signature.Outputs.Select(output => output.Name == predicted.Name ? output with { Column = target } : output)],
+        };
+    }
+
+    private static long WidthOf(TensorSignature input) =>
+        ImportedColumns.WidthOf(input)
+        ?? throw new InvalidInputException(
+            $"columns: the input '{input.Name}' has the shape [{string.Join(", ", input.Shape)}]; expected [N] or [N, k], where N is any number of rows or 1."
+        );
+
+    private static IEnumerable<TensorSignature> Assign(List<TensorSignature> inputs, List<long> widths, IReadOnlyList<string> columns)
+    {
+        var byInputName = columns.ToLookup(ImportedColumns.InputNameOf);
+        var exact = columns.ToHashSet();
+        var named = inputs.ConvertAll(input => exact.Contains(input.Name) ? input.Name : byInputName[input.Name].FirstOrDefault());
+        if (inputs.Count == columns.Count && !named.Contains(null))
+            return inputs.Zip(named, (input, column) => ImportedColumns.Assign(input, [column!]));
+
+        List<TensorSignature> assigned = [];
+        var next = 0;
+        foreach (var (input, width, name) in inputs.Zip(widths, named))
+        {
+            List<string> own = [.. columns.Skip(next).Take((int)width)];
+            if (name is not null && !own.Contains(name))
+                throw new InvalidInputException(
+                    $"columns: '{name}' matches the input '{input.Name}' by name, but not by position. List the columns in the order of the inputs: {ImportedColumns.Quote(inputs.ConvertAll(other => other.Name))}."
+                );
+            assigned.Add(ImportedColumns.Assign(input, own));
+            next += own.Count;
+        }
+        return assigned;
+    }
+}
