@@ -84,7 +84,10 @@ internal static class ModelFileCommands
             session.Result(version, () => ModelText.Show(session, version));
             if (version.Signature.Task == "unknown" && session.Get(task) is null && !session.Json)
                 session.Line("note: to record the model's task, import it with --task or --labels");
-            if (version.Signature.Inputs is [{ Columns: null, Shape: [< 0, > 1 and var width] }] && !session.Json)
+            if (
+                version.Signature.Inputs is [{ Columns: null, Shape: [< 0, > 1 and var width] }]
+                && !session.Json
+            )
                 session.Line(
                     $"note: the model has no column names, so a table must have exactly its {width} columns in training order; to match them by name, import it with --columns"
                 );

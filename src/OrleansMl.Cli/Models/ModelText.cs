@@ -64,11 +64,18 @@ internal static class ModelText
         if (lineage.Parent is { } parent)
             session.Line($"warm-started from {parent}");
         if (lineage.Source is { } source)
-            session.Line($"imported from {source}{(lineage is { Run: null, Dataset: { } data } ? $", trained on {data}" : "")}");
+            session.Line(
+                $"imported from {source}{(lineage is { Run: null, Dataset: { } data } ? $", trained on {data}" : "")}"
+            );
         Tensors(session, version.Signature);
         foreach (var input in version.Signature.Inputs.Where(input => input.Columns is not null))
             session.Line($"columns of {input.Name}: {Classes(input.Columns!)}");
-        if (version.Signature.Outputs.FirstOrDefault(output => output is { Dimensions: not null, Column: not null }) is { } predicted)
+        if (
+            version.Signature.Outputs.FirstOrDefault(output =>
+                output is { Dimensions: not null, Column: not null }
+            ) is
+            { } predicted
+        )
             session.Line($"target: {predicted.Column}");
         if (version.Signature.ClassLabels.Count > 0)
             session.Line($"classes: {Classes(version.Signature.ClassLabels)}");

@@ -32,7 +32,13 @@ internal sealed record ScoredOutput(
         if (signature.Outputs.Count == 0)
             throw new InvalidInputException("the model has no output to score.");
         if (signature.Outputs.FirstOrDefault(o => o.Name == signature.LabelOutput) is { } label)
-            return new ScoredOutput(label, FeatureType.Category, signature.ProbabilitiesOutput, signature.ClassLabels, IsOnly: true)
+            return new ScoredOutput(
+                label,
+                FeatureType.Category,
+                signature.ProbabilitiesOutput,
+                signature.ClassLabels,
+                IsOnly: true
+            )
             {
                 UsesServedLabel = true,
             };

@@ -67,7 +67,10 @@ internal sealed class TableExamples(
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        using var answers = await predict(target is null ? model : model.WithTarget(target), cancellationToken);
+        using var answers = await predict(
+            target is null ? model : model.WithTarget(target),
+            cancellationToken
+        );
         Reading = answers.Reading;
         Features = answers.Features;
         using var reader = new StreamReader(answers.Content, Encoding.UTF8);

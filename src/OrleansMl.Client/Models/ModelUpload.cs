@@ -20,7 +20,9 @@ internal sealed class ModelUpload
         ];
         _options = options;
         _sent = sent;
-        foreach (var other in new[] { options.ClassLabelsPath, options.ColumnsPath, options.SamplePath })
+        foreach (
+            var other in new[] { options.ClassLabelsPath, options.ColumnsPath, options.SamplePath }
+        )
         {
             if (other is not null)
                 FileContent.LengthOf(other);
@@ -33,7 +35,14 @@ internal sealed class ModelUpload
         var total = 0L;
         if (
             _files.Length == 1
-            && _options is { ClassLabels: [], ClassLabelsPath: null, Columns: [], ColumnsPath: null, SamplePath: null }
+            && _options
+                is {
+                    ClassLabels: [],
+                    ClassLabelsPath: null,
+                    Columns: [],
+                    ColumnsPath: null,
+                    SamplePath: null
+                }
         )
             return Content(_files[0]);
         var body = new MultipartFormDataContent();
@@ -57,7 +66,12 @@ internal sealed class ModelUpload
             );
     }
 
-    private static void AddNames(MultipartFormDataContent body, string part, string? path, IReadOnlyList<string> names)
+    private static void AddNames(
+        MultipartFormDataContent body,
+        string part,
+        string? path,
+        IReadOnlyList<string> names
+    )
     {
         if (path is not null)
             body.Add(new ByteArrayContent(File.ReadAllBytes(path)), part);

@@ -22,7 +22,12 @@ internal static class ClassOutputs
     )
     {
         if (signature.LabelOutput is { } labelOutput)
-            outputs = [.. outputs.Where(output => output.Name == labelOutput || output.Name == signature.ProbabilitiesOutput)];
+            outputs =
+            [
+                .. outputs.Where(output =>
+                    output.Name == labelOutput || output.Name == signature.ProbabilitiesOutput
+                ),
+            ];
 
         var labels = Labels(signature);
         var probabilities = Probabilities(outputs, labels.Count, count);
@@ -37,7 +42,9 @@ internal static class ClassOutputs
             var row = probabilities is null
                 ? ReadOnlyMemory<float>.Empty
                 : probabilities.AsMemory(i * labels.Count, labels.Count);
-            var label = predicted is null ? labels[Largest(row.Span)] : signature.LabelOf(predicted[i]);
+            var label = predicted is null
+                ? labels[Largest(row.Span)]
+                : signature.LabelOf(predicted[i]);
             var index = row.IsEmpty ? -1 : IndexOf(labels, label);
             predictions[i] = new ClassPrediction(
                 label,

@@ -19,7 +19,11 @@ public static class SignatureChanges
             .Inputs.Select(input => OfInput(input, Named(next.Inputs, input.Name)))
             .Concat(next.Inputs.Select(input => OfAdded(input, Named(served.Inputs, input.Name))))
             .Concat(KnowsColumns(served) && KnowsColumns(next) ? OfColumns(served, next) : [])
-            .Concat(served.Inputs.Select(input => OfPackedColumns(input, Named(next.Inputs, input.Name))))
+            .Concat(
+                served.Inputs.Select(input =>
+                    OfPackedColumns(input, Named(next.Inputs, input.Name))
+                )
+            )
             .Append(OfClasses(served.ClassLabels, next.ClassLabels))
             .Concat(
                 served.Outputs.Select(output => OfOutput(output, Named(next.Outputs, output.Name)))
@@ -100,7 +104,10 @@ public static class SignatureChanges
     // Earlier releases registered an imported output with the first dimension 1 that its file declares; one row still gives one row.
     private static TensorSignature WithRowsOf(TensorSignature next, TensorSignature served) =>
         served is { Dimensions: not null, Shape: [1, ..] } && next.Shape is [< 0, ..]
-            ? served with { Shape = [-1, .. served.Shape.Skip(1)] }
+            ? served with
+            {
+                Shape = [-1, .. served.Shape.Skip(1)],
+            }
             : served;
 
     // Probabilities come in the classes' order: with another one the same place means something else.

@@ -112,7 +112,10 @@ public sealed record ModelProbe(
     }
 
     /// <summary>Runs the model; null if it rejects the inputs.</summary>
-    internal static ModelProbe? TryRun(IInferenceSession session, IReadOnlyList<InferenceTensor> inputs)
+    internal static ModelProbe? TryRun(
+        IInferenceSession session,
+        IReadOnlyList<InferenceTensor> inputs
+    )
     {
         try
         {

@@ -63,7 +63,9 @@ internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
 
     private byte[] Categories(string datatype, int elements, IReadOnlyList<string> categories)
     {
-        var chosen = Enumerable.Range(0, elements).Select(_ => categories[_random.Next(categories.Count)]);
+        var chosen = Enumerable
+            .Range(0, elements)
+            .Select(_ => categories[_random.Next(categories.Count)]);
         if (datatype == TensorDatatypes.Bytes)
             return TensorValues.OfTexts(chosen);
 

@@ -22,8 +22,23 @@ internal static class BaselineRows
             return row.Datatype == TensorDatatypes.Bytes
                 ? new byte[sizeof(uint) * elements]
                 : new byte[row.Data.Length];
-        if (profile?.Packed is { } packed && PackedInputs.Unpack(packed, row) is { Count: > 1 } columns)
-            return PackedInputs.Join(row.Name, [.. columns.Select(column => column with { Data = Of(column, baseline, profile) })]).Data;
+        if (
+            profile?.Packed is { } packed
+            && PackedInputs.Unpack(packed, row) is { Count: > 1 } columns
+        )
+            return PackedInputs
+                .Join(
+                    row.Name,
+                    [
+                        .. columns.Select(column =>
+                            column with
+                            {
+                                Data = Of(column, baseline, profile),
+                            }
+                        ),
+                    ]
+                )
+                .Data;
 
         var feature = profile?.Features.FirstOrDefault(f => !f.IsOutput && f.Name == row.Name);
         if (feature is { IsCategory: true, Expected.Count: > 0 })

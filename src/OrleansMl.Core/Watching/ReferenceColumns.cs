@@ -68,7 +68,9 @@ internal sealed class ReferenceColumns
 
     private void AddImported(ModelSignature signature)
     {
-        var columns = (_manifest?.Schema ?? []).Select(column => column.Name).ToLookup(ImportedColumns.InputNameOf);
+        var columns = (_manifest?.Schema ?? [])
+            .Select(column => column.Name)
+            .ToLookup(ImportedColumns.InputNameOf);
         foreach (var input in signature.Inputs.Where(ImportedColumns.IsUnassigned))
         {
             if (columns[input.Name].ToList() is [var only])
@@ -76,7 +78,11 @@ internal sealed class ReferenceColumns
         }
 
         // Class scores, and class numbers that were given names, have no distribution in common with the target column.
-        foreach (var output in signature.Outputs.Where(output => output is { Dimensions: not null, Column: not null }))
+        foreach (
+            var output in signature.Outputs.Where(output =>
+                output is { Dimensions: not null, Column: not null }
+            )
+        )
         {
             if (signature.ClassValues is not null || output.Shape is [_, > 1])
                 _names.Remove(output.Name);

@@ -34,7 +34,12 @@ public sealed record VersionProfile(
 
         return call with
         {
-            Inputs = [.. call.Inputs.SelectMany(input => except.Contains(input.Name) ? [input] : PackedInputs.Unpack(Packed, input))],
+            Inputs =
+            [
+                .. call.Inputs.SelectMany(input =>
+                    except.Contains(input.Name) ? [input] : PackedInputs.Unpack(Packed, input)
+                ),
+            ],
         };
     }
 

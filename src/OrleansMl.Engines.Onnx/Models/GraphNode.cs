@@ -33,7 +33,8 @@ internal sealed class GraphNode
 
     /// <summary>Whether it changes at most the shape or the type of its first input.</summary>
     public bool KeepsValues =>
-        Inputs.Count > 0 && Type is "Identity" or "Cast" or "Reshape" or "Flatten" or "Squeeze" or "Unsqueeze";
+        Inputs.Count > 0
+        && Type is "Identity" or "Cast" or "Reshape" or "Flatten" or "Squeeze" or "Unsqueeze";
 
     /// <summary>Whether it has a place for a missing value.</summary>
     public bool TakesMissing { get; private set; }
@@ -102,7 +103,8 @@ internal sealed class GraphNode
                     Classes.Add(Encoding.UTF8.GetString(fields.Content));
                     HasStringClasses = true;
                     break;
-                case OnnxFields.AttributeInts when name is "classlabels_ints" or "classlabels_int64s":
+                case OnnxFields.AttributeInts
+                    when name is "classlabels_ints" or "classlabels_int64s":
                     var labels = new List<long>();
                     fields.AddTo(labels, int.MaxValue);
                     Classes.AddRange(labels.Select(label => $"{label}"));

@@ -56,7 +56,11 @@ internal sealed class GraphOutline
     {
         List<string> names = [tensor];
         // The bound ends the cycle of a malformed graph.
-        while (names.Count <= _nodes.Count && ProducerOf(names[^1]) is { Inputs.Count: > 0 } node && skips(node))
+        while (
+            names.Count <= _nodes.Count
+            && ProducerOf(names[^1]) is { Inputs.Count: > 0 } node
+            && skips(node)
+        )
             names.Add(node.Inputs[0]);
         return names;
     }
@@ -111,7 +115,9 @@ internal sealed class GraphOutline
     private Dictionary<string, IReadOnlyList<string>> FindCategories()
     {
         Dictionary<string, IReadOnlyList<string>> found = [];
-        foreach (var node in _nodes.Where(node => node is { Type: "OneHotEncoder", Inputs.Count: 1 }))
+        foreach (
+            var node in _nodes.Where(node => node is { Type: "OneHotEncoder", Inputs.Count: 1 })
+        )
         {
             var source = SourceOf(node.Inputs[0]);
             List<string> categories = [.. node.Texts, .. node.Integers.Select(value => $"{value}")];
@@ -150,10 +156,14 @@ internal sealed class GraphOutline
     private void ReadInput(ReadOnlySpan<byte> value)
     {
         ReadValue(value, _inputs);
-        var type = ProtoFields.Find(ProtoFields.Find(value, OnnxFields.ValueType), OnnxFields.TypeTensor);
+        var type = ProtoFields.Find(
+            ProtoFields.Find(value, OnnxFields.ValueType),
+            OnnxFields.TypeTensor
+        );
         var fields = new ProtoFields(type);
         while (fields.Read())
-            HasDoubleInputs |= fields is { Field: OnnxFields.TensorTypeElement, Number: DoubleType };
+            HasDoubleInputs |=
+                fields is { Field: OnnxFields.TensorTypeElement, Number: DoubleType };
     }
 
     private void ReadValue(ReadOnlySpan<byte> value, List<string> names)

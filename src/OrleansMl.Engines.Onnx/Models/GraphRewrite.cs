@@ -23,7 +23,10 @@ internal sealed class GraphRewrite
     {
         _graph = graph;
         ZipMaps = ZipMapOutput.Find(graph);
-        Locale = graph.Nodes.Where(NeedsLocale).Select(node => node.Locale ?? DefaultLocale).FirstOrDefault();
+        Locale = graph
+            .Nodes.Where(NeedsLocale)
+            .Select(node => node.Locale ?? DefaultLocale)
+            .FirstOrDefault();
     }
 
     /// <summary>The outputs that become matrices.</summary>
@@ -56,7 +59,10 @@ internal sealed class GraphRewrite
             output.Write(
                 Message(
                     OnnxFields.ModelOpset,
-                    [.. Text(OnnxFields.OpsetDomain, ""), .. Integer(OnnxFields.OpsetVersion, AddedOpset)]
+                    [
+                        .. Text(OnnxFields.OpsetDomain, ""),
+                        .. Integer(OnnxFields.OpsetVersion, AddedOpset),
+                    ]
                 )
             );
     }
@@ -65,9 +71,15 @@ internal sealed class GraphRewrite
     private static bool NeedsLocale(GraphNode node) =>
         OperatingSystem.IsLinux()
         && node.Type == "StringNormalizer"
-        && (node.Locale ?? DefaultLocale).Split('_', '.', '-')[0] is not ("" or "C" or "POSIX" or "tr" or "az");
+        && (node.Locale ?? DefaultLocale).Split('_', '.', '-')[0]
+            is not ("" or "C" or "POSIX" or "tr" or "az");
 
-    private void WriteGraph(ReadOnlySpan<byte> graph, FileStream output, bool keepZipMaps, ref int nodes)
+    private void WriteGraph(
+        ReadOnlySpan<byte> graph,
+        FileStream output,
+        bool keepZipMaps,
+        ref int nodes
+    )
     {
         // The graph's length precedes it, and its weights are not copied into memory.
         List<FilePiece> pieces = [];
@@ -76,7 +88,11 @@ internal sealed class GraphRewrite
         {
             var replacement = fields.Field switch
             {
-                OnnxFields.GraphNode => RewriteNode(_graph.Nodes[nodes++], fields.Content, keepZipMaps),
+                OnnxFields.GraphNode => RewriteNode(
+                    _graph.Nodes[nodes++],
+                    fields.Content,
+                    keepZipMaps
+                ),
                 OnnxFields.GraphOutput => RewriteOutput(fields.Content, keepZipMaps),
                 OnnxFields.GraphValueInfo when IsDictionary(fields.Content) => [],
                 _ => null,
@@ -99,7 +115,10 @@ internal sealed class GraphRewrite
     private byte[]? RewriteNode(GraphNode node, ReadOnlySpan<byte> content, bool keepZipMaps)
     {
         if (NeedsLocale(node))
-            return Message(OnnxFields.GraphNode, [.. Without(content, "locale"), .. LocaleAttribute()]);
+            return Message(
+                OnnxFields.GraphNode,
+                [.. Without(content, "locale"), .. LocaleAttribute()]
+            );
         if (!ZipMaps.Any(zipMap => zipMap.Node == node))
             return null;
         if (!keepZipMaps)
@@ -109,19 +128,32 @@ internal sealed class GraphRewrite
         return
         [
             .. ToFloat(node.Inputs[0], floats),
-            .. Message(OnnxFields.GraphNode, [.. Text(OnnxFields.NodeInput, floats), .. Without(content, null)]),
+            .. Message(
+                OnnxFields.GraphNode,
+                [.. Text(OnnxFields.NodeInput, floats), .. Without(content, null)]
+            ),
         ];
     }
 
     // A ZipMap is defined for 32-bit floats only, although converters also feed it doubles.
     private byte[] ToFloat(string input, string output)
     {
-        byte[] ends = [.. Text(OnnxFields.NodeInput, input), .. Text(OnnxFields.NodeOutput, output)];
+        byte[] ends =
+        [
+            .. Text(OnnxFields.NodeInput, input),
+            .. Text(OnnxFields.NodeOutput, output),
+        ];
         if (_graph.Opset is > 0 and < FirstOpsetWithCast)
-            return Message(OnnxFields.GraphNode, [.. ends, .. Text(OnnxFields.NodeType, "Identity")]);
+            return Message(
+                OnnxFields.GraphNode,
+                [.. ends, .. Text(OnnxFields.NodeType, "Identity")]
+            );
 
         var to = Attribute("to", IntegerAttribute, Integer(OnnxFields.AttributeInt, FloatType));
-        return Message(OnnxFields.GraphNode, [.. ends, .. Text(OnnxFields.NodeType, "Cast"), .. to]);
+        return Message(
+            OnnxFields.GraphNode,
+            [.. ends, .. Text(OnnxFields.NodeType, "Cast"), .. to]
+        );
     }
 
     private byte[]? RewriteOutput(ReadOnlySpan<byte> value, bool keepZipMaps)
@@ -130,7 +162,9 @@ internal sealed class GraphRewrite
         if (ZipMaps.FirstOrDefault(output => output.Name == name) is not { Node: var node } zipMap)
             return null;
 
-        var type = keepZipMaps ? DictionariesType(node.HasStringClasses) : MatrixType(node.Classes.Count);
+        var type = keepZipMaps
+            ? DictionariesType(node.HasStringClasses)
+            : MatrixType(node.Classes.Count);
         return Message(
             OnnxFields.GraphOutput,
             [.. Text(OnnxFields.ValueName, zipMap.Name), .. Message(OnnxFields.ValueType, type)]
@@ -146,16 +180,25 @@ internal sealed class GraphRewrite
         ];
         return Message(
             OnnxFields.TypeTensor,
-            [.. Integer(OnnxFields.TensorTypeElement, FloatType), .. Message(OnnxFields.TensorTypeShape, shape)]
+            [
+                .. Integer(OnnxFields.TensorTypeElement, FloatType),
+                .. Message(OnnxFields.TensorTypeShape, shape),
+            ]
         );
     }
 
     private static byte[] DictionariesType(bool hasStringKeys)
     {
-        var score = Message(OnnxFields.TypeTensor, Integer(OnnxFields.TensorTypeElement, FloatType));
+        var score = Message(
+            OnnxFields.TypeTensor,
+            Integer(OnnxFields.TensorTypeElement, FloatType)
+        );
         var map = Message(
             OnnxFields.TypeMap,
-            [.. Integer(OnnxFields.MapKey, hasStringKeys ? StringType : Int64Type), .. Message(OnnxFields.MapValue, score)]
+            [
+                .. Integer(OnnxFields.MapKey, hasStringKeys ? StringType : Int64Type),
+                .. Message(OnnxFields.MapValue, score),
+            ]
         );
         return Message(OnnxFields.TypeSequence, Message(OnnxFields.SequenceElement, map));
     }
@@ -166,7 +209,11 @@ internal sealed class GraphRewrite
     private static byte[] Attribute(string name, int type, byte[] value) =>
         Message(
             OnnxFields.NodeAttribute,
-            [.. Text(OnnxFields.AttributeName, name), .. value, .. Integer(OnnxFields.AttributeType, type)]
+            [
+                .. Text(OnnxFields.AttributeName, name),
+                .. value,
+                .. Integer(OnnxFields.AttributeType, type),
+            ]
         );
 
     /// <summary>Copies a node without an attribute or, if none is named, without its inputs.</summary>

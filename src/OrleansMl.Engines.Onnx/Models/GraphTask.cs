@@ -14,7 +14,11 @@ internal static class GraphTask
     /// <param name="signature">The signature of the model as it is served.</param>
     /// <param name="graph">The original graph.</param>
     /// <param name="model">The original file.</param>
-    public static ModelSignature Describe(ModelSignature signature, GraphOutline graph, ReadOnlySpan<byte> model)
+    public static ModelSignature Describe(
+        ModelSignature signature,
+        GraphOutline graph,
+        ReadOnlySpan<byte> model
+    )
     {
         List<TensorSignature> labels = [.. signature.Outputs.Where(MayBeLabel)];
         List<string> classes = [];
@@ -24,13 +28,19 @@ internal static class GraphTask
             classes = FindClasses(labels[0].Name, graph, model);
 
         if (classes.Count < 2 || labels.Count > 1)
-            return IsRegressor(signature, graph) ? signature with { Task = "regression" } : signature;
+            return IsRegressor(signature, graph)
+                ? signature with
+                {
+                    Task = "regression",
+                }
+                : signature;
 
         var label = labels.FirstOrDefault();
         return signature with
         {
             Task = "classification",
-            ClassLabels = label?.Datatype == "BOOL" && classes is ["0", "1"] ? ["false", "true"] : classes,
+            ClassLabels =
+                label?.Datatype == "BOOL" && classes is ["0", "1"] ? ["false", "true"] : classes,
             LabelOutput = label?.Name,
         };
     }
@@ -42,11 +52,18 @@ internal static class GraphTask
     private static bool IsRegressor(ModelSignature signature, GraphOutline graph) =>
         signature.Outputs is [{ Datatype: "FP32" or "FP64" } only]
         && (
-            graph.ProducerOf(graph.SourceOf(only.Name))?.Type is "TreeEnsembleRegressor" or "LinearRegressor" or "SVMRegressor"
+            graph.ProducerOf(graph.SourceOf(only.Name))?.Type
+                is "TreeEnsembleRegressor"
+                    or "LinearRegressor"
+                    or "SVMRegressor"
             || (graph.Producer == "skl2onnx" && only is { Name: "variable", Shape: [_, 1] })
         );
 
-    private static List<string> FindClasses(string label, GraphOutline graph, ReadOnlySpan<byte> model)
+    private static List<string> FindClasses(
+        string label,
+        GraphOutline graph,
+        ReadOnlySpan<byte> model
+    )
     {
         var node = graph.ProducerOf(graph.SourceOf(label));
         // Without a classifier operator, the index of the best score selects from a constant list of classes.
@@ -63,7 +80,10 @@ internal static class GraphTask
         var graph = new ProtoFields(ProtoFields.Find(model, OnnxFields.ModelGraph));
         while (graph.Read())
         {
-            if (graph.Field == OnnxFields.GraphInitializer && ProtoFields.FindText(graph.Content, OnnxFields.TensorName) == name)
+            if (
+                graph.Field == OnnxFields.GraphInitializer
+                && ProtoFields.FindText(graph.Content, OnnxFields.TensorName) == name
+            )
                 return ReadList(graph.Content);
         }
         return [];
@@ -91,7 +111,9 @@ internal static class GraphTask
         if (type == Int64Type)
             integers.AddRange(MemoryMarshal.Cast<byte, long>(raw));
         else if (type == Int32Type)
-            integers.AddRange(MemoryMarshal.Cast<byte, int>(raw).ToArray().Select(value => (long)value));
+            integers.AddRange(
+                MemoryMarshal.Cast<byte, int>(raw).ToArray().Select(value => (long)value)
+            );
         return [.. strings, .. integers.Select(value => $"{value}")];
     }
 }

@@ -12,7 +12,8 @@ internal static class ProtoWriter
     public static byte[] Message(int field, ReadOnlySpan<byte> content) =>
         [.. Head(field, content.Length), .. content];
 
-    public static byte[] Text(int field, string text) => Message(field, Encoding.UTF8.GetBytes(text));
+    public static byte[] Text(int field, string text) =>
+        Message(field, Encoding.UTF8.GetBytes(text));
 
     public static byte[] Integer(int field, long value) =>
         [.. Varint((ulong)field << 3), .. Varint((ulong)value)];

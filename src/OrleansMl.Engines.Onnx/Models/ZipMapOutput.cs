@@ -13,7 +13,10 @@ internal sealed record ZipMapOutput(GraphNode Node, IReadOnlyList<string> Tensor
         foreach (var output in graph.Outputs)
         {
             var tensors = graph.Trace(output, node => node.Type == "Identity");
-            if (graph.ProducerOf(tensors[^1]) is { Type: "ZipMap", Inputs.Count: 1, Classes.Count: > 0 } node)
+            if (
+                graph.ProducerOf(tensors[^1]) is
+                { Type: "ZipMap", Inputs.Count: 1, Classes.Count: > 0 } node
+            )
                 found.Add(new ZipMapOutput(node, tensors));
         }
         return found;

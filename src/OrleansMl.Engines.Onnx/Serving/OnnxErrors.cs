@@ -10,7 +10,12 @@ internal static class OnnxErrors
     private const int MaxLength = 500;
 
     /// <summary>A file that could not be made a session.</summary>
-    public static Exception OfLoad(string file, string path, OnnxRuntimeException error, GraphOutline graph) =>
+    public static Exception OfLoad(
+        string file,
+        string path,
+        OnnxRuntimeException error,
+        GraphOutline graph
+    ) =>
         OutOfMemory(error) is { } memory
             ? memory
             : new InvalidInputException(
@@ -35,19 +40,34 @@ internal static class OnnxErrors
     private static string FindFix(string message, GraphOutline graph)
     {
         const string Details = "\nONNX Runtime reported: ";
-        if (message.Contains("locale", StringComparison.OrdinalIgnoreCase) && graph.Nodes.Any(node => node.Type == "StringNormalizer"))
+        if (
+            message.Contains("locale", StringComparison.OrdinalIgnoreCase)
+            && graph.Nodes.Any(node => node.Type == "StringNormalizer")
+        )
             return $"its text locale is not installed. Install it on every silo, or convert the model with another one:\n  onx = to_onnx(model, X[:1], options={{TfidfVectorizer: {{\"locale\": \"{GraphRewrite.PortableLocale}\"}}}}){Details}";
 
-        var isUnsupported = message.Contains("Could not find an implementation", StringComparison.Ordinal);
-        if (graph.Producer != "skl2onnx" && !(isUnsupported && message.Contains("Imputer", StringComparison.Ordinal)))
+        var isUnsupported = message.Contains(
+            "Could not find an implementation",
+            StringComparison.Ordinal
+        );
+        if (
+            graph.Producer != "skl2onnx"
+            && !(isUnsupported && message.Contains("Imputer", StringComparison.Ordinal))
+        )
             return "";
-        if (!graph.HasDoubleInputs || !(isUnsupported || message.Contains("tensor(double)", StringComparison.Ordinal)))
+        if (
+            !graph.HasDoubleInputs
+            || !(isUnsupported || message.Contains("tensor(double)", StringComparison.Ordinal))
+        )
             return "";
 
-        var step = message.Contains("Imputer", StringComparison.Ordinal) ? "an Imputer" : "one of its steps";
-        var sample = graph.Inputs.Count > 1
-            ? "X[:1].astype({c: \"float32\" for c in X.select_dtypes(\"float64\")})"
-            : "X[:1].astype(\"float32\")";
+        var step = message.Contains("Imputer", StringComparison.Ordinal)
+            ? "an Imputer"
+            : "one of its steps";
+        var sample =
+            graph.Inputs.Count > 1
+                ? "X[:1].astype({c: \"float32\" for c in X.select_dtypes(\"float64\")})"
+                : "X[:1].astype(\"float32\")";
         return $"it was converted from float64 data, and ONNX Runtime cannot run {step} in double precision. Convert it from float32; it needs no retraining:\n  onx = to_onnx(model, {sample}){Details}";
     }
 

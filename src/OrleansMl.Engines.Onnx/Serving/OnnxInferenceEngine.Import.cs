@@ -31,11 +31,17 @@ internal sealed partial class OnnxInferenceEngine
             throw TooSlow("first run", refusal!);
 
         signature = probe is null ? signature : OnnxSignature.Correct(signature, probe.Outputs);
-        var model = new ForeignModel(path, signature, facts, probe is null ? refusal!.Message : null);
+        var model = new ForeignModel(
+            path,
+            signature,
+            facts,
+            probe is null ? refusal!.Message : null
+        );
         if (target.Length == 0)
             return model;
 
-        var runs = probe is not null && (graph.IsTabular || isRewritten) ? probe.Vary(session, facts) : [];
+        var runs =
+            probe is not null && (graph.IsTabular || isRewritten) ? probe.Vary(session, facts) : [];
         model = model with { Measured = Measure(signature, graph, file.Bytes, session, runs) };
         if (!isRewritten)
             return model;
@@ -43,7 +49,11 @@ internal sealed partial class OnnxInferenceEngine
         return model with
         {
             OriginalPath = original,
-            Notes = [.. DescribeRewrite(rewrite), CheckRewrite(rewrite, files[0] with { Path = original }, target, runs)],
+            Notes =
+            [
+                .. DescribeRewrite(rewrite),
+                CheckRewrite(rewrite, files[0] with { Path = original }, target, runs),
+            ],
         };
     }
 
@@ -87,8 +97,13 @@ internal sealed partial class OnnxInferenceEngine
         if (unchanged is null && rewrite.ZipMaps.Count == 0)
             return "The rewritten graph was not compared with the original, which this machine cannot load.";
 
-        using var repaired = unchanged is null ? OpenRepaired(rewrite, original, $"{target}.repaired") : null;
-        using var options = new RunOptions { LogSeverityLevel = OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL };
+        using var repaired = unchanged is null
+            ? OpenRepaired(rewrite, original, $"{target}.repaired")
+            : null;
+        using var options = new RunOptions
+        {
+            LogSeverityLevel = OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL,
+        };
         using var limit = new Deadline(_time, _options.LoadTimeout, () => options.Terminate = true);
         foreach (var run in runs)
             RewriteCheck.Compare(unchanged ?? repaired!, options, rewrite.ZipMaps, run);
@@ -110,7 +125,11 @@ internal sealed partial class OnnxInferenceEngine
         }
     }
 
-    private InferenceSession OpenRepaired(GraphRewrite rewrite, ModelSourceFile original, string path)
+    private InferenceSession OpenRepaired(
+        GraphRewrite rewrite,
+        ModelSourceFile original,
+        string path
+    )
     {
         using (var file = new MappedFile(original.Path))
             rewrite.Write(file.Bytes, path, keepZipMaps: true);

@@ -128,7 +128,12 @@ internal static class OnnxSignature
             var isMeasured = what == "output" && tensor.Dimensions is not null;
             if (
                 tensor.Datatype != actual.Datatype
-                || !(isMeasured || tensor.AnyRank || actual.AnyRank || Fits(tensor.Shape, actual.Shape))
+                || !(
+                    isMeasured
+                    || tensor.AnyRank
+                    || actual.AnyRank
+                    || Fits(tensor.Shape, actual.Shape)
+                )
             )
                 throw new InvalidInputException(
                     $"the signature declares the {what} {Describe(tensor)}, but the model has {Describe(actual)}."

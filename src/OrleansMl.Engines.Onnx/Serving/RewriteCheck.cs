@@ -38,7 +38,8 @@ internal static class RewriteCheck
 
             foreach (var (actual, value) in run.Outputs.Zip(results))
             {
-                var expected = zipMaps.FirstOrDefault(output => output.Name == actual.Name) is { } zipMap
+                var expected = zipMaps.FirstOrDefault(output => output.Name == actual.Name)
+                    is { } zipMap
                     ? ToMatrix(value, zipMap)
                     : OnnxTensors.ToTensor(actual.Name, value, long.MaxValue, memory: null);
                 if (!TensorCloseness.IsClose(expected, actual, Tolerance, usual: 0))
@@ -72,8 +73,13 @@ internal static class RewriteCheck
             var classes = zipMap.Node.HasStringClasses
                 ? keys.GetStringTensorAsArray()
                 : Array.ConvertAll(keys.GetTensorDataAsSpan<long>().ToArray(), key => $"{key}");
-            var scores = classes.Zip(values.GetTensorDataAsSpan<float>().ToArray()).DistinctBy(pair => pair.First).ToDictionary();
-            matrix.AddRange(zipMap.Node.Classes.Select(label => scores.GetValueOrDefault(label, float.NaN)));
+            var scores = classes
+                .Zip(values.GetTensorDataAsSpan<float>().ToArray())
+                .DistinctBy(pair => pair.First)
+                .ToDictionary();
+            matrix.AddRange(
+                zipMap.Node.Classes.Select(label => scores.GetValueOrDefault(label, float.NaN))
+            );
         }
 
         return new InferenceTensor

@@ -38,7 +38,12 @@ internal static class ImportedSignature
     private static ModelSignature WithClasses(ModelSignature signature, ModelImportOptions options)
     {
         if (options.Task == "regression")
-            signature = signature with { ClassLabels = [], LabelOutput = null, ProbabilitiesOutput = null };
+            signature = signature with
+            {
+                ClassLabels = [],
+                LabelOutput = null,
+                ProbabilitiesOutput = null,
+            };
 
         var (own, given) = (signature.ClassLabels, options.Labels);
         if (given.Count == 0 || given.SequenceEqual(own))

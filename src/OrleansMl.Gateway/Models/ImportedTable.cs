@@ -9,13 +9,19 @@ internal static class ImportedTable
 {
     /// <summary>Assigns columns to the inputs: by name if every input is named after one, otherwise in order.</summary>
     /// <exception cref="InvalidInputException">The columns do not fit the inputs.</exception>
-    public static ModelSignature WithColumns(ModelSignature signature, IReadOnlyList<string> columns)
+    public static ModelSignature WithColumns(
+        ModelSignature signature,
+        IReadOnlyList<string> columns
+    )
     {
         if (columns.Count == 0)
             return signature;
         if (columns.Any(column => column.Length == 0))
             throw new InvalidInputException("columns: expected column names, got an empty one.");
-        if (columns.CountBy(column => column).FirstOrDefault(pair => pair.Value > 1).Key is { } twice)
+        if (
+            columns.CountBy(column => column).FirstOrDefault(pair => pair.Value > 1).Key is
+            { } twice
+        )
             throw new InvalidInputException($"columns: '{twice}' is listed twice.");
 
         List<TensorSignature> inputs = [.. signature.Inputs.Where(input => !input.Optional)];
@@ -41,19 +47,32 @@ internal static class ImportedTable
     {
         if (target is null)
             return signature;
-        if (PackedInputs.Expand(signature).Inputs.Any(input => (input.Column ?? input.Name) == target))
-            throw new InvalidInputException($"target: '{target}' is one of the model's input columns.");
+        if (
+            PackedInputs
+                .Expand(signature)
+                .Inputs.Any(input => (input.Column ?? input.Name) == target)
+        )
+            throw new InvalidInputException(
+                $"target: '{target}' is one of the model's input columns."
+            );
 
         var predicted =
             signature.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput)
             ?? signature.Outputs.FirstOrDefault(output => output.Shape is [_] or [_, 1])
-            ?? signature.Outputs.FirstOrDefault(output => output.Shape is [_, var width] && width == signature.ClassLabels.Count)
+            ?? signature.Outputs.FirstOrDefault(output =>
+                output.Shape is [_, var width] && width == signature.ClassLabels.Count
+            )
             ?? throw new InvalidInputException(
                 $"target: no output of the model has one value per row to compare with '{target}'. If the model returns class scores, also pass its class labels."
             );
         return signature with
         {
-            Outputs = [.. signature.Outputs.Select(output => output.Name == predicted.Name ? output with { Column = target } : output)],
+            Outputs =
+            [
+                .. signature.Outputs.Select(output =>
+                    output.Name == predicted.Name ? output with { Column = target } : output
+                ),
+            ],
         };
     }
 
@@ -63,11 +82,17 @@ internal static class ImportedTable
             $"columns: the input '{input.Name}' has the shape [{string.Join(", ", input.Shape)}]; expected [N] or [N, k], where N is any number of rows or 1."
         );
 
-    private static IEnumerable<TensorSignature> Assign(List<TensorSignature> inputs, List<long> widths, IReadOnlyList<string> columns)
+    private static IEnumerable<TensorSignature> Assign(
+        List<TensorSignature> inputs,
+        List<long> widths,
+        IReadOnlyList<string> columns
+    )
     {
         var byInputName = columns.ToLookup(ImportedColumns.InputNameOf);
         var exact = columns.ToHashSet();
-        var named = inputs.ConvertAll(input => exact.Contains(input.Name) ? input.Name : byInputName[input.Name].FirstOrDefault());
+        var named = inputs.ConvertAll(input =>
+            exact.Contains(input.Name) ? input.Name : byInputName[input.Name].FirstOrDefault()
+        );
         if (inputs.Count == columns.Count && !named.Contains(null))
             return inputs.Zip(named, (input, column) => ImportedColumns.Assign(input, [column!]));
 

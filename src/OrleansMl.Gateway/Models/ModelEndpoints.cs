@@ -85,10 +85,20 @@ internal static class ModelEndpoints
                 "A class label; repeat for each class, in index order.",
                 isList: true
             )
-            .TakesQuery("column", "A table column that the model reads; repeat for each, in training order.", isList: true)
+            .TakesQuery(
+                "column",
+                "A table column that the model reads; repeat for each, in training order.",
+                isList: true
+            )
             .TakesQuery("target", "The table column with the true values.")
-            .TakesQuery("dataset", "The training data, as name or name@version: the reference for drift and explanations.")
-            .TakesQuery("task", "classification, binary, regression or unknown. Default: read from the graph.")
+            .TakesQuery(
+                "dataset",
+                "The training data, as name or name@version: the reference for drift and explanations."
+            )
+            .TakesQuery(
+                "task",
+                "classification, binary, regression or unknown. Default: read from the graph."
+            )
             .TakesQuery("source", "A description of the model's origin.")
             .TakesQuery(
                 "missing",
@@ -100,7 +110,11 @@ internal static class ModelEndpoints
         models
             .MapMethods("/{model}/versions/{reference}/onnx", ["GET", "HEAD"], DownloadOnnxAsync)
             .WithSummary("Download a version's ONNX file")
-            .TakesQuery("original", "true: the file as it was imported, before its graph was rewritten for serving.", JsonSchemaType.Boolean)
+            .TakesQuery(
+                "original",
+                "true: the file as it was imported, before its graph was rewritten for serving.",
+                JsonSchemaType.Boolean
+            )
             .Produces<Stream>(StatusCodes.Status200OK, OnnxType);
         models
             .MapMethods(

@@ -20,9 +20,13 @@ internal static class ModelImportQuery
     {
         var request = context.Request;
         string[] labels = [.. request.Query["label"].OfType<string>()];
-        var task = QueryReading.Text(request, "task") ?? (labels.Length > 0 ? "classification" : "unknown");
+        var task =
+            QueryReading.Text(request, "task")
+            ?? (labels.Length > 0 ? "classification" : "unknown");
         if (!Tasks.Contains(task))
-            throw RequestException.Invalid($"task: expected one of {string.Join(", ", Tasks)}, got '{task}'.");
+            throw RequestException.Invalid(
+                $"task: expected one of {string.Join(", ", Tasks)}, got '{task}'."
+            );
 
         return new ModelImportOptions(
             CommandIds.Take(QueryReading.Text(request, "commandId")),
@@ -40,7 +44,11 @@ internal static class ModelImportQuery
     }
 
     /// <summary>Adds the labels and columns that were sent as parts.</summary>
-    public static ModelImportOptions Complete(ModelImportOptions options, ModelUpload upload, HttpRequest request)
+    public static ModelImportOptions Complete(
+        ModelImportOptions options,
+        ModelUpload upload,
+        HttpRequest request
+    )
     {
         if (upload.Columns is { } columns)
             options = options with { Columns = Limit(columns, "columns") };
@@ -56,7 +64,10 @@ internal static class ModelImportQuery
 
     private static async Task<DatasetVersionId?> FindDatasetAsync(string model, HttpContext context)
     {
-        if (QueryReading.Text(context.Request, "dataset")?.Split('@', 2) is not [var name, .. var version])
+        if (
+            QueryReading.Text(context.Request, "dataset")?.Split('@', 2)
+            is not [var name, .. var version]
+        )
             return null;
 
         QueryReading.Name(name, "dataset");
@@ -69,11 +80,15 @@ internal static class ModelImportQuery
                 $"dataset: '{name}' is not shared with the project '{project}', which owns the model '{model}'."
             );
 
-        return (await DatasetEndpoints.FindAsync(name, version.FirstOrDefault() ?? "latest", context)).Id;
+        return (
+            await DatasetEndpoints.FindAsync(name, version.FirstOrDefault() ?? "latest", context)
+        ).Id;
     }
 
     private static IReadOnlyList<string> Limit(IReadOnlyList<string> names, string option) =>
         names.Count <= MaxNames
             ? names
-            : throw RequestException.Invalid($"{option}: expected at most {MaxNames}, got {names.Count}.");
+            : throw RequestException.Invalid(
+                $"{option}: expected at most {MaxNames}, got {names.Count}."
+            );
 }

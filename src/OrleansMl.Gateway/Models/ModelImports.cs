@@ -55,7 +55,11 @@ internal sealed class ModelImports(
                 "Models with no inputs, optional inputs or inputs of any rank",
                 cancellationToken
             );
-        if (read.OriginalPath is not null || options.Columns.Count > 0 || options.Target is not null)
+        if (
+            read.OriginalPath is not null
+            || options.Columns.Count > 0
+            || options.Target is not null
+        )
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
                 "Models with column names, a target or a graph that must be rewritten",
@@ -67,10 +71,14 @@ internal sealed class ModelImports(
             Onnx = await StoreAsync(read.Path, cancellationToken),
             Lineage = registration.Lineage with
             {
-                Original = read.OriginalPath is { } original ? await StoreAsync(original, cancellationToken) : (ArtifactId?)null,
+                Original = read.OriginalPath is { } original
+                    ? await StoreAsync(original, cancellationToken)
+                    : (ArtifactId?)null,
             },
         };
-        return await grains.GetGrain<IModelGrain>(model).RegisterVersionAsync(registration, cancellationToken);
+        return await grains
+            .GetGrain<IModelGrain>(model)
+            .RegisterVersionAsync(registration, cancellationToken);
     }
 
     private async Task<ArtifactId> StoreAsync(string path, CancellationToken cancellationToken)

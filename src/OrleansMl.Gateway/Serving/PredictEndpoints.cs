@@ -15,7 +15,8 @@ namespace OrleansMl.Gateway.Serving;
 /// <summary>Predictions for examples by name, for app developers.</summary>
 internal static class PredictEndpoints
 {
-    private const string TargetHelp = "A column with true values, to leave out when an imported model takes the columns in their order.";
+    private const string TargetHelp =
+        "A column with true values, to leave out when an imported model takes the columns in their order.";
 
     public static void Map(IEndpointRouteBuilder routes)
     {

@@ -149,12 +149,20 @@ internal sealed class PredictedClasses
         writer.WriteEndObject();
     }
 
-    private static PredictedClasses? FindImported(InferenceResponse response, ModelSignature signature)
+    private static PredictedClasses? FindImported(
+        InferenceResponse response,
+        ModelSignature signature
+    )
     {
-        if (response.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput) is not { } label)
+        if (
+            response.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput)
+            is not { } label
+        )
             return null;
 
-        var scores = response.Outputs.FirstOrDefault(output => output.Name == signature.ProbabilitiesOutput);
+        var scores = response.Outputs.FirstOrDefault(output =>
+            output.Name == signature.ProbabilitiesOutput
+        );
         return new(scores, label, signature.ClassLabels, isBinary: false) { Imported = signature };
     }
 

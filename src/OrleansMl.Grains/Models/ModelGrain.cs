@@ -114,7 +114,15 @@ internal sealed partial class ModelGrain(
 
         await references.AddAsync(
             $"model/{id}",
-            [version.Onnx, .. new[] { version.Weights, version.Golden, version.Lineage.Original }.OfType<ArtifactId>()],
+            [
+                version.Onnx,
+                .. new[]
+                {
+                    version.Weights,
+                    version.Golden,
+                    version.Lineage.Original,
+                }.OfType<ArtifactId>(),
+            ],
             cancellationToken
         );
         await _state.CommitAsync(

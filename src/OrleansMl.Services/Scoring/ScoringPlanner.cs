@@ -54,7 +54,10 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
         var model = await ResolveAsync(ask.Model, ask.Reference, known, cancellationToken);
         using var inputs = await signatures.OfRowsAsync(
             model,
-            RowSource.Of(manifest) with { AllowsOrder = true },
+            RowSource.Of(manifest) with
+            {
+                AllowsOrder = true,
+            },
             cancellationToken
         );
         var plan = ScoringPlan.Of(inputs, ask.Keep, ask.Prefix);

@@ -223,7 +223,10 @@ internal sealed partial class CallWatcher(
         {
             if (call.Draw < watch.Sample)
             {
-                var outliers = counter.Add(counter.Profile.Unpack(call.Call, except: []), watch.Outliers);
+                var outliers = counter.Add(
+                    counter.Profile.Unpack(call.Call, except: []),
+                    watch.Outliers
+                );
                 WatchTelemetry.Calls.Add(1);
                 if (outliers > 0)
                     WatchTelemetry.Outliers.Add(outliers);

@@ -275,7 +275,7 @@ public sealed partial class OnnxInferenceEngineTests : IDisposable
             {
                 Outputs = [signature.Outputs[0] with { Shape = [-1, 4] }],
             },
-            "the signature declares the output 'y' FP32[-1, 4]"
+            "the output 'y' was declared as FP32[-1, 4]"
         );
         Refused(signature with { Inputs = [] }, "the model needs the input 'x' FP32[-1, 3]");
 

@@ -27,18 +27,27 @@ public static class MeasuredSignature
         ArgumentNullException.ThrowIfNull(oneRow);
         if (oneRow.Inputs.Count == 0 || oneRow.Inputs.Any(input => input.Shape is not [1, ..]))
             return signature;
-        if (signature.Task == "regression" && oneRow.Outputs is [{ Shape: [> 1 and var targets, 1] } flat])
+        if (
+            signature.Task == "regression"
+            && oneRow.Outputs is [{ Shape: [> 1 and var targets, 1] } flat]
+        )
             throw new InvalidInputException(
                 $"the model returns {targets} rows of '{flat.Name}' for one input row, because its converter assumed a single target. Convert it with the number of targets: to_onnx(model, X[:1], final_types=[(\"variable\", FloatTensorType([None, {targets}]))])"
             );
 
         var rows = HasBatchOfOne(signature) ? 1 : TestRows;
-        var call = TensorBatches.Gather([.. Enumerable.Repeat(oneRow.Inputs, rows)], rows, new TensorMemory());
+        var call = TensorBatches.Gather(
+            [.. Enumerable.Repeat(oneRow.Inputs, rows)],
+            rows,
+            new TensorMemory()
+        );
         if (ModelProbe.TryRun(session, call) is not { } several)
             return signature;
 
         // The other dimensions of the outputs may follow open dimensions of the inputs.
-        var isFixedWidth = signature.Inputs.All(input => input.Shape.Skip(1).All(size => size >= 0));
+        var isFixedWidth = signature.Inputs.All(input =>
+            input.Shape.Skip(1).All(size => size >= 0)
+        );
         return signature with { Outputs = [.. signature.Outputs.Select(Measure)] };
 
         TensorSignature Measure(TensorSignature output, int i)
@@ -47,7 +56,8 @@ public static class MeasuredSignature
             if (one is not [1, ..] || !many.SequenceEqual([rows, .. one.Skip(1)]))
                 return output;
 
-            var keepsWidth = !output.AnyRank && (!isFixedWidth || output.Datatype == TensorDatatypes.Bytes);
+            var keepsWidth =
+                !output.AnyRank && (!isFixedWidth || output.Datatype == TensorDatatypes.Bytes);
             return output with
             {
                 Shape = [rows == 1 ? 1 : -1, .. keepsWidth ? output.Shape.Skip(1) : one.Skip(1)],
@@ -61,7 +71,10 @@ public static class MeasuredSignature
     public static ModelSignature WithAnyRows(ModelSignature signature)
     {
         ArgumentNullException.ThrowIfNull(signature);
-        if (!HasBatchOfOne(signature) || signature.Outputs.Any(output => output.Shape is not [1, ..]))
+        if (
+            !HasBatchOfOne(signature)
+            || signature.Outputs.Any(output => output.Shape is not [1, ..])
+        )
             return signature;
 
         return signature with
@@ -82,7 +95,10 @@ public static class MeasuredSignature
     /// <summary>Finds a classifier's probabilities by their values: converters also call a support vector machine's margins "probabilities".</summary>
     /// <param name="signature">The signature, with its classes and label output.</param>
     /// <param name="runs">Test runs; without any, the output's shape decides.</param>
-    public static ModelSignature WithProbabilities(ModelSignature signature, IReadOnlyList<ModelProbe> runs)
+    public static ModelSignature WithProbabilities(
+        ModelSignature signature,
+        IReadOnlyList<ModelProbe> runs
+    )
     {
         ArgumentNullException.ThrowIfNull(signature);
         if (signature.LabelOutput is null)
@@ -93,7 +109,9 @@ public static class MeasuredSignature
             (output, i) =>
                 output is { Datatype: "FP16" or "FP32" or "FP64", Shape: [_, var width] }
                 && width == classes
-                && runs.All(run => TensorValues.Numbers(run.Outputs[i]).Chunk(classes).All(MayBeProbabilities))
+                && runs.All(run =>
+                    TensorValues.Numbers(run.Outputs[i]).Chunk(classes).All(MayBeProbabilities)
+                )
         );
         return signature with { ProbabilitiesOutput = found.FirstOrDefault()?.Name };
     }

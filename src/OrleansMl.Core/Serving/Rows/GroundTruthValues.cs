@@ -18,7 +18,9 @@ public sealed class GroundTruthValues
     {
         ArgumentNullException.ThrowIfNull(output);
         ArgumentNullException.ThrowIfNull(labels);
-        _hasBinaryCodes = output.Dimensions is not null && labels is ["0", "1"] or ["false", "true"] or ["False", "True"];
+        _hasBinaryCodes =
+            output.Dimensions is not null
+            && labels is ["0", "1"] or ["false", "true"] or ["False", "True"];
         _target = new ModelInput(
             output with
             {
@@ -58,7 +60,8 @@ public sealed class GroundTruthValues
             JsonValueKind.Number => _target.TryWriteNumber(text, target, out var written)
                 && Cut(written),
             // Converters store the classes False and True as 0 and 1.
-            JsonValueKind.String when _hasBinaryCodes && BooleanText.Read(value.GetString()) is { } truth =>
+            JsonValueKind.String
+                when _hasBinaryCodes && BooleanText.Read(value.GetString()) is { } truth =>
                 _target.TryWrite(truth, text, target, out var written) && Cut(written),
             JsonValueKind.String => text.Length > 0
                 && _target.TryWrite(text, target, out var written)

@@ -10,12 +10,17 @@ public static class ImportedColumns
     private const int MaxNamed = 20;
 
     // A table with such a column and the right number of columns probably lacks one of the model's.
-    private static readonly HashSet<string> NoFeatures = new(["id", "index", "label", "target"], StringComparer.OrdinalIgnoreCase);
+    private static readonly HashSet<string> NoFeatures = new(
+        ["id", "index", "label", "target"],
+        StringComparer.OrdinalIgnoreCase
+    );
 
     /// <summary>Returns the name that scikit-learn's converter gives to a column's input: <c>monthly fee</c> becomes <c>monthly_fee</c>.</summary>
     public static string InputNameOf(string column)
     {
-        var name = string.Concat(column.Select(c => char.IsLetter(c) || char.IsNumber(c) || c == '+' ? c : '_'));
+        var name = string.Concat(
+            column.Select(c => char.IsLetter(c) || char.IsNumber(c) || c == '+' ? c : '_')
+        );
         return name is [>= '0' and <= '9', ..] ? $"_{name}" : name;
     }
 
@@ -37,8 +42,14 @@ public static class ImportedColumns
         ArgumentNullException.ThrowIfNull(input);
         ArgumentNullException.ThrowIfNull(columns);
         return columns is [var only]
-            ? input with { Column = only == input.Name ? null : only }
-            : input with { Columns = columns };
+            ? input with
+            {
+                Column = only == input.Name ? null : only,
+            }
+            : input with
+            {
+                Columns = columns,
+            };
     }
 
     /// <summary>Quotes the first names of a list.</summary>
@@ -55,12 +66,31 @@ public static class ImportedColumns
 
     /// <summary>Returns the signature with the table's columns assigned to its inputs, and a sentence about those not matched by their exact name.</summary>
     /// <exception cref="InvalidInputException">The match is ambiguous.</exception>
-    internal static (ModelSignature Signature, string? Note) Match(ModelSignature signature, RowSource table)
+    internal static (ModelSignature Signature, string? Note) Match(
+        ModelSignature signature,
+        RowSource table
+    )
     {
         // A vector column holds all of a packed input.
-        var vectors = table.Schema.Where(column => column.Shape.Count > 0).Select(column => column.Name).ToHashSet();
-        if (signature.Inputs.Any(input => input.Columns is not null && vectors.Contains(input.Name)))
-            return (signature with { Inputs = [.. signature.Inputs.Select(input => vectors.Contains(input.Name) ? input with { Columns = null } : input)] }, null);
+        var vectors = table
+            .Schema.Where(column => column.Shape.Count > 0)
+            .Select(column => column.Name)
+            .ToHashSet();
+        if (
+            signature.Inputs.Any(input => input.Columns is not null && vectors.Contains(input.Name))
+        )
+            return (
+                signature with
+                {
+                    Inputs =
+                    [
+                        .. signature.Inputs.Select(input =>
+                            vectors.Contains(input.Name) ? input with { Columns = null } : input
+                        ),
+                    ],
+                },
+                null
+            );
 
         if (!signature.Inputs.Any(IsUnassigned))
             return (signature, null);
@@ -71,7 +101,13 @@ public static class ImportedColumns
             && IsUnassigned(only)
             && WidthOf(only) is { } width
             && !vectors.Contains(only.Name)
-            && (width > 1 || !(byInputName.Contains(only.Name) || table.Schema.Any(column => column.Name == only.Name)))
+            && (
+                width > 1
+                || !(
+                    byInputName.Contains(only.Name)
+                    || table.Schema.Any(column => column.Name == only.Name)
+                )
+            )
         )
             return MatchByOrder(signature, only, width, table);
 
@@ -103,20 +139,40 @@ public static class ImportedColumns
 
         return renamed.Count == 0
             ? (signature, null)
-            : (signature with { Inputs = inputs }, $"Columns were matched by name: {string.Join(", ", renamed.Take(MaxNamed))}{(renamed.Count > MaxNamed ? ", and so on" : "")}.");
+            : (
+                signature with
+                {
+                    Inputs = inputs,
+                },
+                $"Columns were matched by name: {string.Join(", ", renamed.Take(MaxNamed))}{(renamed.Count > MaxNamed ? ", and so on" : "")}."
+            );
     }
 
-    private static (ModelSignature, string?) MatchByOrder(ModelSignature signature, TensorSignature input, long width, RowSource table)
+    private static (ModelSignature, string?) MatchByOrder(
+        ModelSignature signature,
+        TensorSignature input,
+        long width,
+        RowSource table
+    )
     {
-        var targets = signature.Outputs.Select(output => output.Column).Append(table.Target).ToHashSet();
-        List<string> columns = [.. table.Schema.Select(column => column.Name).Where(name => !targets.Contains(name))];
+        var targets = signature
+            .Outputs.Select(output => output.Column)
+            .Append(table.Target)
+            .ToHashSet();
+        List<string> columns =
+        [
+            .. table.Schema.Select(column => column.Name).Where(name => !targets.Contains(name)),
+        ];
         if (FindOrderObstacle(columns, width, table) is { } obstacle)
             throw new InvalidInputException(
                 $"The model's input '{input.Name}' has no matching column. It takes {width} {(width == 1 ? "value" : "values")} per row, and {obstacle}. Import the model with the names of its columns, in training order: oml model import MODEL FILE --columns A,B,…"
             );
 
         return (
-            signature with { Inputs = [Assign(input, columns), .. signature.Inputs.Skip(1)] },
+            signature with
+            {
+                Inputs = [Assign(input, columns), .. signature.Inputs.Skip(1)],
+            },
             width == 1
                 ? $"The column '{columns[0]}' was used for the model's only input '{input.Name}'."
                 : $"The model has no column names, so its input '{input.Name}' was filled in the order of {table.Name}: {Quote(columns)}. If it was trained on another order, import it with --columns."

@@ -86,7 +86,9 @@ public sealed class ModelInputs
 
     /// <summary>Finds the input of an imported model whose converter changed a column's name, as in <c>monthly_fee</c>; -1: none.</summary>
     public int FindConverted(string column) =>
-        Find(Encoding.UTF8.GetBytes(ImportedColumns.InputNameOf(column)), out _) is >= 0 and var place
+        Find(Encoding.UTF8.GetBytes(ImportedColumns.InputNameOf(column)), out _)
+            is >= 0
+                and var place
         && ImportedColumns.IsUnassigned(_inputs[place].Signature)
             ? place
             : -1;

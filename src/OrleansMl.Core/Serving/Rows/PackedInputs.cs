@@ -19,12 +19,18 @@ public static class PackedInputs
             signature,
             static packed =>
                 packed.Inputs.Any(input => input.Columns is not null)
-                    ? packed with { Inputs = [.. packed.Inputs.SelectMany(ColumnsOf)] }
+                    ? packed with
+                    {
+                        Inputs = [.. packed.Inputs.SelectMany(ColumnsOf)],
+                    }
                     : packed
         );
 
     /// <summary>Converts the tensors of the expanded signature, in its order, to the model's own.</summary>
-    public static IReadOnlyList<InferenceTensor> Pack(ModelSignature signature, IReadOnlyList<InferenceTensor> columns)
+    public static IReadOnlyList<InferenceTensor> Pack(
+        ModelSignature signature,
+        IReadOnlyList<InferenceTensor> columns
+    )
     {
         ArgumentNullException.ThrowIfNull(signature);
         ArgumentNullException.ThrowIfNull(columns);
@@ -36,14 +42,21 @@ public static class PackedInputs
         foreach (var input in signature.Inputs.TakeWhile(input => !input.Optional))
         {
             var count = input.Columns?.Count ?? 1;
-            tensors.Add(input.Columns is null ? columns[next] : Join(input.Name, [.. columns.Skip(next).Take(count)]));
+            tensors.Add(
+                input.Columns is null
+                    ? columns[next]
+                    : Join(input.Name, [.. columns.Skip(next).Take(count)])
+            );
             next += count;
         }
         return tensors;
     }
 
     /// <summary>Returns the columns of a packed input's tensor, or any other tensor as it is.</summary>
-    public static IReadOnlyList<InferenceTensor> Unpack(ModelSignature signature, InferenceTensor tensor)
+    public static IReadOnlyList<InferenceTensor> Unpack(
+        ModelSignature signature,
+        InferenceTensor tensor
+    )
     {
         ArgumentNullException.ThrowIfNull(signature);
         ArgumentNullException.ThrowIfNull(tensor);
@@ -60,7 +73,18 @@ public static class PackedInputs
             data[i % width].AddRange(rest[..length]);
             rest = rest[length..];
         }
-        return [.. columns.Select((name, i) => tensor with { Name = name, Shape = [rows, 1], Data = data[i].ToArray() })];
+        return
+        [
+            .. columns.Select(
+                (name, i) =>
+                    tensor with
+                    {
+                        Name = name,
+                        Shape = [rows, 1],
+                        Data = data[i].ToArray(),
+                    }
+            ),
+        ];
     }
 
     /// <summary>Interleaves tensors of shape [N, 1] into one of shape [N, k].</summary>
@@ -77,11 +101,23 @@ public static class PackedInputs
             read[i] += length;
             written += length;
         }
-        return columns[0] with { Name = name, Shape = [columns[0].Shape[0], columns.Count], Data = data };
+        return columns[0] with
+        {
+            Name = name,
+            Shape = [columns[0].Shape[0], columns.Count],
+            Data = data,
+        };
     }
 
     private static IEnumerable<TensorSignature> ColumnsOf(TensorSignature input) =>
-        input.Columns?.Select(column => input with { Name = column, Shape = [-1, 1], Columns = null }) ?? [input];
+        input.Columns?.Select(column =>
+            input with
+            {
+                Name = column,
+                Shape = [-1, 1],
+                Columns = null,
+            }
+        ) ?? [input];
 
     private static int LengthOfFirst(ReadOnlySpan<byte> elements, int size) =>
         size > 0 ? size : sizeof(uint) + (int)BinaryPrimitives.ReadUInt32LittleEndian(elements);

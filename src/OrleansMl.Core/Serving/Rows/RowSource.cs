@@ -47,7 +47,8 @@ public sealed record RowSource(string Name, IReadOnlyList<DatasetColumn> Schema)
                 // Booleans with missing values, which BOOL cannot represent.
                 { Kind: ColumnKind.Boolean, Datatype: "FP32" } => ColumnKind.Boolean,
                 // Other tools train on a data frame's booleans as 0 and 1.
-                { Dimensions: not null } when column.Kind is ColumnKind.Boolean => ColumnKind.Boolean,
+                { Dimensions: not null } when column.Kind is ColumnKind.Boolean =>
+                    ColumnKind.Boolean,
                 { Datatype: "FP16" or "FP32" or "FP64" or "BF16" } => ColumnKind.Number,
                 // Data frames write 1.0 for 1 in an integer column with missing values.
                 _ => column.Kind is ColumnKind.Integer ? ColumnKind.Integer : ColumnKind.Number,

@@ -28,8 +28,12 @@ public sealed class TableInputs
             // Dates can only be class labels, which are text.
             var column = source.ReadFor(
                 // An imported classifier's output may hold scores or class numbers where the table has class names.
-                output is { Dimensions: not null } && inputs.Signature.ClassLabels.Count > 0
-                    ? output with { Datatype = TensorDatatypes.Bytes }
+                output is { Dimensions: not null }
+                && inputs.Signature.ClassLabels.Count > 0
+                    ? output with
+                    {
+                        Datatype = TensorDatatypes.Bytes,
+                    }
                     : output,
                 truth
             );
@@ -73,7 +77,8 @@ public sealed class TableInputs
         ArgumentNullException.ThrowIfNull(signature);
         return
         [
-            .. PackedInputs.Expand(signature)
+            .. PackedInputs
+                .Expand(signature)
                 .Inputs.Concat(signature.Outputs)
                 .SelectMany(tensor => new[] { tensor.Name, tensor.Column ?? tensor.Name })
                 .Distinct(),

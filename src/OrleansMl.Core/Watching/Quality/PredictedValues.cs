@@ -92,7 +92,9 @@ public static class PredictedValues
     )
     {
         var texts = Array.ConvertAll(Texts(label), value => signature.LabelOf(value ?? ""));
-        return outputs.FirstOrDefault(output => output.Name == signature.ProbabilitiesOutput) is { } scores
+        return
+            outputs.FirstOrDefault(output => output.Name == signature.ProbabilitiesOutput)
+                is { } scores
             ? Classes(scores, signature.ClassLabels, texts)
             : Array.ConvertAll(texts, text => new PredictedValue { Label = text });
     }
@@ -121,7 +123,11 @@ public static class PredictedValues
         IReadOnlyList<string> labels
     ) => Classes(scores, labels, label is null ? null : Texts(label));
 
-    private static PredictedValue[] Classes(InferenceTensor scores, IReadOnlyList<string> labels, IReadOnlyList<string?>? texts)
+    private static PredictedValue[] Classes(
+        InferenceTensor scores,
+        IReadOnlyList<string> labels,
+        string?[]? texts
+    )
     {
         var values = new PredictedValue[TensorElement.Rows(scores)];
         var row = new double[labels.Count];

@@ -47,7 +47,9 @@ internal sealed class CsvRows : IRowFormat
         var outputs = answers.Response?.Outputs.Select(output => new TensorRows(output)).ToList();
         var columns = _answers.Select(column => outputs is null ? null : column.Find(outputs));
         TensorRows?[] found = [.. columns];
-        var classes = answers.Response is { } response ? PredictedClasses.Find(response, _signature) : null;
+        var classes = answers.Response is { } response
+            ? PredictedClasses.Find(response, _signature)
+            : null;
         foreach (var (row, answer, refused) in answers.Each())
         {
             for (var i = _inputs.Written; i < _inputs.Columns.Count; i++)

@@ -33,14 +33,26 @@ internal sealed class PredictionColumn
 
     /// <summary>The columns of a model's answers.</summary>
     public static IReadOnlyList<PredictionColumn> Of(ModelSignature signature) =>
-        signature.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput) is { } label
-            ? [.. signature.Outputs.Select(output => OfImportedClassifier(output, label, signature))]
+        signature.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput)
+            is { } label
+            ?
+            [
+                .. signature.Outputs.Select(output =>
+                    OfImportedClassifier(output, label, signature)
+                ),
+            ]
             : OfOutputs(signature);
 
-    private static PredictionColumn OfImportedClassifier(TensorSignature output, TensorSignature label, ModelSignature signature)
+    private static PredictionColumn OfImportedClassifier(
+        TensorSignature output,
+        TensorSignature label,
+        ModelSignature signature
+    )
     {
         var isProbability = output.Name == signature.ProbabilitiesOutput;
-        var name = isProbability ? $"{NameOf(label, signature)}_probability" : NameOf(output, signature);
+        var name = isProbability
+            ? $"{NameOf(label, signature)}_probability"
+            : NameOf(output, signature);
         return new PredictionColumn($"predicted_{name}", output.Name, labels: [], isProbability)
         {
             ShowsClass = isProbability || output.Name == label.Name,
@@ -86,7 +98,9 @@ internal sealed class PredictionColumn
     public string Text(TensorRows output, int row, PredictedClasses? classes)
     {
         if (ShowsClass && classes?.Read(row) is { } answer)
-            return _isProbability ? Number(answer.Scores[answer.Class], output.Tensor.Datatype) : answer.Label;
+            return _isProbability
+                ? Number(answer.Scores[answer.Class], output.Tensor.Datatype)
+                : answer.Label;
 
         var cursor = output[row];
         if (cursor.AtEnd)

@@ -40,7 +40,11 @@ internal sealed class PredictionStream(
     public async Task WriteAsync(ModelVersionId version, ScoredTable table, HttpContext context)
     {
         var aborted = context.RequestAborted;
-        var source = table.Source with { AllowsOrder = true, Target = QueryReading.Text(context.Request, "target") };
+        var source = table.Source with
+        {
+            AllowsOrder = true,
+            Target = QueryReading.Text(context.Request, "target"),
+        };
         using var rowInputs = await signatures.OfRowsAsync(version, source, aborted);
         if (rowInputs.Mapping.Note is { } note)
             table = table with { Reading = [note.ReplaceLineEndings(" "), .. table.Reading] };

@@ -33,9 +33,18 @@ internal static class InstanceReader
             var byColumn = !ReferenceEquals(columns, signature) && NamesColumns(utf8, signature);
             var parsed = Read(
                 ref cursor,
-                new InstanceTable(ModelInputs.Of(byColumn ? columns : signature), maxInstances, memory)
+                new InstanceTable(
+                    ModelInputs.Of(byColumn ? columns : signature),
+                    maxInstances,
+                    memory
+                )
             );
-            return byColumn ? parsed with { Inputs = PackedInputs.Pack(signature, parsed.Inputs) } : parsed;
+            return byColumn
+                ? parsed with
+                {
+                    Inputs = PackedInputs.Pack(signature, parsed.Inputs),
+                }
+                : parsed;
         }
         catch (JsonException) when (cursor.HasSkipped)
         {
@@ -91,7 +100,11 @@ internal static class InstanceReader
     {
         var reader = NewReader(utf8);
         reader.Read();
-        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName && !reader.ValueTextEquals("instances"u8))
+        while (
+            reader.Read()
+            && reader.TokenType == JsonTokenType.PropertyName
+            && !reader.ValueTextEquals("instances"u8)
+        )
             reader.Skip();
         if (!reader.Read() || !reader.Read() || reader.TokenType != JsonTokenType.StartObject)
             return false;

@@ -172,7 +172,8 @@ internal sealed class InstanceTable
         ?? _columns[input].Name;
 
     private string ColumnsHint() =>
-        _inputs.Count == 1 && _inputs[0].Signature is { Dimensions: not null, Shape: [_, > 1 and var width] }
+        _inputs.Count == 1
+        && _inputs[0].Signature is { Dimensions: not null, Shape: [_, > 1 and var width] }
             ? $" Send each example as an array of {width} values, or import the model with --columns to send them by name."
             : "";
 

@@ -224,7 +224,9 @@ public sealed class ModelExplainer(
                 rows.SelectMany(r => r.Result.Contributions.Skip(begin).Take(count))
             );
             outputs.AddRange(
-                PackedInputs.Unpack(signature, contributions).Select(column => column with { Name = $"explanation_{column.Name}" })
+                PackedInputs
+                    .Unpack(signature, contributions)
+                    .Select(column => column with { Name = $"explanation_{column.Name}" })
             );
             first += count;
         }
