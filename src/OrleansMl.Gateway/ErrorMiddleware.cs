@@ -8,6 +8,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Gateway.Limits;
+using OrleansMl.Gateway.Mlflow.Registry;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving.Grpc;
 
@@ -55,7 +56,8 @@ internal sealed partial class ErrorMiddleware(
             if (held >= 0)
                 load.Exit(held);
             held = -1;
-            await AnswerAsync(context, strangers.Judge(context, exception));
+            var explained = await RegistryNameHints.ExplainAsync(context, exception);
+            await AnswerAsync(context, strangers.Judge(context, explained));
             return;
         }
         finally

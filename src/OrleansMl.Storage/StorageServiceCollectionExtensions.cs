@@ -65,6 +65,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<ITrackedFiles, SqlTrackedFiles>();
         services.AddSingleton<IRegistryStore, SqlRegistryStore>();
         services.AddSingleton<ILoggedModelStore, SqlLoggedModelStore>();
+        services.AddSingleton<Core.Tracking.ITrackingPurgeListener, ArtifactPurge>();
         services.AddSingleton<ITrainingMetricsStore, SqlTrainingMetricsStore>();
         services.AddSingleton<IFeedbackStore, SqlFeedbackStore>();
         services.AddSingleton<IQualityStore, SqlQualityStore>();

@@ -41,7 +41,7 @@ internal static class ModelAliasCommand
         });
         return command.Runs(async session =>
         {
-            var (name, reference) = ModelReference.Parse(session.Get(model));
+            var (name, reference) = await ModelReference.ParseAsync(session, session.Get(model));
             if (reference is not null)
                 throw new InvalidInputException(
                     $"'{session.Get(model)}' includes a version or alias. Specify only the model name, and pass the version as the third argument."

@@ -91,7 +91,7 @@ internal static class ModelCommand
         );
         return command.Runs(async session =>
         {
-            var (name, reference) = ModelReference.Parse(session.Get(model));
+            var (name, reference) = await ModelReference.ParseAsync(session, session.Get(model));
             if (reference is null)
             {
                 var snapshot = await session.Client.Models.GetAsync(name, session.Stopping);

@@ -138,7 +138,7 @@ internal static class ModelFileCommands
         );
         return command.Runs(async session =>
         {
-            var (name, reference) = ModelReference.Parse(session.Get(model));
+            var (name, reference) = await ModelReference.ParseAsync(session, session.Get(model));
             var path = session.Get(file);
             var onnx = session.Get(original) ? ModelFile.Original : ModelFile.Onnx;
             var bytes = await session.Client.Models.DownloadAsync(

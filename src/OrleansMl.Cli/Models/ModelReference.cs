@@ -1,3 +1,4 @@
+using OrleansMl.Client;
 using OrleansMl.Contracts;
 
 namespace OrleansMl.Cli.Models;
@@ -16,5 +17,24 @@ internal sealed record ModelReference(string Name, string? Reference)
             : throw new InvalidInputException(
                 $"'{text}' is not a valid model reference: expected a name, name@version or name@alias, for example fashion, fashion@3 or fashion@champion."
             );
+    }
+
+    /// <summary>Parses the text. If it could be a model's name in MLflow, the error includes the name to use instead.</summary>
+    /// <exception cref="InvalidInputException">The text is not a model reference.</exception>
+    public static async Task<ModelReference> ParseAsync(CliSession session, string text)
+    {
+        var name = text.Split('@')[0];
+        if (ResourceName.IsValid(name) || !name.Any(char.IsLetter))
+            return Parse(text);
+
+        try
+        {
+            await session.Client.Models.GetAsync(name, session.Stopping);
+        }
+        catch (OrleansMlException error) when (error.Code != OrleansMlErrorCodes.NotFound)
+        {
+            // The cluster knows no such name either, so the syntax is the problem.
+        }
+        return Parse(text);
     }
 }

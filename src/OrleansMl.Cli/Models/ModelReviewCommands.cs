@@ -88,7 +88,7 @@ internal static class ModelReviewCommands
         command.Examples($"oml model {name} churn@8 --reason 'better on new customers'");
         return command.Runs(async session =>
         {
-            var (of, reference) = ModelReference.Parse(session.Get(model));
+            var (of, reference) = await ModelReference.ParseAsync(session, session.Get(model));
             if (reference is null)
                 throw new InvalidInputException(
                     $"'{session.Get(model)}': expected a version, such as {of}@8."

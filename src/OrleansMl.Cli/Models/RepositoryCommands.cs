@@ -31,7 +31,7 @@ internal static class RepositoryCommands
         command.Examples("oml model load fashion", "oml model load fashion@3");
         return command.Runs(async session =>
         {
-            var (name, reference) = ModelReference.Parse(session.Get(model));
+            var (name, reference) = await ModelReference.ParseAsync(session, session.Get(model));
             await session.Client.Repository.LoadAsync(name, reference, session.Stopping);
         });
     }
@@ -46,7 +46,7 @@ internal static class RepositoryCommands
         command.Examples("oml model unload fashion@2");
         return command.Runs(async session =>
         {
-            var (name, reference) = ModelReference.Parse(session.Get(model));
+            var (name, reference) = await ModelReference.ParseAsync(session, session.Get(model));
             await session.Client.Repository.UnloadAsync(name, reference, session.Stopping);
         });
     }

@@ -86,7 +86,7 @@ internal static class EvaluateCommand
         });
         return command.Runs(async session =>
         {
-            var served = ModelReference.Parse(session.Get(model));
+            var served = await ModelReference.ParseAsync(session, session.Get(model));
             var size = session.Get(batch);
             IEvaluationSource source =
                 session.Get(file) is { } path

@@ -65,7 +65,7 @@ internal static class JobCommand
         command.Examples("oml job submit fashion@champion request.json");
         return command.Runs(async session =>
         {
-            var (name, reference) = ModelReference.Parse(session.Get(model));
+            var (name, reference) = await ModelReference.ParseAsync(session, session.Get(model));
             var job = await session.Client.Jobs.SubmitRequestAsync(
                 name,
                 await File.ReadAllBytesAsync(session.Get(file), session.Stopping),

@@ -81,7 +81,7 @@ internal static class PredictCommand
         });
         return command.Runs(async session =>
         {
-            var (name, reference) = ModelReference.Parse(session.Get(model));
+            var (name, reference) = await ModelReference.ParseAsync(session, session.Get(model));
             var client = session.Client.Model(name, reference);
             if (session.Get(images) is { } path)
             {

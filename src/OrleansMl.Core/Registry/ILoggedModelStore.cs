@@ -15,6 +15,9 @@ public interface ILoggedModelStore
         CancellationToken cancellationToken
     );
 
+    /// <summary>Removes the rows of an experiment's models.</summary>
+    Task DeleteAsync(long experimentId, CancellationToken cancellationToken);
+
     /// <summary>Changes an existing model under its row's lock. The function may run more than once.</summary>
     Task<LoggedModel> UpdateAsync(
         string id,

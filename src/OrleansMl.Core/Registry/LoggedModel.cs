@@ -28,7 +28,7 @@ public sealed record LoggedModel(
     /// <summary>The run that produced the model, or empty.</summary>
     public string SourceRunId { get; init; } = "";
 
-    /// <summary>Whether the model is hidden. Its files are kept.</summary>
+    /// <summary>Whether the model and its files were deleted.</summary>
     public bool IsDeleted { get; init; }
 
     /// <summary>The parameters, which cannot change once they are logged.</summary>

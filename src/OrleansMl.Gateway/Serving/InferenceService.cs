@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Serving.Invocations;
 using OrleansMl.Gateway.Serving.Json;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Serving.Prediction;
@@ -166,7 +167,8 @@ internal sealed class InferenceService(
         string reference,
         ReadOnlyMemory<byte> body,
         int maxInstances,
-        HttpContext context
+        HttpContext context,
+        InvocationFormat? format = null
     )
     {
         var route = await RouteAsync(model, reference, context);
@@ -178,7 +180,8 @@ internal sealed class InferenceService(
         try
         {
             var given = await signatures.OfCallersAsync(route.Version, context.RequestAborted);
-            parsed = InstanceReader.Read(body.Span, given, maxInstances, memory);
+            var instances = format?.ToInstances(body.Span, given) ?? body;
+            parsed = InstanceReader.Read(instances.Span, given, maxInstances, memory);
             var request = new InferenceRequest
             {
                 Inputs = parsed.Inputs,
@@ -203,7 +206,10 @@ internal sealed class InferenceService(
         using var json = new PooledBufferWriter(FirstBuffer);
         try
         {
-            PredictionWriter.Write(json, response, signature, parsed.Unseen);
+            if (format is null)
+                PredictionWriter.Write(json, response, signature, parsed.Unseen);
+            else
+                format.Write(json, response, signature, parsed.Unseen);
         }
         finally
         {

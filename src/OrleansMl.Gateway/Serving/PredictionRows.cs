@@ -43,20 +43,8 @@ internal sealed class PredictionRows
             writer.WritePropertyName("value"u8);
             _value[row].WriteNext(writer);
         }
-        writer.WriteStartObject("outputs"u8);
-        foreach (var output in _outputs)
-        {
-            writer.WritePropertyName(output.Tensor.Name);
-            var isBatched = output.Count > row;
-            var cursor = isBatched ? output[row] : output.All;
-            WriteNested(
-                writer,
-                ref cursor,
-                output.Tensor.Shape,
-                isBatched && output.Tensor.Shape.Count > 0 ? 1 : 0
-            );
-        }
-        writer.WriteEndObject();
+        writer.WritePropertyName("outputs"u8);
+        WriteOutputs(writer, row);
         if (notes.Length > 0)
         {
             writer.WriteStartArray("notes"u8);
@@ -65,6 +53,55 @@ internal sealed class PredictionRows
             writer.WriteEndArray();
         }
         writer.WriteEndObject();
+    }
+
+    /// <summary>Writes each row as its label or value alone, or as its outputs if it has neither.</summary>
+    public void WriteBare(Utf8JsonWriter writer)
+    {
+        // More outputs than a label and its probabilities are further targets, which a label alone would drop.
+        var classes = _outputs.Length <= 2 ? _classes : null;
+        var isLiteral = classes?.Names.All(IsJsonLiteral) == true;
+        for (var row = 0; row < Count; row++)
+        {
+            var label = classes?.Read(row).Label;
+            if (label is not null && isLiteral && IsJsonLiteral(label))
+                writer.WriteRawValue(label);
+            else if (label is not null)
+                writer.WriteStringValue(label);
+            else if (_value is not null)
+                _value[row].WriteNext(writer);
+            else if (_outputs is [var only])
+                WriteOutput(writer, only, row);
+            else
+                WriteOutputs(writer, row);
+        }
+    }
+
+    private static bool IsJsonLiteral(string label) =>
+        label is "true" or "false"
+        || (long.TryParse(label, out var number) && $"{number}" == label);
+
+    private void WriteOutputs(Utf8JsonWriter writer, int row)
+    {
+        writer.WriteStartObject();
+        foreach (var output in _outputs)
+        {
+            writer.WritePropertyName(output.Tensor.Name);
+            WriteOutput(writer, output, row);
+        }
+        writer.WriteEndObject();
+    }
+
+    private static void WriteOutput(Utf8JsonWriter writer, TensorRows output, int row)
+    {
+        var isBatched = output.Count > row;
+        var cursor = isBatched ? output[row] : output.All;
+        WriteNested(
+            writer,
+            ref cursor,
+            output.Tensor.Shape,
+            isBatched && output.Tensor.Shape.Count > 0 ? 1 : 0
+        );
     }
 
     private static void WriteNested(

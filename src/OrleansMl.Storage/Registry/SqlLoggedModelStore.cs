@@ -42,6 +42,14 @@ internal sealed class SqlLoggedModelStore(Database database) : ILoggedModelStore
             ("experiment", experimentId)
         );
 
+    public Task DeleteAsync(long experimentId, CancellationToken cancellationToken) =>
+        database.RunAsync(
+            "delete logged models",
+            "DELETE FROM oml_logged_model WHERE experiment_id = @experiment",
+            cancellationToken,
+            ("experiment", experimentId)
+        );
+
     public Task<LoggedModel> UpdateAsync(
         string id,
         Func<LoggedModel, LoggedModel> change,

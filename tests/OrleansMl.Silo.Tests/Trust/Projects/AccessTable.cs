@@ -104,6 +104,8 @@ internal static class AccessTable
         POST /v2/models/{model}/versions/{version}/infer
         POST /api/v1/models/{model}/predict
         POST /api/v1/models/{model}/versions/{reference}/predict
+        POST /api/v1/models/{model}/invocations
+        POST /api/v1/models/{model}/versions/{reference}/invocations
         POST /api/v1/models/{model}/predict/file
         POST /api/v1/models/{model}/versions/{reference}/predict/file
         POST /inference.GRPCInferenceService/ModelInfer
@@ -275,6 +277,56 @@ internal static class AccessTable
         POST /api/v1/topics/{topic}/subscriptions/{group}/dead/discard
         POST /api/v1/federated/enrolments <- {"project":"%"}
         POST /api/v1/federated/devices <- {"count":1,"project":"%"}
+
+        reader trainer operator admin | shared | all models
+        GET /api/2.0/mlflow/registered-models/get => /api/2.0/mlflow/registered-models/get?name=$
+        GET /api/2.0/mlflow/registered-models/get-latest-versions => /api/2.0/mlflow/registered-models/get-latest-versions?name=$
+        POST /api/2.0/mlflow/registered-models/get-latest-versions <- {"name":"$"}
+        GET /api/2.0/mlflow/registered-models/alias => /api/2.0/mlflow/registered-models/alias?name=$
+        GET /api/2.0/mlflow/model-versions/get => /api/2.0/mlflow/model-versions/get?name=$&version=1
+        GET /api/2.0/mlflow/model-versions/get-download-uri => /api/2.0/mlflow/model-versions/get-download-uri?name=$&version=1
+        GET /model-versions/get-artifact => /model-versions/get-artifact?name=$&version=1
+
+        trainer operator admin | own | all models
+        POST /api/2.0/mlflow/registered-models/create <- {"name":"$ created"}
+        PATCH /api/2.0/mlflow/registered-models/update => /api/2.0/mlflow/registered-models/update?name=$ none
+        POST /api/2.0/mlflow/registered-models/set-tag <- {"name":"$ none","key":"k"}
+        DELETE /api/2.0/mlflow/registered-models/delete-tag => /api/2.0/mlflow/registered-models/delete-tag?name=$ none&key=k
+        POST /api/2.0/mlflow/model-versions/create <- {"name":"$ none","source":"s3:/x"}
+        PATCH /api/2.0/mlflow/model-versions/update => /api/2.0/mlflow/model-versions/update?name=$ none&version=1&key=k
+        POST /api/2.0/mlflow/model-versions/set-tag <- {"name":"$ none","version":"1","key":"k"}
+        DELETE /api/2.0/mlflow/model-versions/delete-tag => /api/2.0/mlflow/model-versions/delete-tag?name=$ none&version=1&key=k
+
+        operator admin | own | all models
+        POST /api/2.0/mlflow/registered-models/rename <- {"name":"$ none","new_name":"y"}
+        DELETE /api/2.0/mlflow/registered-models/delete => /api/2.0/mlflow/registered-models/delete?name=$ none&new_name=y
+        POST /api/2.0/mlflow/registered-models/alias <- {"name":"$ none","version":"1","alias":"a"}
+        DELETE /api/2.0/mlflow/registered-models/alias => /api/2.0/mlflow/registered-models/alias?name=$ none&version=1&alias=a
+        POST /api/2.0/mlflow/model-versions/transition-stage <- {"name":"$ none","version":"1","stage":"None"}
+        DELETE /api/2.0/mlflow/model-versions/delete => /api/2.0/mlflow/model-versions/delete?name=$ none&version=1&stage=None
+
+        reader trainer operator admin | any | all models
+        GET /api/2.0/mlflow/registered-models/search
+        GET /api/2.0/mlflow/model-versions/search
+        GET /api/2.0/mlflow/artifacts/list
+        GET /get-artifact
+        GET /api/2.0/mlflow-artifacts/artifacts
+        GET /api/2.0/mlflow-artifacts/artifacts/{**path}
+        POST /api/2.0/mlflow/logged-models/search
+        GET /api/2.0/mlflow/logged-models/{id}
+        GET /api/2.0/mlflow/logged-models/{id}/artifacts/directories
+        GET /api/2.0/mlflow/logged-models/{id}/artifacts/files
+
+        trainer operator admin | any | all models
+        PUT /api/2.0/mlflow-artifacts/artifacts/{**path}
+        DELETE /api/2.0/mlflow-artifacts/artifacts/{**path}
+        POST /api/2.0/mlflow-artifacts/mpu/create/{**path}
+        POST /api/2.0/mlflow/logged-models
+        PATCH /api/2.0/mlflow/logged-models/{id}
+        DELETE /api/2.0/mlflow/logged-models/{id}
+        POST /api/2.0/mlflow/logged-models/{id}/params
+        PATCH /api/2.0/mlflow/logged-models/{id}/tags
+        DELETE /api/2.0/mlflow/logged-models/{id}/tags/{**key}
 
         admin | own
         PUT /api/v1/models/{model}/review

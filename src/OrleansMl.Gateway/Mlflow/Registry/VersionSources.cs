@@ -1,0 +1,172 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Registry;
+using OrleansMl.Gateway.Mlflow.Artifacts;
+using OrleansMl.Gateway.Mlflow.LoggedModels;
+using OrleansMl.Gateway.Operations;
+
+namespace OrleansMl.Gateway.Mlflow.Registry;
+
+/// <summary>Resolves the source of a new version within the cluster's own artifacts. Any other source is only recorded, never read.</summary>
+internal sealed class VersionSources(MlflowCall call)
+{
+    private const string Models = "models:/";
+    private const string Runs = "runs:/";
+
+    public async Task<VersionSource> ResolveAsync(string source, string runId, string loggedModelId)
+    {
+        var logged =
+            loggedModelId.Length == 0
+                ? null
+                : (
+                    await LoggedModelEndpoints.FindAsync(call, loggedModelId, allowDeleted: true)
+                ).Model;
+        if (LocalPath(source) is { } path)
+            await RequireInsideOwnerAsync(source, path, logged?.Location, runId);
+        else if (
+            TrackedPath.Decode(source) is var decoded
+            && (decoded.Any(char.IsControl) || decoded.Split('/', '\\').Contains(".."))
+        )
+            throw new InvalidInputException(
+                $"Invalid model version source: '{source}'. If supplying a source as an http, https, or any other URI, leave out '..' and control characters."
+            );
+
+        var resolved = source switch
+        {
+            _ when source.StartsWith(Models, StringComparison.Ordinal) => await OfModelAsync(
+                source[Models.Length..].Trim('/')
+            ),
+            _ when source.StartsWith(Runs, StringComparison.Ordinal) => await OfRunAsync(source),
+            _ => await OfUriAsync(source),
+        };
+        return resolved with { Logged = resolved.Logged ?? logged };
+    }
+
+    private async Task<VersionSource> OfUriAsync(string uri, string below = "") =>
+        new(
+            uri,
+            await new ArtifactLocator(call).FindUriAsync(uri, below) is { } location
+                ? await call.Service<ITrackedFiles>()
+                    .ListAllAsync(location.Root, location.Path, call.Aborted)
+                : []
+        );
+
+    /// <summary>Resolves <c>ID</c>, <c>NAME/VERSION</c>, <c>NAME/STAGE</c> or <c>NAME@ALIAS</c>.</summary>
+    private async Task<VersionSource> OfModelAsync(string reference)
+    {
+        var split = reference.LastIndexOfAny(['/', '@']);
+        if (split < 0)
+        {
+            var (logged, _) = await LoggedModelEndpoints.FindAsync(call, reference);
+            return await OfUriAsync(logged.Location) with { Logged = logged };
+        }
+
+        var (name, selector, reader) = (
+            reference[..split],
+            reference[(split + 1)..],
+            new RegistryReader(call)
+        );
+        var model =
+            await reader.FindReadableAsync(name) ?? throw RegistryReader.ModelNotFound(name);
+        RegisteredVersionRecord version;
+        if (reference[split] == '@' || selector == "latest")
+            version = await AliasEndpoints.ResolveAsync(reader, model, selector);
+        else if (selector.All(char.IsAsciiDigit))
+            version = await reader.GetVersionAsync(model, RegistryReader.ParseVersion(selector));
+        else
+            version =
+                (await reader.ListVersionsAsync(model)).FindLast(each =>
+                    each.Stage == ModelStages.Parse(selector)
+                )
+                ?? throw new NotFoundException(
+                    $"Registered Model '{name}' has no version in the stage '{selector}'."
+                );
+
+        return await OfUriAsync(RegistryJson.DownloadUri(version)) with
+        {
+            Copied = model.State.IsServable(version.Version)
+                ? await call
+                    .Context.Grain<IModelGrain>(model.Id)
+                    .GetVersionAsync(version.Version, call.Aborted)
+                : null,
+        };
+    }
+
+    /// <summary>Resolves a folder of a run, or else the newest model that the run logged under that name.</summary>
+    private async Task<VersionSource> OfRunAsync(string source)
+    {
+        var parts = source[Runs.Length..].Trim('/').Split('/', 2);
+        if (
+            await call.Scope.Store.FindRunAsync(parts[0], call.Aborted) is not { } run
+            || !call.Scope.MayRead(run.Project)
+        )
+            return new(source, []);
+
+        var path = TrackedPath.Normalize(parts.ElementAtOrDefault(1));
+        if (await OfUriAsync(run.ArtifactUri, path) is { Files.Count: > 0 } folder)
+            return folder;
+
+        var logged = (
+            await call.Service<ILoggedModelStore>().ListAsync(run.ExperimentId, call.Aborted)
+        )
+            .Where(model => model.SourceRunId == run.Id && model.Name == path && !model.IsDeleted)
+            .MaxBy(model => model.CreatedAt);
+        return logged is null
+            ? new(source, [])
+            : await OfUriAsync(logged.Location) with
+            {
+                Logged = logged,
+            };
+    }
+
+    /// <summary>A path on a client's disk is accepted only where the run or logged model itself stores its files.</summary>
+    private async Task RequireInsideOwnerAsync(
+        string source,
+        string path,
+        string? ownerUri,
+        string runId
+    )
+    {
+        if (
+            ownerUri is null
+            && await call.Scope.Store.FindRunAsync(runId, call.Aborted) is { } run
+            && call.Scope.MayRead(run.Project)
+        )
+            ownerUri = run.ArtifactUri;
+
+        if (
+            ownerUri is null
+            || LocalPath(ownerUri) is not { } root
+            || !path.StartsWith(root, StringComparison.Ordinal)
+        )
+            throw new InvalidInputException(
+                $"Invalid model version source: '{source}'. To use a local path as a model version source, pass the ID of the run or logged model whose artifact folder contains it. To store the model in the cluster, log it with log_model and register its model_uri."
+            );
+    }
+
+    /// <summary>Returns the resolved path with a final slash if a URI names a local file, otherwise null. Never touches the disk.</summary>
+    private static string? LocalPath(string uri)
+    {
+        var isFile = uri.StartsWith("file:", StringComparison.OrdinalIgnoreCase);
+        // One letter before the colon is a Windows drive.
+        if (
+            !isFile
+            && uri.IndexOf(':', StringComparison.Ordinal) is > 1 and var colon
+            && Uri.CheckSchemeName(uri[..colon])
+        )
+            return null;
+
+        List<string> segments = [];
+        foreach (
+            var segment in TrackedPath.Decode(isFile ? uri["file:".Length..] : uri).Split('/', '\\')
+        )
+        {
+            if (segment == ".." && segments.Count > 0)
+                segments.RemoveAt(segments.Count - 1);
+            else if (segment is not ("" or "."))
+                segments.Add(segment);
+        }
+        return $"{string.Join('/', segments)}/";
+    }
+}

@@ -1,0 +1,46 @@
+using System.Buffers;
+using System.Text.Json;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Gateway.Serving.Json;
+
+namespace OrleansMl.Gateway.Serving.Invocations;
+
+/// <summary>The request and response of one call in the format of <c>mlflow models serve</c>.</summary>
+internal sealed class InvocationFormat(bool isCsv)
+{
+    private bool _ignoredNames;
+
+    /// <summary>Converts the body to that of a predict request.</summary>
+    public ReadOnlyMemory<byte> ToInstances(ReadOnlySpan<byte> body, ModelSignature signature)
+    {
+        (var instances, _ignoredNames) = InvocationReader.Read(body, isCsv, signature);
+        return instances;
+    }
+
+    /// <summary>Writes <c>{"predictions": […]}</c>, and <c>notes</c> if there are any.</summary>
+    public void Write(
+        IBufferWriter<byte> target,
+        InferenceResponse response,
+        ModelSignature signature,
+        IReadOnlyList<CellNote> unseen
+    )
+    {
+        using var writer = new Utf8JsonWriter(target);
+        writer.WriteStartObject();
+        writer.WriteStartArray("predictions"u8);
+        new PredictionRows(response, signature).WriteBare(writer);
+        writer.WriteEndArray();
+
+        List<string> notes = [.. unseen.Select(PredictionWriter.Unseen).Distinct()];
+        if (_ignoredNames)
+            notes.Add("the model has no column names, so the columns were used in the order given");
+        if (notes.Count > 0)
+        {
+            writer.WritePropertyName("notes"u8);
+            JsonSerializer.Serialize(writer, notes);
+        }
+        writer.WriteEndObject();
+    }
+}
