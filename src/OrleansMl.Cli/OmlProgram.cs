@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using OrleansMl.Cli.Code;
 using OrleansMl.Cli.Datasets;
 using OrleansMl.Cli.Events;
 using OrleansMl.Cli.Features;
@@ -81,6 +82,7 @@ internal sealed class OmlProgram(CliEnvironment environment)
                     AutoCommand.Build(),
                     TrainCommand.Build(),
                     SearchCommand.Build(),
+                    ScriptCommand.Build(),
                     RunsCommand.Build(),
                     EvaluateCommand.Build(),
                     FlCommand.Build(),

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using OrleansMl.Client.Code;
 using OrleansMl.Client.Datasets;
 using OrleansMl.Client.Features;
 using OrleansMl.Client.Federated;
@@ -59,6 +60,9 @@ public interface IOrleansMlClient
 
     /// <inheritdoc cref="OrleansMlClient.Work"/>
     IWorkClient Work { get; }
+
+    /// <inheritdoc cref="OrleansMlClient.Code"/>
+    ICodeClient Code { get; }
 
     /// <inheritdoc cref="OrleansMlClient.Federated"/>
     IFederatedClient Federated { get; }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using OrleansMl.Client.Code;
 using OrleansMl.Client.Datasets;
 using OrleansMl.Client.Features;
 using OrleansMl.Client.Federated;
@@ -62,6 +63,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         Schedules = new SchedulesClient(_transport);
         Flows = new FlowsClient(_transport);
         Work = new WorkClient(_transport);
+        Code = new CodeClient(_transport);
         Topics = new TopicsClient(_transport);
         Federated = new FederatedClient(_transport);
     }
@@ -107,6 +109,9 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
 
     /// <summary>Background tasks of any kind registered on the silos, such as dataset imports and custom kinds.</summary>
     public WorkClient Work { get; }
+
+    /// <summary>Your own scripts and notebooks, run as tasks.</summary>
+    public CodeClient Code { get; }
 
     /// <summary>Federated jobs: training on devices.</summary>
     public FederatedClient Federated { get; }
@@ -205,6 +210,8 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     ISchedulesClient IOrleansMlClient.Schedules => Schedules;
 
     IWorkClient IOrleansMlClient.Work => Work;
+
+    ICodeClient IOrleansMlClient.Code => Code;
 
     IFederatedClient IOrleansMlClient.Federated => Federated;
 

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Builder;
+using OrleansMl.Gateway.Code;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Events;
 using OrleansMl.Gateway.Features;
@@ -50,6 +51,7 @@ public static class GatewayEndpoints
         ScheduleEndpoints.Map(app);
         FlowEndpoints.Map(app);
         WorkEndpoints.Map(app);
+        CodeEndpoints.Map(app);
         LineageEndpoints.Map(app);
         MlflowExperimentEndpoints.Map(app);
         MlflowRunEndpoints.Map(app);

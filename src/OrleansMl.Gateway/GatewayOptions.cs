@@ -41,6 +41,11 @@ public sealed class GatewayOptions : ICheckedOptions
     [Range(1, 0x7FFFFFC7)]
     public long MaxBodyBytes { get; set; } = 4L << 20;
 
+    /// <summary>Maximum bytes of the code of a script or notebook, unpacked. An upload is held in memory.</summary>
+    /// <value>The default is 64 MiB.</value>
+    [Range(1, 1 << 30)]
+    public int MaxCodeBytes { get; set; } = 64 << 20;
+
     /// <summary>Maximum examples per predict request.</summary>
     /// <value>The default is 10,000.</value>
     [Range(1, double.PositiveInfinity)]

@@ -23,6 +23,7 @@ using OrleansMl.Gateway.Serving.Repository;
 using OrleansMl.Gateway.Training;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Gateway.Trust.Jwt;
+using OrleansMl.Services.Code;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Flows;
@@ -69,6 +70,8 @@ public static class GatewayServiceCollectionExtensions
         services.AddOrleansMlTrust();
         services.AddSingleton<JwtAuthenticator>();
         services.AddHostedService<IssuerKeyRefresh>();
+        services.AddSingleton<TaskTokenAuthenticator>();
+        services.AddSingleton<TaskLogs>();
         services.AddSingleton<Authenticator>();
         services.AddSingleton<AuditRecorder>();
         services.AddSingleton<KeyRingRefresh>();

@@ -24,6 +24,7 @@ using OrleansMl.Services.Search;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Work;
 using OrleansMl.Silo.Artifacts;
+using OrleansMl.Silo.Code;
 using OrleansMl.Silo.Federated;
 using OrleansMl.Silo.Lineage;
 using OrleansMl.Silo.Operations;
@@ -107,6 +108,7 @@ internal static class SiloHost
         if (configuration.Storage.Database.Provider == DatabaseProvider.PostgreSql)
             services.AddHostedService<MembershipHeartbeat>();
         services.AddWorkerSupervision(configuration, data);
+        services.AddOrleansMlCode(configuration, data);
         services.AddOrleansMlEvents();
         var nats = new NatsOptions();
         configuration.Fill(NatsOptions.Section, nats);
@@ -201,6 +203,7 @@ internal static class SiloHost
         {
             options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Gateway) ? 16 : 0;
             options.MaxAttempts = 10;
+            options.InheritsOwner = true;
         });
         // Read as all others are, so that a list may be one value with commas.
         services

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansMl.Cli.Code;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Search;
@@ -53,6 +54,7 @@ internal static class WorkCommand
                 (session, work) => session.Client.Work.ResumeAsync(work, session.Stopping),
                 Told
             ),
+            LogsCommand.Build(),
             Get(),
         }.Examples("oml work ls", "oml work watch WORK", "oml work cancel WORK");
 

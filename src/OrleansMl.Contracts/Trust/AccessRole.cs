@@ -17,4 +17,7 @@ public enum AccessRole
 
     /// <summary>All permissions.</summary>
     Admin,
+
+    /// <summary>A trainer's permissions and <see cref="Permission.RunCode"/>.</summary>
+    Developer,
 }

@@ -21,4 +21,7 @@ public enum Permission
 
     /// <summary>Manage API keys and read the audit log.</summary>
     Administer = 16,
+
+    /// <summary>Run scripts and notebooks on the cluster's machines, directly or through flows and searches.</summary>
+    RunCode = 32,
 }

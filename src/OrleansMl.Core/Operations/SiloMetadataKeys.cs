@@ -29,4 +29,7 @@ public static class SiloMetadataKeys
 
     /// <summary>Before the name of each label, for example <c>oml.label.zone</c>.</summary>
     public const string LabelPrefix = "oml.label.";
+
+    /// <summary>Present if the silo runs scripts and notebooks.</summary>
+    public const string RunsCode = "oml.code";
 }

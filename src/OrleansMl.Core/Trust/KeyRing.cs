@@ -76,6 +76,10 @@ public sealed class KeyRing(TimeProvider time, IOptions<KeyRingOptions> options)
             : null;
     }
 
+    /// <summary>Returns an entry of the key with this ID, or null.</summary>
+    public KeyRingEntry? FindById(string id) =>
+        Volatile.Read(ref _copy).Keys.Values.FirstOrDefault(entry => entry.Key.Id == id);
+
     /// <summary>Whether the key with this id was revoked, as this copy knows.</summary>
     public bool IsRevoked(string id) => Volatile.Read(ref _copy).Revoked.Contains(id);
 

@@ -11,7 +11,8 @@ public static class RolePermissions
         | Permission.Predict
         | Permission.Train
         | Permission.Operate
-        | Permission.Administer;
+        | Permission.Administer
+        | Permission.RunCode;
 
     /// <summary>The permissions of a role.</summary>
     public static Permission Of(AccessRole role) =>
@@ -24,6 +25,7 @@ public static class RolePermissions
                 | Permission.Predict
                 | Permission.Train
                 | Permission.Operate,
+            AccessRole.Developer => Of(AccessRole.Trainer) | Permission.RunCode,
             AccessRole.Admin => All,
             // A role of a newer release gives nothing here.
             _ => Permission.None,

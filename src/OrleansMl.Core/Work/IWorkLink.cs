@@ -15,4 +15,7 @@ public interface IWorkLink
 
     /// <summary>Stores a file of the work's.</summary>
     Task<ArtifactId> StoreAsync(string name, Stream content, CancellationToken cancellationToken);
+
+    /// <summary>Changes several of the task's files, and optionally its checkpoint, in one durable write.</summary>
+    Task ChangeFilesAsync(WorkFileChanges changes, string? checkpoint, CancellationToken cancellationToken);
 }

@@ -25,7 +25,7 @@ public record PooledWork
     public IReadOnlyDictionary<string, string> RequiredLabels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>Slots that it needs at once, all on one silo.</summary>
+    /// <summary>Slots that it needs at once, all on one silo unless <see cref="SpansSilos"/> is set.</summary>
     [Id(3)]
     public int Slots { get; init; } = 1;
 
@@ -49,4 +49,9 @@ public record PooledWork
     [Id(9)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? AvoidedSlots { get; init; }
+
+    /// <summary>Whether the slots may be on several silos. The silo of the first slot runs the attempt and renews the lease.</summary>
+    [Id(10)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SpansSilos { get; init; }
 }

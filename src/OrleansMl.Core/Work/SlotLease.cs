@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansMl.Core.Work;
 
-/// <summary>Slots of one silo that do one piece of work, and nothing else.</summary>
+/// <summary>Slots that do one piece of work, and nothing else.</summary>
 public sealed record SlotLease : PooledWork
 {
     /// <summary>For whoever reads what was kept.</summary>
@@ -25,7 +25,7 @@ public sealed record SlotLease : PooledWork
     /// <summary>The others.</summary>
     public IReadOnlyList<string> MoreSlots { get; init; } = [];
 
-    /// <summary>The slots' silo.</summary>
+    /// <summary>The first slot's silo.</summary>
     public string Silo { get; init; } = "";
 
     /// <summary>That start of the silo: the lease ends with it.</summary>

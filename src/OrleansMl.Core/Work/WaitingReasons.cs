@@ -15,6 +15,9 @@ internal static class WaitingReasons
         if (!live.Any(slot => Accelerators.Accepts(work, slot.Kind)))
             return $"No silo in the cluster has a {wanted}.";
 
+        if (FindMissingEnvironment(work, live, wanted) is { } missing)
+            return missing;
+
         var suitable = live.Where(slot => slot.Suits(work)).ToList();
         if (suitable.Count == 0)
             return work.OnSilo is null
@@ -26,11 +29,13 @@ internal static class WaitingReasons
             return $"Every suitable slot is unavailable: {string.Join("; ", suitable.Take(MaxSlotsNamed).Select(slot => $"{slot.Id} ({slot.Problem})"))}.";
 
         var accelerators = usable
-            .CountBy(slot => (slot.Silo.Silo, slot.Kind))
+            .CountBy(slot => (Silo: work.SpansSilos ? "" : slot.Silo.Silo, slot.Kind))
             .Where(slots => slots.Value >= work.Slots)
             .Select(slots => Accelerators.OfKind(slots.Key.Kind))
             .Distinct()
             .ToList();
+        if (accelerators.Count == 0 && work.SpansSilos)
+            return $"The task needs {work.Slots} {wanted}s at the same time, and the cluster has {usable.CountBy(slot => slot.Kind).Max(kind => kind.Value)}. Add silos, or list more slots in Silo:Slots.";
         if (accelerators.Count == 0)
             return $"The task needs {work.Slots} slots on one silo, and no silo has that many available.";
 
@@ -42,6 +47,18 @@ internal static class WaitingReasons
             $"{projects.Held(project, accelerator)} of {projects.Quota(project, accelerator)} {accelerator} slots"
         );
         return $"Starting the task would exceed the slot quota of project '{project}', which uses {string.Join(" and ", quotas)}.";
+    }
+
+    private static string? FindMissingEnvironment(PooledWork work, IReadOnlyList<LiveSlot> live, string wanted)
+    {
+        var offered = live.Where(slot => Accelerators.Accepts(work, slot.Kind))
+            .SelectMany(slot => EnvironmentLabels.In(slot.Silo.Labels))
+            .Distinct()
+            .Order(StringComparer.Ordinal)
+            .ToList();
+        return EnvironmentLabels.In(work.RequiredLabels).Except(offered).FirstOrDefault() is { } missing
+            ? $"No silo with a {wanted} has the environment '{missing}'. Available environments: {string.Join(", ", offered.DefaultIfEmpty("none"))}."
+            : null;
     }
 
     private static string Describe(string accelerator) =>

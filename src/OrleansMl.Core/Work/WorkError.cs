@@ -9,6 +9,9 @@ namespace OrleansMl.Core.Work;
 /// <summary>Carries what ended a piece of work to whoever waits for it, as if it had happened there.</summary>
 public static class WorkError
 {
+    /// <summary>The code of a script or notebook that failed and is not retried.</summary>
+    internal const string CodeFailed = "code_failed";
+
     private const string InvalidInput = "invalid_input";
     private const string NotFound = "not_found";
     private const string Conflict = "conflict";
@@ -20,6 +23,7 @@ public static class WorkError
     public static string CodeOf(Exception error) =>
         error switch
         {
+            CodeFailedException => CodeFailed,
             InvalidInputException => InvalidInput,
             NotFoundException or ArtifactNotFoundException => NotFound,
             ConflictException => Conflict,
@@ -41,7 +45,7 @@ public static class WorkError
         var text = work.Error ?? $"Task '{work.Id}' is {work.Phase}.";
         return work.ErrorCode switch
         {
-            InvalidInput => new InvalidInputException(text),
+            InvalidInput or CodeFailed => new InvalidInputException(text),
             NotFound => new NotFoundException(text),
             Conflict => new ConflictException(text),
             Forbidden => new AccessRefusedException(text),

@@ -16,6 +16,9 @@ public readonly record struct WorkKey(string Type, string Id) : IParsable<WorkKe
     /// <summary>The type of training runs' grains.</summary>
     public const string RunType = "training-run";
 
+    /// <summary>The type of the grains of registered task kinds.</summary>
+    public const string TaskType = "work";
+
     /// <summary>A training run's.</summary>
     public static WorkKey Of(TrainingRunId run) => new(RunType, run.Value);
 

@@ -28,4 +28,10 @@ public sealed class WorkKindRules
     /// be the last one of the cluster or of its project's quota.
     /// </summary>
     public bool WaitsForComputeSlots { get; set; }
+
+    /// <summary>Whether tasks of this kind run users' code, themselves or through child tasks. They require <see cref="Contracts.Trust.Permission.RunCode"/>.</summary>
+    public bool RunsCode { get; set; }
+
+    /// <summary>Whether a task of this kind keeps the owner that submits it, so that its child tasks can run code on that owner's behalf.</summary>
+    public bool InheritsOwner { get; set; }
 }

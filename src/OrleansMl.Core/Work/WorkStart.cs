@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Core.Work;
 
@@ -42,4 +43,20 @@ public sealed record WorkStart
     /// <summary>What it depends on beside its document, as it was when the work was submitted: <c>data/fashion@3</c>.</summary>
     [Id(8)]
     public IReadOnlyList<string> MadeOf { get; init; } = [];
+
+    /// <summary>The owner on whose behalf the task runs code, as JSON; null if it runs none.</summary>
+    [Id(9)]
+    public string? Owner { get; init; }
+
+    /// <summary>The token with which the attempt's code calls the cluster; null if it runs none.</summary>
+    [Id(10)]
+    public string? Token { get; init; }
+
+    /// <summary>The files that earlier attempts stored.</summary>
+    [Id(11)]
+    public IReadOnlyList<WorkFile> Files { get; init; } = [];
+
+    /// <summary>The number of failed attempts since the task was submitted or resumed.</summary>
+    [Id(12)]
+    public int FailedAttempts { get; init; }
 }

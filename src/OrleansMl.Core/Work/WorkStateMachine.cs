@@ -196,7 +196,7 @@ public sealed record WorkStateMachine
     /// <summary>Returns the error that fails the task, or null if the task should be retried.</summary>
     private string? GetFinalError(AttemptEnd end, WorkLimits limits)
     {
-        if (end.Outcome is AttemptOutcome.InvalidInput)
+        if (end.Outcome is AttemptOutcome.InvalidInput || end.Code == WorkError.CodeFailed)
             return end.Error;
 
         if (FailedAttempts >= limits.MaxAttempts)

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Gateway.Trust;
@@ -44,6 +45,9 @@ internal sealed class AccessMiddleware(
             return next(context);
 
         var route = RouteRule.Of(endpoint);
+        if ((route.Rule.Any & ~(Permission.Read | Permission.Predict)) != Permission.None)
+            CurrentOwner.Set(Loopback.IsFromOtherOrigin(context) ? null : caller.CodeOwner);
+
         var denial = policy.Denial(caller.Grant, route.Rule, route.NameIn(context));
         return denial is null && !caller.Models.All && route.Rule.Kind is not ResourceKind.Model
             ? AuthorizeLimitedAsync(context, endpoint, caller, route)

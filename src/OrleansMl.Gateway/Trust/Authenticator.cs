@@ -18,6 +18,7 @@ internal sealed class Authenticator(
     KeyRing ring,
     LimitRegistry limits,
     JwtAuthenticator tokens,
+    TaskTokenAuthenticator taskTokens,
     TimeProvider time,
     IOptions<SecurityOptions> options
 )
@@ -40,6 +41,11 @@ internal sealed class Authenticator(
         var key = ReadKey(context.Request);
         if (key is not null)
         {
+            if (TaskTokenAuthenticator.Takes(key))
+            {
+                token = key;
+                return null;
+            }
             if (!tokens.Takes(key))
                 return Find(key);
             if (FindConfigured(key) is { } configured)
@@ -74,11 +80,13 @@ internal sealed class Authenticator(
     /// <summary>Whether callers must say who they are.</summary>
     public bool IsRequired => _required;
 
-    /// <summary>The caller whom a token of an issuer names.</summary>
+    /// <summary>The caller whom a token of an issuer or a task names.</summary>
     /// <exception cref="RequestException">The token is not good: 401.</exception>
     /// <exception cref="UnavailableException">The issuer's keys can't be read.</exception>
     public Task<Caller> ValidateAsync(string token, CancellationToken cancellationToken) =>
-        tokens.ValidateAsync(token, cancellationToken);
+        TaskTokenAuthenticator.Takes(token)
+            ? taskTokens.ValidateAsync(token, cancellationToken)
+            : tokens.ValidateAsync(token, cancellationToken);
 
     private Caller? FindConfigured(string key)
     {

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Code;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Services.Limits;
@@ -27,6 +28,13 @@ internal sealed class Caller(AccessGrant grant, string? keyId = null)
 
     /// <summary>When the credentials expire; null if that is not known.</summary>
     public DateTimeOffset? Until { get; init; }
+
+    /// <summary>The attempt whose code is calling; null unless the caller presented a task's token.</summary>
+    public (string Id, int Attempt)? Task { get; init; }
+
+    /// <summary>The caller as the owner of the code that it starts, in JSON; null if it may run none.</summary>
+    public string? CodeOwner =>
+        Permissions.HasFlag(Permission.RunCode) ? field ??= TaskOwner.Of(Grant, KeyId).ToJson() : null;
 
     /// <summary>The permissions that the caller has in at least one project.</summary>
     public Permission Permissions => Grant.Anywhere;

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Services.Trust;
@@ -39,6 +40,7 @@ internal static class ClusterTokenEndpoints
         ClusterKeyRing keys,
         ClusterKeyRotation rotation,
         IProjects projects,
+        IClusterUpgrade upgrade,
         IOptions<ClusterTokenOptions> options,
         IOptions<ClusterOptions> cluster,
         HttpContext context
@@ -46,6 +48,9 @@ internal static class ClusterTokenEndpoints
     {
         var request = await RequestBodies.ReadJsonAsync<ClusterTokenRequest>(context);
         var caller = Caller.Of(context);
+        if (caller.Task is not null)
+            throw RequestException.Forbidden("A task's token cannot be exchanged for a cluster token, which could outlive the task.");
+
         var lifetime = request.LifetimeSeconds ?? options.Value.LifetimeSeconds;
         if (
             !(lifetime >= ClusterTokens.MinLifetimeSeconds)
@@ -55,6 +60,11 @@ internal static class ClusterTokenEndpoints
                 $"lifetimeSeconds: expected {ClusterTokens.MinLifetimeSeconds} to {options.Value.LifetimeSeconds}, got {lifetime}."
             );
         var grant = TokenGrants.Narrow(caller.Grant, request, projects);
+
+        // Silos of release 0.2.0 would reject a token that names a permission which they do not know.
+        var known = await upgrade.KnowsAsync(IClusterUpgrade.Since020, context.RequestAborted)
+            ? RolePermissions.All
+            : RolePermissions.All & ~Permission.RunCode;
         if (!keys.IsLoaded)
             await rotation.RefreshAsync(context.RequestAborted);
         var (token, claims) = tokens.Issue(
@@ -65,8 +75,8 @@ internal static class ClusterTokenEndpoints
                 Subject = caller.Id,
                 ApiKey = caller.KeyId,
                 ApiKeyDigest = caller.KeyDigest,
-                Permissions = grant.Unqualified,
-                Projects = grant.Projects.Count > 0 ? grant.Projects : null,
+                Permissions = grant.Unqualified & known,
+                Projects = grant.Projects.Count > 0 ? grant.Projects.ToDictionary(project => project.Key, project => project.Value & known) : null,
                 Models = Models(request.Models, caller),
                 IssuedMs = 0,
                 ExpiresMs = 0,

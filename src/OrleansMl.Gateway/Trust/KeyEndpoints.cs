@@ -99,6 +99,8 @@ internal static class KeyEndpoints
                 "Roles in projects",
                 context.RequestAborted
             );
+        if (request.Roles?.Contains(AccessRole.Developer) is true)
+            await upgrade.RequireAsync(IClusterUpgrade.Since020, "Keys with the role developer", context.RequestAborted);
 
         var id = ApiKeyText.NewId();
         var secret = ApiKeyText.NewKey(id);

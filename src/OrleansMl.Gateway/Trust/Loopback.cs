@@ -31,6 +31,18 @@ internal static class Loopback
             );
     }
 
+    /// <summary>Returns whether a request without credentials comes from a web page that the silo did not serve, even one on another local port.</summary>
+    public static bool IsFromOtherOrigin(HttpContext context)
+    {
+        if (Caller.Of(context) != Caller.Local)
+            return false;
+
+        var request = context.Request;
+        var origin = request.Headers.Origin.ToString();
+        return request.Headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site"
+            || (origin.Length > 0 && !origin.Equals($"{request.Scheme}://{request.Host}", StringComparison.OrdinalIgnoreCase));
+    }
+
     public static bool IsName(string host) =>
         string.Equals(host, "localhost", StringComparison.OrdinalIgnoreCase)
         || (

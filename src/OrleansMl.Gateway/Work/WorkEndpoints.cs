@@ -162,12 +162,14 @@ internal static class WorkEndpoints
     )
     {
         var files = (await FindAsync(name, seen: null, context)).Files;
+        // Routing leaves an escaped slash as it is.
+        file = file.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
         var found =
             files.FirstOrDefault(each => each.Name == file)
             ?? throw new NotFoundException(
                 $"Task '{name}' has no file '{file}'. Available files: {string.Join(", ", files.Take(MostNamed).Select(each => each.Name).DefaultIfEmpty("none"))}."
             );
-        return await ArtifactDownload.SendAsync(found.Artifact, found.Name, artifacts, context);
+        return await ArtifactDownload.SendAsync(found.Artifact, Path.GetFileName(found.Name), artifacts, context);
     }
 
     private static async Task<WorkSnapshot> FindAsync(string name, int? seen, HttpContext context)

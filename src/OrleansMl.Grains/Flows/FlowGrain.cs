@@ -1,15 +1,19 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Code;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
 using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Schedules;
+using OrleansMl.Services.Code;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
@@ -43,6 +47,10 @@ internal sealed class FlowGrain(
 
     protected override Timetable? Timetable => Exists ? Plan.Document.Schedule : null;
 
+    private string CodeHolder => $"code/flow/{Name}";
+
+    private IArtifactReferences References => ServiceProvider.GetRequiredService<IArtifactReferences>();
+
     private FlowPlan Plan
     {
         get
@@ -60,10 +68,16 @@ internal sealed class FlowGrain(
         CancellationToken cancellationToken
     )
     {
-        if (Exists && State.Document == document)
-            return Snapshot();
-
         var plan = ParsePlan(document);
+        var codeOwner = await AuthorizeCodeAsync(plan, cancellationToken);
+        if (Exists && State.Document == document)
+        {
+            // Setting the same document with another key transfers the flow, for example after the first key was revoked.
+            if (State.CodeOwner != codeOwner)
+                await CommitAsync(State with { CodeOwner = codeOwner });
+            return Snapshot();
+        }
+
         await RequireSettableAsync(
             MaxNameLength,
             expected,
@@ -84,10 +98,15 @@ internal sealed class FlowGrain(
         // Subscribe before recording the triggers' current values, so that only later changes start a run.
         await causes.WatchAsync(Name, plan.Document.Triggers, cancellationToken);
         var previousPlan = Exists ? Plan : null;
+        var previousCode = State.CodeOwner is null ? [] : CodeArchive.FindIds(State.Document!);
+        var code = codeOwner is null ? [] : CodeArchive.FindIds(document);
+        if (code.Count > 0)
+            await References.AddAsync(CodeHolder, code, cancellationToken);
         await CommitDefinitionAsync(
             State with
             {
                 Document = document,
+                CodeOwner = codeOwner,
                 Revision = State.Revision + 1,
                 SetBy = by.Length > MaxAuthorLength ? by[..MaxAuthorLength] : by,
                 Seen = await causes.SeeAsync(plan, State.Seen, cancellationToken),
@@ -95,6 +114,8 @@ internal sealed class FlowGrain(
             plan.Document.Schedule
         );
 
+        if (previousCode.Except(code).ToList() is { Count: > 0 } unused)
+            await References.RemoveAsync(CodeHolder, unused, cancellationToken);
         if (previousPlan is not null)
             await causes.ForgetAsync(
                 Name,
@@ -113,21 +134,24 @@ internal sealed class FlowGrain(
         if (State.IsPaused == paused)
             return Snapshot();
 
+        if (!paused)
+            await AuthorizeCodeAsync(Plan, cancellationToken);
         await CommitDefinitionAsync(State with { IsPaused = paused }, Timetable);
         if (!paused)
             await AdvanceSoonAsync();
         return Snapshot();
     }
 
-    public Task<ScheduleFiring> RunAsync(
+    public async Task<ScheduleFiring> RunAsync(
         string commandId,
         string? ask,
         CancellationToken cancellationToken
     )
     {
         RequireExisting();
+        await AuthorizeCodeAsync(Plan, cancellationToken);
         if (ask is null)
-            return FireAsync(commandId, cancellationToken);
+            return await FireAsync(commandId, cancellationToken);
 
         var request = JsonSerializer.Deserialize<FlowRunRequest>(ask, ContractsJson.Options)!;
         if (request.Values is not null)
@@ -147,7 +171,7 @@ internal sealed class FlowGrain(
             };
         }
 
-        return FireAsync(
+        return await FireAsync(
             commandId,
             cancellationToken,
             JsonSerializer.Serialize(request, ContractsJson.Options)
@@ -160,6 +184,7 @@ internal sealed class FlowGrain(
     )
     {
         RequireExisting();
+        await AuthorizeCodeAsync(Plan, cancellationToken);
         if (backfill.Parallel is < 1 or > MaxParallel)
             throw new InvalidInputException(
                 $"parallel: expected 1 to {MaxParallel} concurrent runs, got {backfill.Parallel}."
@@ -195,6 +220,7 @@ internal sealed class FlowGrain(
             return id;
         }
 
+        CurrentOwner.Set(State.CodeOwner);
         await work.SubmitAsync(
             new WorkSpec
             {
@@ -219,7 +245,11 @@ internal sealed class FlowGrain(
     {
         if (Exists)
             await causes.ForgetAsync(Name, Plan.Document.Triggers, cancellationToken);
+
+        var holdsCode = State.CodeOwner is not null;
         await base.DeleteAsync(cancellationToken);
+        if (holdsCode)
+            await References.ReleaseAsync(CodeHolder, cancellationToken);
     }
 
     public Task NoticeAsync(CancellationToken cancellationToken) =>
@@ -311,6 +341,7 @@ internal sealed class FlowGrain(
         var request = firing.Ask is { } json
             ? JsonSerializer.Deserialize<FlowRunRequest>(json, ContractsJson.Options)
             : null;
+        CurrentOwner.Set(State.CodeOwner);
         await run.SubmitAsync(
             new WorkSpec
             {
@@ -349,6 +380,12 @@ internal sealed class FlowGrain(
             LastFiring = lastFiring,
             CreatedAt = State.CreatedAt,
         };
+
+    /// <summary>If the flow runs code, requires that the caller may do so and returns the caller; a run's parameters can change what the code does.</summary>
+    private async Task<string?> AuthorizeCodeAsync(FlowPlan plan, CancellationToken cancellationToken) =>
+        steps.RunsCode(plan)
+            ? await ServiceProvider.GetRequiredService<CodeAccess>().RequireAsync(Name, cancellationToken)
+            : null;
 
     // The hash includes the document: a deleted and recreated flow restarts at revision 1 while its old runs still exist.
     private string GetRunId(string cause) =>

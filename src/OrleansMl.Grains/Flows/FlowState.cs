@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Serving.Schedules;
 
 namespace OrleansMl.Grains.Flows;
@@ -56,4 +57,9 @@ internal sealed record FlowState
     /// <summary>The definition of a batch schedule, which replaces <see cref="Document"/>, <see cref="IsPaused"/> and <see cref="SetBy"/>.</summary>
     [Id(12)]
     public BatchScheduleSpec? Spec { get; init; }
+
+    /// <summary>The owner on whose behalf the flow's steps run code, as JSON; null if none does.</summary>
+    [Id(13)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? CodeOwner { get; init; }
 }

@@ -4,6 +4,7 @@ using Orleans.Placement;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Code;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Trust;
@@ -19,7 +20,7 @@ namespace OrleansMl.Grains.Work;
 /// <summary>Manages a task of any registered <see cref="WorkKind"/>.</summary>
 [GrainType("work")]
 [Immovable]
-internal sealed class WorkGrain(
+internal sealed partial class WorkGrain(
     [PersistentState("work", GrainStorageNames.Default)] IPersistentState<WorkState> state,
     IEnumerable<WorkKind> kinds,
     Derivations derivations,
@@ -53,16 +54,18 @@ internal sealed class WorkGrain(
         get
         {
             var spec = State.Spec!;
-            var accelerator = Kind(spec).WaitsForComputeSlots ? null : spec.Needs.Accelerator;
+            var needs = State.CodeNeeds ?? spec.Needs;
+            var accelerator = Kind(spec).WaitsForComputeSlots ? null : needs.Accelerator;
             return new PooledWork
             {
                 Work = Key,
                 Accelerator = accelerator ?? spec.Kind,
                 Or = accelerator is null ? null : spec.Kind,
-                RequiredLabels = spec.Needs.Labels,
-                Slots = spec.Needs.Slots,
-                OnSilo = spec.Needs.Silo,
-                NearSilo = spec.Needs.NearSilo,
+                RequiredLabels = needs.Labels,
+                Slots = needs.Slots,
+                SpansSilos = State.CodeNeeds is { Slots: > 1 },
+                OnSilo = needs.Silo,
+                NearSilo = needs.NearSilo,
                 Priority = spec.Priority,
                 Owner = spec.SubmittedBy,
             };
@@ -162,6 +165,10 @@ internal sealed class WorkGrain(
             Inputs = State.Spec.Inputs,
             SubmittedAt = State.Course.SubmittedAt,
             MadeOf = State.Derivation?.Inputs ?? [],
+            Owner = State.CodeOwner,
+            Token = State.TokenSecret is { } secret ? TaskToken.Create(Id, State.Course.Attempt, secret).ToText() : null,
+            Files = State.Files,
+            FailedAttempts = State.Course.FailedAttempts,
         };
 
     protected override async Task HoldAsync(CancellationToken cancellationToken)
@@ -198,6 +205,8 @@ internal sealed class WorkGrain(
             {
                 Files = [.. next.Files.Where(other => other.Name != file.Name), file],
             };
+        if (report.Changes is { } changes && changes.Files.Count + changes.ReplacedPrefixes.Count > 0)
+            next = next with { Files = changes.ApplyTo(next.Files) };
         return Task.FromResult<WorkState?>(next);
     }
 
@@ -213,6 +222,8 @@ internal sealed class WorkGrain(
     {
         if (State.Derivation is { } derivation)
             await derivations.RemoveAsync(derivation, CancellationToken.None);
+        if (State.CodeOwner is not null)
+            await References.ReleaseAsync(CodeHolder, CancellationToken.None);
         await base.ForgetAsync();
     }
 
@@ -230,8 +241,12 @@ internal sealed class WorkGrain(
                 );
 
         var kind = kinds.First(kind => kind.Name == spec.Kind);
+        var codeOwner = await FindCodeOwnerAsync(kind, cancellationToken);
+        var codeNeeds = kind.ReadCode(spec.Document)?.GetNeeds(spec.Needs);
         var derivation = await earlier.DeriveAsync(kind, Id, spec, cancellationToken);
-        var cached = spec.Again
+
+        // Code may have side effects, so it runs whenever it is submitted. Flows look for an earlier result before they submit.
+        var cached = spec.Again || codeNeeds is not null
             ? null
             : await earlier.FindAsync(kind, derivation, cancellationToken);
         if (cached is null)
@@ -242,6 +257,8 @@ internal sealed class WorkGrain(
             );
 
         await References.AddAsync(Inputs, spec.Inputs, cancellationToken);
+        if (codeOwner is not null && CodeArchive.FindIds(spec.Document) is { Count: > 0 } code)
+            await References.AddAsync(CodeHolder, code, cancellationToken);
         if (cached is { Files.Count: > 0 })
             await References.AddAsync(
                 Owner,
@@ -256,6 +273,9 @@ internal sealed class WorkGrain(
             new WorkState
             {
                 Spec = spec,
+                CodeOwner = codeOwner,
+                CodeNeeds = codeNeeds,
+                TokenSecret = codeNeeds is null ? null : TaskToken.NewSecret(),
                 Derivation = derivation,
                 FoundIn = cached?.Id,
                 Result = cached?.Result,

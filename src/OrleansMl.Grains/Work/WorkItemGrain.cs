@@ -52,6 +52,8 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
     protected DateTimeOffset Now => _services.Time.GetUtcNow();
 
+    protected WorkItemServices Services => _services;
+
     protected IArtifactReferences References => _services.References;
 
     protected IWorkPool Pool => GrainFactory.GetGrain<IWorkPool>(ITrainingPoolGrain.Key);
@@ -105,6 +107,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
     /// <summary>Releases the task's inputs once it has ended.</summary>
     protected virtual Task ReleaseInputsAsync() => Task.CompletedTask;
+
+    /// <summary>Throws if the caller may access the task but not resume it.</summary>
+    protected virtual Task AuthorizeResumeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Throws if the caller may not access the task.</summary>
     protected virtual void RequireCaller() { }
@@ -164,6 +169,8 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
                 $"{_names.Noun} '{Id}' is {State.Course.Phase}; only a failed or cancelled task can be resumed."
             );
 
+        await AuthorizeResumeAsync(cancellationToken);
+
         // Enqueue first, so that a full queue leaves the task unchanged. If the write then fails, the pool drops the task at its first lease.
         await HoldAsync(cancellationToken);
         try
@@ -220,6 +227,8 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
         if (report.File is { } file)
             await References.AddAsync(Owner, [file.Artifact], cancellationToken);
+        if (report.Changes is { Files.Count: > 0 } changes)
+            await References.AddAsync(Owner, [.. changes.Files.Select(each => each.Artifact).Distinct()], cancellationToken);
         if (await TakeAsync(report) is not { } next)
             return AttemptDirective.Stale;
 

@@ -31,6 +31,15 @@ internal sealed record WorkState : IWorkState<WorkState>
 
     public DateTimeOffset? ExpiresAt { get; init; }
 
+    /// <summary>The owner on whose behalf the task or its children run code, as JSON; null if they run none.</summary>
+    public string? CodeOwner { get; init; }
+
+    /// <summary>The secret from which the tokens of a script's or notebook's attempts are derived.</summary>
+    public string? TokenSecret { get; init; }
+
+    /// <summary>The slots that a script's or notebook's document asks for; they replace the spec's.</summary>
+    public WorkNeeds? CodeNeeds { get; init; }
+
     public WorkState With(
         WorkStateMachine course,
         long revision,

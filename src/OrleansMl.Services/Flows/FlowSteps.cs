@@ -79,6 +79,13 @@ public sealed class FlowSteps(
         }
     }
 
+    /// <summary>Returns whether any step of a flow runs users' code.</summary>
+    public bool RunsCode(FlowPlan plan)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        return plan.Steps.Any(step => kinds.Any(kind => kind.Name == step.Document.Do && kind.Options.RunsCode));
+    }
+
     private IEnumerable<ResourceUse> GetUses(string kind, string document) =>
         _steps.TryGetValue(kind, out var step)
             ? step.GetUses(document)

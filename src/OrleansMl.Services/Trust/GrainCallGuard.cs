@@ -6,6 +6,7 @@ using Orleans.Configuration;
 using Orleans.Serialization.Invocation;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Code;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
@@ -92,6 +93,9 @@ internal sealed partial class GrainCallGuard(
                 $"{context.TargetId.Key}",
                 CancellationToken.None
             );
+
+        var mayRunCode = token.Grant.Anywhere.HasFlag(Permission.RunCode);
+        CurrentOwner.Set(mayRunCode ? TaskOwner.Of(token.Grant, token.Claims.ApiKey).ToJson() : null);
 
         var notes = ChangeNotes.Begin(token.Grant, rule, policy);
         if (access.Action is not { } action)

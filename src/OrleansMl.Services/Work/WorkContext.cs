@@ -28,10 +28,14 @@ public sealed class WorkContext<TDocument, TResult>
     {
         (_link, _time, _stop) = (link, time, stop);
         (Id, Attempt, Slots, Document) = (start.Id, start.Attempt, start.Slots, document);
-        MadeOf = start.MadeOf;
+        (Start, MadeOf) = (start, start.MadeOf);
         if (start.Checkpoint is { } checkpoint)
             Checkpoint = JsonSerializer.Deserialize<TResult>(checkpoint, ContractsJson.Options);
     }
+
+    internal WorkStart Start { get; }
+
+    internal IWorkLink Link => _link;
 
     /// <summary>The work's id.</summary>
     public string Id { get; }

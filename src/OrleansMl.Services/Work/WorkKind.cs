@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Core.Code;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
@@ -38,6 +39,9 @@ public abstract class WorkKind(string name, WorkKindRules options)
 
     /// <exception cref="InvalidInputException">The document is wrong; the details have each error's place.</exception>
     public abstract void Check(string document);
+
+    /// <summary>Returns the document of a script or notebook; null for any other kind.</summary>
+    public abstract CodeDocument? ReadCode(string document);
 
     /// <summary>Lists the resources that a document uses. The document is parsed when they are enumerated.</summary>
     /// <param name="document">The task's document.</param>
@@ -79,6 +83,9 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
         typeof(TDocument).GetProperties().Any(p => p.IsDefined(typeof(KeyAttribute)));
 
     public override void Check(string document) => Read(document);
+
+    public override CodeDocument? ReadCode(string document) =>
+        typeof(TDocument).IsAssignableTo(typeof(CodeDocument)) ? Read(document) as CodeDocument : null;
 
     public override IEnumerable<ResourceUse> GetUses(string document, IReadOnlyList<string> inputs)
     {

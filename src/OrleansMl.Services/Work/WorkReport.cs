@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.Work;
 
@@ -21,4 +22,8 @@ internal sealed record WorkReport
     /// <summary>A file that is in the artifact store.</summary>
     [Id(3)]
     public WorkFile? File { get; init; }
+
+    /// <summary>Changes to several files. Only tasks that run code send them, and release 0.2.0 has no such tasks.</summary>
+    [Id(4)]
+    public WorkFileChanges? Changes { get; init; }
 }

@@ -9,6 +9,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Work;
 
@@ -93,24 +94,7 @@ internal sealed partial class WorkRunner(
         CancellationToken cancellationToken
     )
     {
-        // An older attempt here is stale: its lease was lost.
-        await StopAsync(work);
-        var running = new Running(
-            slots,
-            CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token)
-        );
-        lock (_lock)
-        {
-            if (_stopping.IsCancellationRequested)
-                throw new UnavailableException(
-                    "The silo is leaving the cluster and accepts no tasks."
-                );
-            if (_running.Values.Any(other => other.Slots.Intersect(slots).Any()))
-                throw new ConflictException(
-                    $"Cannot start {work}: one of the slots {string.Join(", ", slots)} is running another task."
-                );
-            _running.Add(work, running);
-        }
+        var running = await OccupyAsync(work, slots);
         try
         {
             var item = grains.GetGrain<IWorkItem>(GrainId.Create(work.Type, work.Id));
@@ -147,10 +131,60 @@ internal sealed partial class WorkRunner(
         await running.Ended.Task;
     }
 
+    /// <summary>Runs this silo's part of an attempt that another silo leads, and reports the slots as busy meanwhile.</summary>
+    /// <exception cref="UnavailableException">The silo is leaving, or a slot is still in use.</exception>
+    public async Task RunPartAsync(WorkKey work, int attempt, IReadOnlyList<string> slots, Func<CancellationToken, Task> run)
+    {
+        Running running;
+        try
+        {
+            running = await OccupyAsync(work, slots);
+        }
+        catch (ConflictException error)
+        {
+            throw new UnavailableException(error.Message, error);
+        }
+
+        try
+        {
+            running.Attempt = attempt;
+            Changed?.Invoke(this, EventArgs.Empty);
+            await run(running.Stop.Token);
+        }
+        finally
+        {
+            End(work, running);
+        }
+    }
+
+    private async Task<Running> OccupyAsync(WorkKey work, IReadOnlyList<string> slots)
+    {
+        // An older attempt here is stale: its lease was lost.
+        await StopAsync(work);
+        var running = new Running(
+            slots,
+            CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token)
+        );
+        lock (_lock)
+        {
+            if (_stopping.IsCancellationRequested)
+                throw new UnavailableException(
+                    "The silo is leaving the cluster and accepts no tasks."
+                );
+            if (_running.Values.Any(other => other.Slots.Intersect(slots).Any()))
+                throw new ConflictException(
+                    $"Cannot start {work}: one of the slots {string.Join(", ", slots)} is running another task."
+                );
+            _running.Add(work, running);
+        }
+        return running;
+    }
+
     private async Task RunAsync(WorkKey work, Running running, IWorkItem item, WorkStart start)
     {
         try
         {
+            CurrentOwner.Set(start.Owner);
             await using var scope = services.CreateAsyncScope();
             var store = scope.ServiceProvider.GetRequiredService<IArtifactStore>();
             var link = new WorkLink(item, start.Attempt, store, time);
@@ -170,7 +204,7 @@ internal sealed partial class WorkRunner(
                 LogEnded(error, work, start.Attempt);
                 // Calls to a dead silo fail at once until the cluster knows of it: that is no fault of the work, whose attempts would all be spent by then.
                 var isAbsent =
-                    error is OrleansMessageRejectionException or ConnectionFailedException;
+                    error is OrleansMessageRejectionException or ConnectionFailedException or AttemptLostException;
                 if (isAbsent)
                     await Task.Delay(PauseForAbsent, time, running.Stop.Token)
                         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -1,5 +1,6 @@
 using OrleansMl.Bridges.Events;
 using OrleansMl.Console;
+using OrleansMl.Core.Code;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Serving.Routing;
@@ -52,6 +53,7 @@ internal static class ConfigurationSections
         (HttpOptions.Section, () => new HttpOptions()),
         (SecurityOptions.Section, () => new SecurityOptions()),
         (AuditOptions.Section, () => new AuditOptions()),
+        (CodeOptions.Section, () => new CodeOptions()),
     ];
 
     /// <summary>Sections that the owning projects read and check for themselves, with their options' defaults.</summary>

@@ -54,9 +54,10 @@ internal static class SiloClustering
                     );
             });
         }
-        silo.UseSiloMetadata(
-            SiloMetadata.Create(options, endpoints.PublicUrl, endpoints.PublicGrpcUrl)
-        );
+        var metadata = SiloMetadata.Create(options, endpoints.PublicUrl, endpoints.PublicGrpcUrl);
+        if (configuration.RunsCode)
+            metadata[SiloMetadataKeys.RunsCode] = "true";
+        silo.UseSiloMetadata(metadata);
         silo.UseDatabase();
         silo.UseFailureDetection(configuration.Membership);
         silo.AddActivityPropagation();

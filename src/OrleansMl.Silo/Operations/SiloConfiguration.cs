@@ -1,7 +1,10 @@
 using System.Net;
+using OrleansMl.Core.Code;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Operations;
 using OrleansMl.Gateway;
 using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Code;
 using OrleansMl.Storage;
 
 namespace OrleansMl.Silo.Operations;
@@ -38,6 +41,23 @@ internal sealed class SiloConfiguration
 
     /// <summary>The audit log's retention.</summary>
     public required AuditOptions Audit { get; init; }
+
+    /// <summary>How the silo runs scripts and notebooks.</summary>
+    public required CodeOptions Code { get; init; }
+
+    /// <summary>The path of the configuration file; null if there is none.</summary>
+    public string? ConfigFile { get; private init; }
+
+    /// <summary>Whether this is one developer's silo: on loopback, and without any security configured.</summary>
+    public bool IsLocalOnly =>
+        !Silo.Kubernetes
+        && IPAddress.TryParse(Silo.AdvertisedAddress, out var address)
+        && IPAddress.IsLoopback(address)
+        && !Security.IsConfigured()
+        && !Security.ClusterTls.IsConfigured();
+
+    /// <summary>Whether the silo runs scripts and notebooks.</summary>
+    public bool RunsCode => Code.Enabled ?? (IsLocalOnly && OperatingSystem.IsLinux());
 
     /// <summary>The whole, for sections that others read.</summary>
     public required IConfiguration Root { get; init; }
@@ -76,7 +96,7 @@ internal sealed class SiloConfiguration
         builder.AddInMemoryCollection(line.Settings);
         try
         {
-            return Read(builder.Build(), environment.GetValueOrDefault(PodName));
+            return Read(builder.Build(), environment.GetValueOrDefault(PodName), line.ConfigFile);
         }
         catch (InvalidDataException e)
         {
@@ -86,7 +106,7 @@ internal sealed class SiloConfiguration
         }
     }
 
-    private static SiloConfiguration Read(IConfigurationRoot root, string? pod)
+    private static SiloConfiguration Read(IConfigurationRoot root, string? pod, string? file)
     {
         var reader = new ConfigurationReader(root);
         var silo = reader.Fill(SiloOptions.Section, new SiloOptions());
@@ -106,6 +126,8 @@ internal sealed class SiloConfiguration
             Http = reader.Fill(HttpOptions.Section, new HttpOptions()),
             Security = reader.Fill(SecurityOptions.Section, new SecurityOptions()),
             Audit = reader.Fill(AuditOptions.Section, new AuditOptions()),
+            Code = reader.Fill(CodeOptions.Section, new CodeOptions()),
+            ConfigFile = file,
             Root = root,
         };
         // The owning projects fill and check these for themselves; here only their keys are.
@@ -124,6 +146,8 @@ internal sealed class SiloConfiguration
             .. DeclaredRanges.Problems(configuration.Telemetry, $"{TelemetryOptions.Section}:"),
             .. DeclaredRanges.Problems(configuration.Http, $"{HttpOptions.Section}:"),
             .. DeclaredRanges.Problems(configuration.Audit, $"{AuditOptions.Section}:"),
+            .. DeclaredRanges.Problems(configuration.Code, $"{CodeOptions.Section}:"),
+            .. configuration.CheckCode(),
             .. storage.Validate(),
             .. configuration.CheckTogether(),
         ];
@@ -146,6 +170,21 @@ internal sealed class SiloConfiguration
         storage.Artifacts.Path = Path.Combine(data, "artifacts");
         storage.Artifacts.CachePath = Path.Combine(data, "cache");
         return storage;
+    }
+
+    private IEnumerable<string> CheckCode()
+    {
+        if (!RunsCode || !Silo.Roles.Contains(SiloRoles.Train))
+            yield break;
+
+        if (!OperatingSystem.IsLinux())
+            yield return "Code:Enabled: scripts and notebooks run only on Linux.";
+        foreach (var error in new CodeEnvironments(Code).Validate())
+            yield return error;
+
+        var data = Path.TrimEndingDirectorySeparator(Path.GetFullPath(Silo.DataDirectory));
+        if (Code.WorkDirectory is { } work && $"{Path.GetFullPath(work)}/".StartsWith($"{data}/", StringComparison.Ordinal))
+            yield return $"Code:WorkDirectory: expected a directory outside the data folder, got '{work}'.";
     }
 
     private IEnumerable<string> CheckTls()

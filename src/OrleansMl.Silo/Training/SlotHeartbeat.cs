@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Code;
 using OrleansMl.Silo.Operations;
 using OrleansMl.Silo.Training.Devices;
 
@@ -15,6 +16,7 @@ internal sealed partial class SlotHeartbeat(
     IWorkerLauncher launcher,
     IGrainFactory grains,
     SiloIdentity identity,
+    SiloConfiguration configuration,
     IOptions<WorkerOptions> options,
     TimeProvider time,
     ILogger<SlotHeartbeat> logger
@@ -23,6 +25,7 @@ internal sealed partial class SlotHeartbeat(
     private readonly Channel<byte> _changes = Channel.CreateBounded<byte>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
     );
+    private readonly Dictionary<string, string> _labels = GetLabels(identity, configuration);
     private bool _failing;
     private bool _lacking;
 
@@ -134,8 +137,16 @@ internal sealed partial class SlotHeartbeat(
             WorkSlots = workSlots,
             Draining = draining,
             Problem = supervisor.Problem,
-            Labels = identity.Labels,
+            Labels = _labels,
         };
+
+    private static Dictionary<string, string> GetLabels(SiloIdentity identity, SiloConfiguration configuration)
+    {
+        Dictionary<string, string> labels = new(identity.Labels);
+        foreach (var name in configuration.RunsCode ? new CodeEnvironments(configuration.Code).Names : [])
+            labels[EnvironmentLabels.Of(name)] = EnvironmentLabels.Value;
+        return labels;
+    }
 
     // A slot whose attempt is still ending stays listed, so that its lease is renewed.
     private static bool IsWithheld(SlotReport slot) =>

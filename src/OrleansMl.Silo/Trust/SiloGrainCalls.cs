@@ -1,4 +1,3 @@
-using System.Net;
 using OrleansMl.Core.Trust;
 using OrleansMl.Grains;
 using OrleansMl.Silo.Operations;
@@ -23,12 +22,7 @@ internal static class SiloGrainCalls
     {
         if (asked != GrainCallCheck.Auto)
             return asked;
-        var security = configuration.Security;
-        var isLoopback =
-            !configuration.Silo.Kubernetes
-            && IPAddress.TryParse(configuration.Silo.AdvertisedAddress, out var address)
-            && IPAddress.IsLoopback(address);
-        return isLoopback && !security.IsConfigured() && !security.ClusterTls.IsConfigured()
+        return configuration.IsLocalOnly
             ? GrainCallCheck.Off
             : GrainCallCheck.Check;
     }

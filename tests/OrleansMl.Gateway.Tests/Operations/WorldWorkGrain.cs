@@ -91,6 +91,12 @@ internal sealed class WorldWorkGrain(IEnumerable<WorkKind> kinds, IServiceProvid
         return stored.Id;
     }
 
+    public Task ChangeFilesAsync(WorkFileChanges changes, string? checkpoint, CancellationToken cancellationToken)
+    {
+        Change(_work! with { Files = changes.ApplyTo(_work.Files) });
+        return Task.CompletedTask;
+    }
+
     private async Task RunAsync(WorkKind kind)
     {
         try

@@ -1,0 +1,27 @@
+namespace OrleansMl.Core.Code;
+
+/// <summary>An environment in which scripts and notebooks can run.</summary>
+public sealed class CodeEnvironmentOptions
+{
+    /// <summary>
+    /// The Python interpreter, or the folder of a virtual or conda environment. With an image, the interpreter's command inside it.
+    /// Default: <c>python3</c> on the <c>PATH</c>.
+    /// </summary>
+    public string? Python { get; set; }
+
+    /// <summary>The <c>dotnet</c> program of a .NET SDK, for C# programs. Default: <c>dotnet</c> on the <c>PATH</c>.</summary>
+    public string? Dotnet { get; set; }
+
+    /// <summary>The container image; required with Podman and Docker. Default: none.</summary>
+    public string? Image { get; set; }
+
+    /// <summary>The launcher of this environment. Default: <c>Code:Launcher</c>.</summary>
+    public CodeLauncher? Launcher { get; set; }
+
+    /// <summary>Absolute paths that a sandbox or container may also read. Default: none.</summary>
+    public IReadOnlyList<string> Mounts { get; set; } = [];
+
+    /// <summary>Additional environment variables of the code. Default: none.</summary>
+    public IReadOnlyDictionary<string, string> Variables { get; set; } =
+        new Dictionary<string, string>();
+}

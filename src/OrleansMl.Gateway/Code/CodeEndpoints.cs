@@ -1,0 +1,84 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.OpenApi;
+using OrleansMl.Contracts.Code;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Code;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Code;
+
+namespace OrleansMl.Gateway.Code;
+
+/// <summary>Uploads code and reads its output. Scripts and notebooks are submitted like any other task.</summary>
+internal static class CodeEndpoints
+{
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        routes
+            .MapPost("/api/v1/code", UploadAsync)
+            .InArea("Work")
+            .Needs(Permission.RunCode, ModelScope.All)
+            // An upload belongs to no project; the task that names it does, and is audited.
+            .FiltersByProject()
+            .NotAudited()
+            .WithSummary("Upload the code of a script or notebook: a ZIP file, or one file with ?name=")
+            .WithName("uploadCode")
+            .TakesQuery("name", "The file's name, if the body is a single file instead of a ZIP file.")
+            .Accepts<Stream>("application/octet-stream", "*/*")
+            .Produces<CodeUpload>(StatusCodes.Status201Created);
+        routes
+            .MapGet("/api/v1/work/{name}/logs", ReadLogsAsync)
+            .InArea("Work")
+            .Needs(Permission.Read, ModelScope.All)
+            .On(ResourceKind.Task, "name")
+            .WithSummary("Read the output of a script or notebook; ?wait=true waits for new output")
+            .WithName("readWorkLogs")
+            .TakesQuery("attempt", "The attempt of the previous response; default 1.", JsonSchemaType.Integer)
+            .TakesQuery("offset", "The offset of the previous response; default 0.", JsonSchemaType.Integer)
+            .TakesQuery("wait", "Whether to wait up to about 15 s for new output; default false.", JsonSchemaType.Boolean);
+    }
+
+    private static async Task<IResult> UploadAsync(IArtifactStore store, HttpContext context)
+    {
+        if (Loopback.IsFromOtherOrigin(context))
+            throw RequestException.Forbidden("A web page of another origin cannot upload code to a silo without API keys.");
+
+        var name = QueryReading.Text(context.Request, "name");
+        var maxBytes = context.Options.MaxCodeBytes;
+        using var archive = new MemoryStream();
+        (int Files, long Bytes) size;
+        using (var body = await RequestBodies.ReadAsync(context, maxBytes, nameof(GatewayOptions.MaxCodeBytes)))
+            size = Pack(name, body.Span, maxBytes, archive);
+
+        archive.Position = 0;
+        var stored = await store.PutAsync(archive, context.RequestAborted);
+        return JsonResults.Of(
+            new CodeUpload { Code = CodeArchive.IdOf(stored.Id), Files = size.Files, Bytes = size.Bytes },
+            StatusCodes.Status201Created
+        );
+    }
+
+    private static (int Files, long Bytes) Pack(string? name, ReadOnlySpan<byte> body, int maxBytes, Stream archive)
+    {
+        if (name is not null)
+        {
+            CodeArchive.WriteFile(name, body, archive);
+            return (1, body.Length);
+        }
+
+        using var zip = new MemoryStream(body.ToArray());
+        return CodeArchive.WriteZip(zip, maxBytes, archive);
+    }
+
+    private static Task<TaskLogPage> ReadLogsAsync(string name, TaskLogs logs, HttpContext context) =>
+        logs.ReadAsync(
+            QueryReading.Name(name, "work"),
+            QueryReading.Integer(context.Request, "attempt", 1, 1, int.MaxValue),
+            QueryReading.Integer(context.Request, "offset", 0, 0, int.MaxValue),
+            QueryReading.Flag(context.Request, "wait"),
+            context.RequestAborted
+        );
+}

@@ -1,0 +1,68 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Code;
+using OrleansMl.Core.Work;
+using OrleansMl.Services.Code;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Grains.Work;
+
+// Tasks that run users' code. Every such task is created and resumed here, so the permission is checked here.
+internal sealed partial class WorkGrain : ITaskTokenGrain
+{
+    // Unlike the task's files, the uploads that its document names cannot be downloaded by hash: a client can name any hash.
+    private string CodeHolder => $"code/{Owner}";
+
+    private CodeAccess CodeAccess => provider.GetRequiredService<CodeAccess>();
+
+    public Task<string?> VerifyTokenAsync(int attempt, string proof, CancellationToken cancellationToken)
+    {
+        var isValid =
+            State is { TokenSecret: { } secret, Course.Phase: WorkPhase.Running }
+            && State.Course.Attempt == attempt
+            && new TaskToken(Id, attempt, proof).Matches(secret);
+        return Task.FromResult(isValid ? State.CodeOwner : null);
+    }
+
+    protected override Task AuthorizeResumeAsync(CancellationToken cancellationToken) =>
+        State.CodeOwner is null ? Task.CompletedTask : CodeAccess.RequireAsync(Id, cancellationToken);
+
+    protected override async Task CommitAsync(WorkState next, WorkStateMachine course)
+    {
+        var earlier = State.Files;
+        await base.CommitAsync(next, course);
+
+        // Checkpoints and logs are replaced many times, and would otherwise fill the store.
+        if (next.CodeOwner is not null && !ReferenceEquals(earlier, next.Files))
+            await Services.TryAsync(
+                DeleteAsync([.. earlier.Select(file => file.Artifact).Except(next.Files.Select(file => file.Artifact))]),
+                Key
+            );
+    }
+
+    /// <summary>Returns the owner of a new task that runs code itself or through its children; null for any other task.</summary>
+    private async Task<string?> FindCodeOwnerAsync(WorkKind kind, CancellationToken cancellationToken)
+    {
+        if (kind.Options.RunsCode)
+            return await CodeAccess.RequireAsync(Id, cancellationToken);
+        return kind.Options.InheritsOwner && CurrentOwner.Json is { Length: > 0 } owner ? owner : null;
+    }
+
+    private async Task DeleteAsync(IReadOnlyList<ArtifactId> replaced)
+    {
+        if (replaced.Count == 0)
+            return;
+
+        await References.RemoveAsync(Owner, replaced, CancellationToken.None);
+        if (provider.GetRequiredService<IArtifactStore>() is not IArtifactExpiry store)
+            return;
+
+        // Another task may have just stored the same bytes and not yet referenced them; garbage collection handles young files.
+        var storedBefore = Now - TimeSpan.FromSeconds(5);
+        foreach (var artifact in await References.FindUnreferencedAsync(replaced, CancellationToken.None))
+            await store.DeleteOlderAsync(artifact, storedBefore, CancellationToken.None);
+    }
+}

@@ -1,0 +1,56 @@
+using Orleans.Runtime.MembershipService.SiloMetadata;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Code;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Services.Code;
+
+/// <summary>Decides whether the current caller may run code. Task and flow grains call it, so it covers every way to start code.</summary>
+public sealed class CodeAccess(
+    CodeSilo silo,
+    IProjects projects,
+    KeyRing keys,
+    IClusterUpgrade upgrade,
+    ISiloStatusOracle silos,
+    ISiloMetadataCache metadata,
+    TimeProvider time
+)
+{
+    /// <summary>Requires that the <see cref="CurrentOwner"/> may run code in the project of a task or flow, and returns that owner.</summary>
+    /// <exception cref="AccessRefusedException">The cluster runs no code, or the caller lacks the permission.</exception>
+    public async Task<string> RequireAsync(string name, CancellationToken cancellationToken)
+    {
+        if (!silo.IsEnabled && FindMetadata(SiloMetadataKeys.RunsCode) is null)
+            throw new AccessRefusedException(
+                "This cluster does not run scripts or notebooks. An operator can turn them on with the silo option Code:Enabled; see docs/operations/code-environments.md."
+            );
+
+        var json = CurrentOwner.Json ?? (silo.TrustsClients ? TaskOwner.Local.ToJson() : null);
+        var project = projects.OwnerOf(name);
+        var owner = string.IsNullOrEmpty(json) ? null : TaskOwner.FromJson(json);
+        if (owner?.ToGrant().Has(Permission.RunCode, project) is not true)
+            throw new AccessRefusedException(
+                $"'{name}' runs code, which requires one of the roles {RolePermissions.RolesWith(Permission.RunCode)} in project '{project}'. Web pages of other origins and the tokens of tasks cannot run code."
+            );
+
+        owner.RequireValidKey(keys, time.GetUtcNow());
+        await upgrade.RequireAsync(IClusterUpgrade.Since020, "Scripts and notebooks", cancellationToken);
+        return json!;
+    }
+
+    /// <summary>Returns the URL at which code reaches the cluster, preferably this silo's.</summary>
+    /// <exception cref="UnavailableException">No silo has the role gateway.</exception>
+    internal string FindGatewayUrl() =>
+        FindMetadata(SiloMetadataKeys.GatewayUrl)
+        ?? throw new UnavailableException("No silo with the role gateway is running, so the code could not reach the cluster.");
+
+    private string? FindMetadata(string key) =>
+        silos
+            .GetApproximateSiloStatuses(onlyActive: true)
+            .Keys.OrderBy(other => !other.Equals(silos.SiloAddress))
+            .Select(other => metadata.GetSiloMetadata(other).Metadata.GetValueOrDefault(key))
+            .FirstOrDefault(value => value is not null);
+}

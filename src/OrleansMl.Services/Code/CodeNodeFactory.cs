@@ -1,0 +1,85 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Code;
+using OrleansMl.Core.Documents;
+
+namespace OrleansMl.Services.Code;
+
+/// <summary>Prepares this silo's part of an attempt.</summary>
+internal sealed class CodeNodeFactory(
+    CodeOptions options,
+    CodeSilo silo,
+    CodeEnvironments environments,
+    CodeWorkspace workspace,
+    CodeInputs inputs,
+    CodeAccess access,
+    IArtifactStore store,
+    TimeProvider time
+)
+{
+    /// <summary>Fills the attempt's folders and builds its workers' commands.</summary>
+    /// <exception cref="InvalidInputException">The task asks for more than this silo allows.</exception>
+    public async Task<CodeNode> CreateAsync(
+        CodeLaunch launch,
+        ICodeProgram program,
+        CodeLog log,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!silo.IsEnabled)
+            throw new UnavailableException($"Silo {silo.Name} does not run code.");
+
+        var limits = GetLimits(launch);
+        var environment = await environments.GetAsync(launch.Environment, cancellationToken);
+        var session = new CodeSession(environment, workspace.Create(), log);
+        try
+        {
+            await inputs.CopyAsync(launch, session.Folders, cancellationToken);
+            var command = await program.PrepareAsync(session, cancellationToken);
+
+            var url = access.FindGatewayUrl();
+            var launcher = new LauncherCommands(
+                session,
+                [.. silo.PrivatePaths, Path.GetDirectoryName(session.Folders.Root)!],
+                CodeVariables.GetGpus(launch, silo.Name),
+                limits.MemoryBytes,
+                limits.Processes
+            );
+            var commands = launch
+                .GetRanks(silo.Name)
+                .ToDictionary(
+                    rank => rank,
+                    rank => launcher.Wrap(command, CodeVariables.Create(launch, rank, session, silo, url))
+                );
+            return new CodeNode(session, commands, launch.Slots.Count > 1, limits, workspace, time)
+            {
+                Files = new FolderStore(session, store, options.MaxFiles),
+            };
+        }
+        catch
+        {
+            workspace.Delete(session.Folders.Root);
+            throw;
+        }
+    }
+
+    private CodeLimits GetLimits(CodeLaunch launch)
+    {
+        var maxTime = TimeSpan.FromSeconds(options.MaxSeconds);
+        if (launch.Timeout > maxTime)
+            throw new InvalidInputException(
+                $"timeout: expected at most {DurationText.Format(maxTime)} (Code:MaxSeconds of silo {silo.Name}), got {DurationText.Format(launch.Timeout.Value)}."
+            );
+        if (launch.Memory > silo.MemoryBytes)
+            throw new InvalidInputException(
+                $"memory: expected at most {ByteSize.Format(silo.MemoryBytes)} (Code:MaxMemoryBytes of silo {silo.Name}), got {ByteSize.Format(launch.Memory.Value)}. Use 'labels' to select a larger silo."
+            );
+
+        return new CodeLimits(
+            launch.Timeout ?? maxTime,
+            launch.Memory ?? silo.MemoryBytes,
+            options.MaxProcesses,
+            options.MaxDiskBytes
+        );
+    }
+}

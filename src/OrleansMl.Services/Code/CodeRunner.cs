@@ -1,0 +1,91 @@
+using System.Net.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts.Code;
+using OrleansMl.Core.Code;
+using OrleansMl.Core.Trust;
+using OrleansMl.Core.Work;
+using OrleansMl.Services.Code.Groups;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Code;
+
+/// <summary>Runs one attempt of a script or notebook on the silo of its first slot.</summary>
+public sealed class CodeRunner(CodeSilo silo, KeyRing keys, IServiceProvider services, TimeProvider time)
+{
+    // A group restarts this often when a worker is killed, even if the task sets no retries.
+    private const int GroupRestarts = 3;
+
+    /// <summary>Prepares the folders, runs the workers within their limits, and stores their output, files and checkpoint.</summary>
+    /// <exception cref="CodeFailedException">The code failed and has no retries left.</exception>
+    public async Task<CodeResult> RunAsync<TDocument>(
+        WorkContext<TDocument, CodeResult> work,
+        ICodeProgram program,
+        CancellationToken stop
+    )
+        where TDocument : CodeDocument
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        var logs = services.GetRequiredService<LiveLogs>();
+        var log = logs.Open(work.Id, work.Attempt);
+        try
+        {
+            TaskOwner.FromJson(work.Start.Owner!).RequireValidKey(keys, time.GetUtcNow());
+            var launch = CreateLaunch(work.Start, work.Document);
+            if (work.Attempt > 1)
+                log.Note($"Attempt {work.Attempt} starts {(launch.Checkpoint.Count > 0 ? "from the checkpoint" : "without a checkpoint")}.");
+
+            using var node = await services.GetRequiredService<CodeNodeFactory>().CreateAsync(launch, program, log, stop);
+            var attempt = ActivatorUtilities.CreateInstance<CodeAttempt>(services, launch, node, program, work.Link);
+            var (result, exit, failure) = await attempt.RunAsync(stop);
+            if (failure is null)
+                return result;
+
+            stop.ThrowIfCancellationRequested();
+            if (exit.Loss is not null)
+                throw new AttemptLostException(failure);
+
+            var isWorkerKilled = launch.Slots.Count > 1 && exit.Signal is not null;
+            var retries = Math.Max(work.Document.Retries, isWorkerKilled ? GroupRestarts : 0);
+            throw work.Start.FailedAttempts < retries
+                ? new InvalidOperationException(failure)
+                : new CodeFailedException(failure);
+        }
+        finally
+        {
+            logs.Close(work.Id, work.Attempt);
+        }
+    }
+
+    private CodeLaunch CreateLaunch(WorkStart start, CodeDocument document)
+    {
+        var script = document as ScriptDocument;
+        var isGroup = script?.Workers is not null;
+        return new CodeLaunch
+        {
+            Task = start.Id,
+            Attempt = start.Attempt,
+            Slots = start.Slots,
+            Token = start.Token!,
+            Environment = document.Environment,
+            Code = document.Code,
+            Source = document.Source,
+            Entry = document.Entry,
+            Arguments = script?.GetArguments() ?? [],
+            Parameters = document.Parameters?.ToJsonString() ?? "{}",
+            Datasets = CodeInputs.GetPinnedDatasets(document, start.MadeOf),
+            SplitColumn = document.SplitColumn,
+            Checkpoint = [.. start.Files.Where(file => file.Name.StartsWith(CodeFiles.Checkpoint, StringComparison.Ordinal))],
+            Timeout = document.Timeout,
+            Memory = document.Memory,
+            MasterAddress = isGroup ? silo.Address.ToString() : null,
+            MasterPort = isGroup ? FindFreePort() : 0,
+        };
+    }
+
+    private int FindFreePort()
+    {
+        using var socket = new Socket(silo.Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        socket.Bind(new System.Net.IPEndPoint(silo.Address, 0));
+        return ((System.Net.IPEndPoint)socket.LocalEndPoint!).Port;
+    }
+}

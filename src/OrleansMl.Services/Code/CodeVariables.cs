@@ -1,0 +1,99 @@
+using System.Net;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Work;
+
+namespace OrleansMl.Services.Code;
+
+/// <summary>Builds a worker's environment variables. None of the silo's own are passed on.</summary>
+internal static class CodeVariables
+{
+    // Linux limits each variable and argument to 128 KiB.
+    private const int MaxParametersLength = 100_000;
+
+    public static Dictionary<string, string> Create(
+        CodeLaunch launch,
+        int rank,
+        CodeSession session,
+        CodeSilo silo,
+        string url
+    )
+    {
+        var folders = session.Folders;
+        Dictionary<string, string> variables = new()
+        {
+            ["LANG"] = "C.UTF-8",
+            ["USER"] = Environment.UserName,
+            ["PYTHONUNBUFFERED"] = "1",
+            ["OMP_NUM_THREADS"] = $"{silo.Cores}",
+            ["DOTNET_NOLOGO"] = "1",
+            ["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1",
+            ["DOTNET_GENERATE_ASPNET_CERTIFICATE"] = "false",
+            ["MLFLOW_DISABLE_TELEMETRY"] = "true",
+            ["ORT_DISABLE_TELEMETRY"] = "1",
+            // MLflow would print a warning of 20 lines in an environment without Git.
+            ["GIT_PYTHON_REFRESH"] = "quiet",
+        };
+
+        // Gloo otherwise listens on the address of the host name, which may not resolve.
+        if (launch.MasterAddress is not null && IPAddress.IsLoopback(silo.Address))
+            variables["GLOO_SOCKET_IFNAME"] = "lo";
+        foreach (var (name, value) in session.Environment.Variables)
+            variables[name] = value;
+
+        variables["HOME"] = folders.Home;
+        variables["TMPDIR"] = folders.Temp;
+        variables["OML_URL"] = variables["MLFLOW_TRACKING_URI"] = url;
+        variables["OML_API_KEY"] = variables["MLFLOW_TRACKING_TOKEN"] = launch.Token;
+        variables["OML_TASK_ID"] = launch.Task;
+        variables["OML_ATTEMPT"] = $"{launch.Attempt}";
+        variables["OML_DATA_DIR"] = folders.Data;
+        variables["OML_OUTPUT_DIR"] = folders.Outputs;
+        variables["OML_CHECKPOINT_DIR"] = folders.Checkpoint;
+        variables["OML_RESULTS_FILE"] = folders.ResultsFile;
+        variables["CUDA_VISIBLE_DEVICES"] = string.Join(',', GetGpus(launch, silo.Name));
+        if (launch.Parameters.Length <= MaxParametersLength)
+            variables["OML_PARAMETERS"] = launch.Parameters;
+
+        if (launch.MasterAddress is not null)
+            AddTorchrunVariables(variables, launch, rank, silo.Name);
+        return variables;
+    }
+
+    /// <summary>Lists the GPUs of the attempt's slots on a silo. All its workers there see all of them, because scripts select theirs by <c>LOCAL_RANK</c>.</summary>
+    public static List<string> GetGpus(CodeLaunch launch, string silo)
+    {
+        // A slot's number counts among the devices that the silo itself can see.
+        var visible = Environment.GetEnvironmentVariable("CUDA_VISIBLE_DEVICES")?.Split(',');
+        return
+        [
+            .. from rank in launch.GetRanks(silo)
+            let slot = launch.Slots[rank]
+            where Accelerators.OfSlot(slot) == Accelerators.Cuda
+            let number = int.Parse(slot.Split(':')[^1])
+            select visible is null
+                ? $"{number}"
+                : visible.ElementAtOrDefault(number)
+                    ?? throw new UnavailableException($"The silo's CUDA_VISIBLE_DEVICES hides the GPU of slot {slot}."),
+        ];
+    }
+
+    private static void AddTorchrunVariables(
+        Dictionary<string, string> variables,
+        CodeLaunch launch,
+        int rank,
+        string silo
+    )
+    {
+        var (silos, localRanks) = (launch.GetSilos(), launch.GetRanks(silo));
+        variables["RANK"] = variables["ROLE_RANK"] = $"{rank}";
+        variables["WORLD_SIZE"] = variables["ROLE_WORLD_SIZE"] = $"{launch.Slots.Count}";
+        variables["LOCAL_RANK"] = $"{localRanks.IndexOf(rank)}";
+        variables["LOCAL_WORLD_SIZE"] = $"{localRanks.Count}";
+        variables["GROUP_RANK"] = variables["NODE_RANK"] = $"{silos.IndexOf(silo)}";
+        variables["GROUP_WORLD_SIZE"] = $"{silos.Count}";
+        variables["MASTER_ADDR"] = launch.MasterAddress!;
+        variables["MASTER_PORT"] = $"{launch.MasterPort}";
+        variables["TORCHELASTIC_RUN_ID"] = launch.Task;
+        variables["TORCHELASTIC_RESTART_COUNT"] = $"{launch.Attempt - 1}";
+    }
+}
