@@ -21,7 +21,9 @@ internal static class CodeFollower
         }
         catch (OperationCanceledException) when (session.Stopping.IsCancellationRequested)
         {
-            session.Note($"Task {id} continues. Follow it with 'oml work logs {id} --follow', or stop it with 'oml work cancel {id}'.");
+            session.Note(
+                $"Task {id} continues. Follow it with 'oml work logs {id} --follow', or stop it with 'oml work cancel {id}'."
+            );
             throw;
         }
         finally
@@ -44,10 +46,13 @@ internal static class CodeFollower
     /// <summary>Reports how a task ended, and returns the exit code of its code, or 1 if it failed without one.</summary>
     public static int Report(CliSession session, WorkSnapshot task)
     {
-        var outputs = task.Files.Count(file => file.Name.StartsWith(CodeFiles.Outputs, StringComparison.Ordinal));
+        var outputs = task.Files.Count(file =>
+            file.Name.StartsWith(CodeFiles.Outputs, StringComparison.Ordinal)
+        );
         var summary = task.Phase switch
         {
-            WorkPhase.Succeeded when outputs > 0 => $"Task {task.Id} succeeded with {outputs} output file{(outputs == 1 ? "" : "s")}.",
+            WorkPhase.Succeeded when outputs > 0 =>
+                $"Task {task.Id} succeeded with {outputs} output file{(outputs == 1 ? "" : "s")}.",
             WorkPhase.Succeeded => $"Task {task.Id} succeeded.",
             WorkPhase.Cancelled => $"Task {task.Id} was cancelled.",
             _ => $"Task {task.Id} failed: {task.Error}",
@@ -63,21 +68,35 @@ internal static class CodeFollower
     }
 
     /// <summary>Downloads a task's outputs into a folder.</summary>
-    public static async Task DownloadOutputsAsync(CliSession session, WorkSnapshot task, string folder)
+    public static async Task DownloadOutputsAsync(
+        CliSession session,
+        WorkSnapshot task,
+        string folder
+    )
     {
-        foreach (var file in task.Files.Where(file => file.Name.StartsWith(CodeFiles.Outputs, StringComparison.Ordinal)))
+        foreach (
+            var file in task.Files.Where(file =>
+                file.Name.StartsWith(CodeFiles.Outputs, StringComparison.Ordinal)
+            )
+        )
         {
             var root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
             var path = Path.GetFullPath(Path.Combine(root, file.Name[CodeFiles.Outputs.Length..]));
             if (Path.GetRelativePath(root, path).Split(Path.DirectorySeparatorChar)[0] == "..")
-                throw new InvalidInputException($"The task's file '{file.Name}' would be written outside '{folder}'.");
+                throw new InvalidInputException(
+                    $"The task's file '{file.Name}' would be written outside '{folder}'."
+                );
 
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             await session.Client.Work.DownloadAsync(task.Id, file.Name, path, session.Stopping);
         }
     }
 
-    private static async Task<WorkSnapshot> WatchAsync(CliSession session, string id, CancellationToken stop)
+    private static async Task<WorkSnapshot> WatchAsync(
+        CliSession session,
+        string id,
+        CancellationToken stop
+    )
     {
         WorkSnapshot? last = null;
         await foreach (var task in session.Client.Work.WatchAsync(id, stop))
@@ -91,5 +110,6 @@ internal static class CodeFollower
     }
 
     private static string? DescribeWait(WorkSnapshot? task) =>
-        task?.WaitingReason ?? (task?.QueuePosition is null ? null : "All suitable slots are busy.");
+        task?.WaitingReason
+        ?? (task?.QueuePosition is null ? null : "All suitable slots are busy.");
 }

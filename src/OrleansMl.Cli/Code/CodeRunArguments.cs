@@ -9,21 +9,58 @@ namespace OrleansMl.Cli.Code;
 /// <summary>The command-line options that scripts and notebooks share.</summary>
 internal sealed class CodeRunArguments(Command command)
 {
-    private readonly Option<string?> _entry = command.Option<string?>("--entry FILE", "The file to run, if PATH is a folder. Default: main.py.");
-    private readonly Option<string[]> _datasets = command.Option<string[]>("--dataset DATASET", "A dataset version that the code gets as NAME.parquet in $OML_DATA_DIR: orders, orders@3 or NAME=orders@3; repeatable.");
-    private readonly Option<string?> _splitColumn = command.Option<string?>("--split-column NAME", "Add a column with each row's split to the datasets.");
-    private readonly Option<string?> _environment = command.Option<string?>("--environment NAME", "One of the environments that the operator has configured. Default: default.");
-    private readonly Option<string?> _accelerator = command.Option<string?>("--accelerator KIND", "The kind of compute slot: cpu, cuda or auto. Default: cpu.");
-    private readonly Option<string[]> _labels = command.Option<string[]>("--label NAME=VALUE", "A label that the silo must have; repeatable.");
-    private readonly Option<string?> _timeout = command.Option<string?>("--timeout DURATION", "The time limit of each attempt, such as 90s or 12h. Default: the silo's limit.");
-    private readonly Option<string?> _memory = command.Option<string?>("--memory SIZE", "The memory limit of each worker, such as 4GiB. Default: the silo's limit.");
-    private readonly Option<int> _retries = command.Option<int>("--retries", "How often to run the code again after it fails.");
-    private readonly Option<string?> _id = command.Option<string?>("--work-id ID", "The ID of the task. A project's prefix, as in shop.report-1, selects the project. Default: a new ID.");
-    private readonly Option<int> _priority = command.Option<int>("--priority", "Queue priority, -100 to 100; higher values run sooner.");
-    private readonly Option<int?> _keep = command.Option<int?>("--keep-seconds", "How long to keep the task and its files after it ends. Default: 7 days.");
+    private readonly Option<string?> _entry = command.Option<string?>(
+        "--entry FILE",
+        "The file to run, if PATH is a folder. Default: main.py."
+    );
+    private readonly Option<string[]> _datasets = command.Option<string[]>(
+        "--dataset DATASET",
+        "A dataset version that the code gets as NAME.parquet in $OML_DATA_DIR: orders, orders@3 or NAME=orders@3; repeatable."
+    );
+    private readonly Option<string?> _splitColumn = command.Option<string?>(
+        "--split-column NAME",
+        "Add a column with each row's split to the datasets."
+    );
+    private readonly Option<string?> _environment = command.Option<string?>(
+        "--environment NAME",
+        "One of the environments that the operator has configured. Default: default."
+    );
+    private readonly Option<string?> _accelerator = command.Option<string?>(
+        "--accelerator KIND",
+        "The kind of compute slot: cpu, cuda or auto. Default: cpu."
+    );
+    private readonly Option<string[]> _labels = command.Option<string[]>(
+        "--label NAME=VALUE",
+        "A label that the silo must have; repeatable."
+    );
+    private readonly Option<string?> _timeout = command.Option<string?>(
+        "--timeout DURATION",
+        "The time limit of each attempt, such as 90s or 12h. Default: the silo's limit."
+    );
+    private readonly Option<string?> _memory = command.Option<string?>(
+        "--memory SIZE",
+        "The memory limit of each worker, such as 4GiB. Default: the silo's limit."
+    );
+    private readonly Option<int> _retries = command.Option<int>(
+        "--retries",
+        "How often to run the code again after it fails."
+    );
+    private readonly Option<string?> _id = command.Option<string?>(
+        "--work-id ID",
+        "The ID of the task. A project's prefix, as in shop.report-1, selects the project. Default: a new ID."
+    );
+    private readonly Option<int> _priority = command.Option<int>(
+        "--priority",
+        "Queue priority, -100 to 100; higher values run sooner."
+    );
+    private readonly Option<int?> _keep = command.Option<int?>(
+        "--keep-seconds",
+        "How long to keep the task and its files after it ends. Default: 7 days."
+    );
 
     /// <summary>Whether to return as soon as the task is submitted.</summary>
-    public Option<bool> Detach { get; } = command.Option<bool>("--detach", "Print the task's ID and return without waiting.");
+    public Option<bool> Detach { get; } =
+        command.Option<bool>("--detach", "Print the task's ID and return without waiting.");
 
     public CodeRunOptions Read(CliSession session, JsonObject parameters) =>
         new()
@@ -31,7 +68,9 @@ internal sealed class CodeRunArguments(Command command)
             Entry = session.Get(_entry),
             Parameters = parameters,
             Datasets = ReadPairs(
-                (session.Get(_datasets) ?? []).Select(text => text.Contains('=') ? text : $"{text.Split('@')[0]}={text}"),
+                (session.Get(_datasets) ?? []).Select(text =>
+                    text.Contains('=') ? text : $"{text.Split('@')[0]}={text}"
+                ),
                 "--dataset"
             ),
             SplitColumn = session.Get(_splitColumn),
@@ -49,7 +88,9 @@ internal sealed class CodeRunArguments(Command command)
     private static TimeSpan ReadDuration(string text) =>
         TimeSpan.FromSeconds(
             DurationText.SecondsOf(text)
-                ?? throw new InvalidInputException($"--timeout: expected a duration such as 90s, 15m, 12h or 7d, got '{text}'.")
+                ?? throw new InvalidInputException(
+                    $"--timeout: expected a duration such as 90s, 15m, 12h or 7d, got '{text}'."
+                )
         );
 
     private static Dictionary<string, string> ReadPairs(IEnumerable<string> texts, string option)
@@ -60,7 +101,9 @@ internal sealed class CodeRunArguments(Command command)
             if (text.Split('=', 2) is not [{ Length: > 0 } name, var value])
                 throw new InvalidInputException($"{option}: expected NAME=VALUE, got '{text}'.");
             if (!pairs.TryAdd(name, value))
-                throw new InvalidInputException($"{option}: the name '{name}' is used twice. Give each value its own name with NAME=VALUE.");
+                throw new InvalidInputException(
+                    $"{option}: the name '{name}' is used twice. Give each value its own name with NAME=VALUE."
+                );
         }
         return pairs;
     }

@@ -9,12 +9,18 @@ internal static class LogsCommand
     {
         var command = new Command("logs", "Print the output of a script or notebook.");
         var id = command.Argument<string>("WORK", "The task's ID.");
-        var follow = command.Option<bool>("--follow", "Stream the output until the task ends, and exit with the code's exit code.");
+        var follow = command.Option<bool>(
+            "--follow",
+            "Stream the output until the task ends, and exit with the code's exit code."
+        );
         command.Examples("oml work logs WORK --follow");
         return command.Runs(async session =>
         {
             if (session.Get(follow))
-                return CodeFollower.Report(session, await CodeFollower.FollowAsync(session, session.Get(id)));
+                return CodeFollower.Report(
+                    session,
+                    await CodeFollower.FollowAsync(session, session.Get(id))
+                );
 
             var pages = session.Client.Code.ReadLogsAsync(session.Get(id), session.Stopping);
             if (session.Json)

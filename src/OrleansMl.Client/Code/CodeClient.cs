@@ -24,7 +24,10 @@ public sealed class CodeClient : ICodeClient
     /// <summary>Uploads a file or a folder. A folder's hidden files, caches, virtual environments and the patterns in its <c>.omlignore</c> are left out.</summary>
     /// <exception cref="FileNotFoundException">The path does not exist.</exception>
     /// <exception cref="OrleansMlException">The caller may not run code, the code is too large, or no response.</exception>
-    public async Task<CodeUpload> UploadAsync(string path, CancellationToken cancellationToken = default)
+    public async Task<CodeUpload> UploadAsync(
+        string path,
+        CancellationToken cancellationToken = default
+    )
     {
         var isFolder = Directory.Exists(path);
         if (!isFolder && !File.Exists(path))
@@ -33,29 +36,48 @@ public sealed class CodeClient : ICodeClient
         var body = isFolder
             ? CodeFolder.Pack(path)
             : await File.ReadAllBytesAsync(path, cancellationToken);
-        var call = _transport.At("api/v1/code").With("name", isFolder ? null : Path.GetFileName(path)).Call(HttpMethod.Post);
+        var call = _transport
+            .At("api/v1/code")
+            .With("name", isFolder ? null : Path.GetFileName(path))
+            .Call(HttpMethod.Post);
         return await _transport.SendAsync<CodeUpload>(
-            call with { Content = GatewayContent.Binary(body), Transfer = true },
+            call with
+            {
+                Content = GatewayContent.Binary(body),
+                Transfer = true,
+            },
             cancellationToken
         );
     }
 
     /// <summary>Uploads a Python script, a C# file-based program or a folder, and submits a task that runs it.</summary>
     /// <exception cref="OrleansMlException">The caller may not run code, an option is invalid, or no response.</exception>
-    public Task<WorkSnapshot> SubmitScriptAsync(string path, ScriptOptions? options = null, CancellationToken cancellationToken = default) =>
-        SubmitAsync("script", path, options ?? new ScriptOptions(), cancellationToken);
+    public Task<WorkSnapshot> SubmitScriptAsync(
+        string path,
+        ScriptOptions? options = null,
+        CancellationToken cancellationToken = default
+    ) => SubmitAsync("script", path, options ?? new ScriptOptions(), cancellationToken);
 
     /// <summary>Reads the output that a script or notebook has written so far, over all its attempts.</summary>
     /// <exception cref="OrleansMlException">No such task, or no response.</exception>
-    public IAsyncEnumerable<TaskLogPage> ReadLogsAsync(string work, CancellationToken cancellationToken = default) =>
-        ReadAsync(work, follow: false, cancellationToken);
+    public IAsyncEnumerable<TaskLogPage> ReadLogsAsync(
+        string work,
+        CancellationToken cancellationToken = default
+    ) => ReadAsync(work, follow: false, cancellationToken);
 
     /// <summary>Streams the output of a script or notebook from its beginning until the task ends.</summary>
     /// <exception cref="OrleansMlException">No such task, or no response.</exception>
-    public IAsyncEnumerable<TaskLogPage> FollowLogsAsync(string work, CancellationToken cancellationToken = default) =>
-        ReadAsync(work, follow: true, cancellationToken);
+    public IAsyncEnumerable<TaskLogPage> FollowLogsAsync(
+        string work,
+        CancellationToken cancellationToken = default
+    ) => ReadAsync(work, follow: true, cancellationToken);
 
-    private async Task<WorkSnapshot> SubmitAsync(string kind, string path, CodeRunOptions options, CancellationToken cancellationToken)
+    private async Task<WorkSnapshot> SubmitAsync(
+        string kind,
+        string path,
+        CodeRunOptions options,
+        CancellationToken cancellationToken
+    )
     {
         var entry = options.Entry ?? CodeFolder.FindEntry(path);
         var upload = await UploadAsync(path, cancellationToken);
@@ -69,9 +91,18 @@ public sealed class CodeClient : ICodeClient
         );
     }
 
-    private async IAsyncEnumerable<TaskLogPage> ReadAsync(string work, bool follow, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<TaskLogPage> ReadAsync(
+        string work,
+        bool follow,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
-        var page = new TaskLogPage { Attempt = 1, Offset = 0, Text = "" };
+        var page = new TaskLogPage
+        {
+            Attempt = 1,
+            Offset = 0,
+            Text = "",
+        };
         do
         {
             var call = _transport
@@ -81,7 +112,13 @@ public sealed class CodeClient : ICodeClient
                 .With("offset", page.Offset)
                 .With("wait", follow ? true : null)
                 .Get();
-            page = await _transport.SendAsync<TaskLogPage>(call with { Waits = GatewayPath.LongestWait }, cancellationToken);
+            page = await _transport.SendAsync<TaskLogPage>(
+                call with
+                {
+                    Waits = GatewayPath.LongestWait,
+                },
+                cancellationToken
+            );
             if (page.Text.Length > 0)
                 yield return page;
         } while (!page.Ended && (follow || page.Text.Length > 0));

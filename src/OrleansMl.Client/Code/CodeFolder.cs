@@ -12,7 +12,14 @@ internal static class CodeFolder
     private const int MaxDepth = 32;
     private const int MaxFilesNamed = 3;
 
-    private static readonly string[] AlwaysIgnored = [".*", "__pycache__", "node_modules", "mlruns", "oml-data"];
+    private static readonly string[] AlwaysIgnored =
+    [
+        ".*",
+        "__pycache__",
+        "node_modules",
+        "mlruns",
+        "oml-data",
+    ];
     private static readonly string[] DefaultEntries = ["main.py", "__main__.py"];
 
     /// <summary>Returns the file that runs if the caller names none.</summary>
@@ -21,7 +28,9 @@ internal static class CodeFolder
         if (!Directory.Exists(path))
             return Path.GetFileName(path);
         return Array.Find(DefaultEntries, name => File.Exists(Path.Combine(path, name)))
-            ?? throw new InvalidInputException($"The folder '{path}' has no main.py. Name the file to run with --entry.");
+            ?? throw new InvalidInputException(
+                $"The folder '{path}' has no main.py. Name the file to run with --entry."
+            );
     }
 
     /// <summary>Returns the folder as a ZIP file. Symbolic links are replaced by their targets.</summary>
@@ -48,15 +57,28 @@ internal static class CodeFolder
         return zip.ToArray();
     }
 
-    private static IEnumerable<(string Name, FileInfo Info)> List(DirectoryInfo folder, string prefix, List<string> patterns)
+    private static IEnumerable<(string Name, FileInfo Info)> List(
+        DirectoryInfo folder,
+        string prefix,
+        List<string> patterns
+    )
     {
         if (prefix.Count(c => c == '/') > MaxDepth)
-            throw new InvalidInputException($"'{prefix}' is more than {MaxDepth} folders deep. Check for a symbolic link that forms a loop.");
+            throw new InvalidInputException(
+                $"'{prefix}' is more than {MaxDepth} folders deep. Check for a symbolic link that forms a loop."
+            );
 
         foreach (var entry in folder.EnumerateFileSystemInfos())
         {
             var name = prefix + entry.Name;
-            if (patterns.Exists(pattern => Matches(pattern, pattern.Contains('/', StringComparison.Ordinal) ? name : entry.Name)))
+            if (
+                patterns.Exists(pattern =>
+                    Matches(
+                        pattern,
+                        pattern.Contains('/', StringComparison.Ordinal) ? name : entry.Name
+                    )
+                )
+            )
                 continue;
 
             if (entry is FileInfo file)
@@ -75,5 +97,6 @@ internal static class CodeFolder
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
     private static bool IsPythonEnvironment(string folder) =>
-        File.Exists(Path.Combine(folder, "pyvenv.cfg")) || Directory.Exists(Path.Combine(folder, "conda-meta"));
+        File.Exists(Path.Combine(folder, "pyvenv.cfg"))
+        || Directory.Exists(Path.Combine(folder, "conda-meta"));
 }

@@ -12,7 +12,8 @@ public record CodeRunOptions
     public JsonObject Parameters { get; init; } = [];
 
     /// <summary>Dataset versions such as <c>orders@3</c>, by the name of their file in <c>OML_DATA_DIR</c> without <c>.parquet</c>.</summary>
-    public IReadOnlyDictionary<string, string> Datasets { get; init; } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, string> Datasets { get; init; } =
+        new Dictionary<string, string>();
 
     /// <summary>The name of an additional column with each row's split; null adds none.</summary>
     public string? SplitColumn { get; init; }
@@ -24,7 +25,8 @@ public record CodeRunOptions
     public string? Accelerator { get; init; }
 
     /// <summary>Labels that the silo must have.</summary>
-    public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, string> Labels { get; init; } =
+        new Dictionary<string, string>();
 
     /// <summary>The time limit of each attempt, rounded up to seconds. Default: the silo's limit.</summary>
     public TimeSpan? Timeout { get; init; }
@@ -63,13 +65,22 @@ public record CodeRunOptions
             ("memory", Memory),
             ("retries", Retries == 0 ? null : Retries),
         ];
-        return new JsonObject(keys.Where(key => key.Value is not null).Select(key => KeyValuePair.Create(key.Key, key.Value)));
+        return new JsonObject(
+            keys.Where(key => key.Value is not null)
+                .Select(key => KeyValuePair.Create(key.Key, key.Value))
+        );
     }
 
     // A duration has at most six digits.
     private static string Format(TimeSpan limit) =>
-        limit.TotalSeconds < 999_999 ? $"{Math.Ceiling(limit.TotalSeconds):0}s" : $"{Math.Ceiling(limit.TotalMinutes):0}m";
+        limit.TotalSeconds < 999_999
+            ? $"{Math.Ceiling(limit.TotalSeconds):0}s"
+            : $"{Math.Ceiling(limit.TotalMinutes):0}m";
 
     private static JsonObject? ToJson(IReadOnlyDictionary<string, string> entries) =>
-        entries.Count == 0 ? null : new JsonObject(entries.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)entry.Value)));
+        entries.Count == 0
+            ? null
+            : new JsonObject(
+                entries.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)entry.Value))
+            );
 }

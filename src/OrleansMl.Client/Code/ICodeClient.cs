@@ -10,11 +10,21 @@ public interface ICodeClient
     Task<CodeUpload> UploadAsync(string path, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="CodeClient.SubmitScriptAsync"/>
-    Task<WorkSnapshot> SubmitScriptAsync(string path, ScriptOptions? options = null, CancellationToken cancellationToken = default);
+    Task<WorkSnapshot> SubmitScriptAsync(
+        string path,
+        ScriptOptions? options = null,
+        CancellationToken cancellationToken = default
+    );
 
     /// <inheritdoc cref="CodeClient.ReadLogsAsync"/>
-    IAsyncEnumerable<TaskLogPage> ReadLogsAsync(string work, CancellationToken cancellationToken = default);
+    IAsyncEnumerable<TaskLogPage> ReadLogsAsync(
+        string work,
+        CancellationToken cancellationToken = default
+    );
 
     /// <inheritdoc cref="CodeClient.FollowLogsAsync"/>
-    IAsyncEnumerable<TaskLogPage> FollowLogsAsync(string work, CancellationToken cancellationToken = default);
+    IAsyncEnumerable<TaskLogPage> FollowLogsAsync(
+        string work,
+        CancellationToken cancellationToken = default
+    );
 }

@@ -23,7 +23,9 @@ public sealed record ScriptOptions : CodeRunOptions
     {
         var document = base.ToDocument(code, entry);
         if (Arguments.Count > 0)
-            document["args"] = new JsonArray([.. Arguments.Select(argument => (JsonNode?)argument)]);
+            document["args"] = new JsonArray([
+                .. Arguments.Select(argument => (JsonNode?)argument),
+            ]);
         if (Workers is { } workers)
             document["workers"] = workers;
         return document;

@@ -34,7 +34,12 @@ public static partial class CodeArchive
 
     /// <summary>Lists the archives that a text names.</summary>
     public static IReadOnlyList<ArtifactId> FindIds(string text) =>
-        [.. Id().Matches(text).Select(id => ArtifactId.Parse(id.Value[Prefix.Length..])).Distinct()];
+        [
+            .. Id()
+                .Matches(text)
+                .Select(id => ArtifactId.Parse(id.Value[Prefix.Length..]))
+                .Distinct(),
+        ];
 
     /// <summary>Writes the archive of a single file.</summary>
     /// <exception cref="InvalidInputException">The name is not a relative path.</exception>
@@ -60,10 +65,16 @@ public static partial class CodeArchive
             {
                 var isExecutable = ((file.ExternalAttributes >> 16) & OwnerMayExecute) != 0;
                 using var content = file.Open();
-                using var entry = Add(archive, PathOf(file), isExecutable ? ExecutableFile : PlainFile);
+                using var entry = Add(
+                    archive,
+                    PathOf(file),
+                    isExecutable ? ExecutableFile : PlainFile
+                );
                 content.CopyTo(entry);
                 if (entry.Position > maxBytes)
-                    throw new InvalidDataException($"'{file.FullName}' is larger than its header states.");
+                    throw new InvalidDataException(
+                        $"'{file.FullName}' is larger than its header states."
+                    );
             }
             return (files.Count, files.Sum(file => file.Length));
         }
@@ -117,7 +128,9 @@ public static partial class CodeArchive
             .OrderBy(PathOf, StringComparer.Ordinal)
             .ToList();
         if (files.Count is 0 or > MaxFiles)
-            throw new InvalidInputException($"code: expected 1 to {MaxFiles:#,0} files, got {files.Count:#,0}.");
+            throw new InvalidInputException(
+                $"code: expected 1 to {MaxFiles:#,0} files, got {files.Count:#,0}."
+            );
         if (files.Sum(file => (double)file.Length) > maxBytes)
             throw new InvalidInputException(
                 $"code: the unpacked files exceed {ByteSize.Format(maxBytes)} (Gateway:MaxCodeBytes). Import data as a dataset instead of uploading it with the code."
@@ -129,17 +142,24 @@ public static partial class CodeArchive
             var path = PathOf(file);
             RequirePath(path, "code");
             if (((file.ExternalAttributes >> 16) & TypeBits) == SymbolicLink)
-                throw new InvalidInputException($"code: '{path}' is a symbolic link; upload the file itself.");
+                throw new InvalidInputException(
+                    $"code: '{path}' is a symbolic link; upload the file itself."
+                );
 
-            var isBelowFile = path.Index().Any(c => c.Item == '/' && paths.Contains(path[..c.Index]));
+            var isBelowFile = path.Index()
+                .Any(c => c.Item == '/' && paths.Contains(path[..c.Index]));
             if (isBelowFile || !paths.Add(path))
-                throw new InvalidInputException($"code: the path '{path}' conflicts with another file.");
+                throw new InvalidInputException(
+                    $"code: the path '{path}' conflicts with another file."
+                );
         }
         return files;
     }
 
     private static string PathOf(ZipArchiveEntry entry) =>
-        entry.FullName.StartsWith("./", StringComparison.Ordinal) ? entry.FullName[2..] : entry.FullName;
+        entry.FullName.StartsWith("./", StringComparison.Ordinal)
+            ? entry.FullName[2..]
+            : entry.FullName;
 
     private static ZipArchive Create(Stream target) =>
         new(target, ZipArchiveMode.Create, leaveOpen: true) { Comment = Marker };

@@ -68,7 +68,10 @@ public abstract record CodeDocument : IUsesResources
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>The memory limit of a worker in bytes.</summary>
-    [Key("The memory limit of each worker, with its child processes.", Unset = "Code:MaxMemoryBytes")]
+    [Key(
+        "The memory limit of each worker, with its child processes.",
+        Unset = "Code:MaxMemoryBytes"
+    )]
     [Form(typeof(ByteSizeRule))]
     public long? Memory { get; init; }
 

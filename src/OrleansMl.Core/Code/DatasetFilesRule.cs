@@ -37,9 +37,17 @@ internal sealed class DatasetFilesRule : ValueRule
 
             var name = given ?? dataset.Split('@')[0];
             if (!ResourceName.IsValid(name))
-                reading.Report(item, path, $"expected a file name of lower-case letters, digits, '.', '_' and '-', got '{name}'.");
+                reading.Report(
+                    item,
+                    path,
+                    $"expected a file name of lower-case letters, digits, '.', '_' and '-', got '{name}'."
+                );
             else if (!files.TryAdd(name, dataset))
-                reading.Report(item, path, $"two datasets would be saved as {name}.parquet; give each a name, as in {{ old: {name}@1, new: {name}@2 }}.");
+                reading.Report(
+                    item,
+                    path,
+                    $"two datasets would be saved as {name}.parquet; give each a name, as in {{ old: {name}@1, new: {name}@2 }}."
+                );
         }
         return files.Count == entries.Count ? files : null;
     }

@@ -35,7 +35,11 @@ internal sealed class ParametersRule : ValueRule
             case ScalarNode { Number: { } number } scalar when double.IsFinite(number):
                 return ToNumber(scalar.Text, number);
             case ScalarNode { Number: not null }:
-                reading.Report(node, path, $"expected a finite number, got {node.Kind}; put it in quotes.");
+                reading.Report(
+                    node,
+                    path,
+                    $"expected a finite number, got {node.Kind}; put it in quotes."
+                );
                 return null;
             case ScalarNode { IsNull: false } scalar:
                 return scalar.Text;
@@ -55,7 +59,9 @@ internal sealed class ParametersRule : ValueRule
             // YAML also allows +1, .5, 5. and 007.
             return long.TryParse(text, CultureInfo.InvariantCulture, out var integer)
                 ? integer
-                : JsonNode.Parse(number.ToString("0.0################e0", CultureInfo.InvariantCulture));
+                : JsonNode.Parse(
+                    number.ToString("0.0################e0", CultureInfo.InvariantCulture)
+                );
         }
     }
 }

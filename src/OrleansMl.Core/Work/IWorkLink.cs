@@ -17,5 +17,9 @@ public interface IWorkLink
     Task<ArtifactId> StoreAsync(string name, Stream content, CancellationToken cancellationToken);
 
     /// <summary>Changes several of the task's files, and optionally its checkpoint, in one durable write.</summary>
-    Task ChangeFilesAsync(WorkFileChanges changes, string? checkpoint, CancellationToken cancellationToken);
+    Task ChangeFilesAsync(
+        WorkFileChanges changes,
+        string? checkpoint,
+        CancellationToken cancellationToken
+    );
 }

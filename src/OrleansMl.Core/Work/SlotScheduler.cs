@@ -37,10 +37,21 @@ internal sealed class SlotScheduler(
                 return (work, [.. enough.Take(work.Slots)]);
 
             if (work.SpansSilos && silos.Sum(silo => silo.Count()) >= work.Slots)
-                return (work, [.. silos.OrderByDescending(silo => silo.Count()).SelectMany(silo => silo).Take(work.Slots)]);
+                return (
+                    work,
+                    [
+                        .. silos
+                            .OrderByDescending(silo => silo.Count())
+                            .SelectMany(silo => silo)
+                            .Take(work.Slots),
+                    ]
+                );
 
             // A task that needs several slots would starve if later tasks took each slot that becomes free.
-            if (work.SpansSilos && usable.Count(slot => slot.Kind == free[0].Kind && slot.Suits(work)) >= work.Slots)
+            if (
+                work.SpansSilos
+                && usable.Count(slot => slot.Kind == free[0].Kind && slot.Suits(work)) >= work.Slots
+            )
                 reserved.UnionWith(silos.SelectMany(silo => silo));
 
             var closest = silos

@@ -49,14 +49,20 @@ internal static class WaitingReasons
         return $"Starting the task would exceed the slot quota of project '{project}', which uses {string.Join(" and ", quotas)}.";
     }
 
-    private static string? FindMissingEnvironment(PooledWork work, IReadOnlyList<LiveSlot> live, string wanted)
+    private static string? FindMissingEnvironment(
+        PooledWork work,
+        IReadOnlyList<LiveSlot> live,
+        string wanted
+    )
     {
         var offered = live.Where(slot => Accelerators.Accepts(work, slot.Kind))
             .SelectMany(slot => EnvironmentLabels.In(slot.Silo.Labels))
             .Distinct()
             .Order(StringComparer.Ordinal)
             .ToList();
-        return EnvironmentLabels.In(work.RequiredLabels).Except(offered).FirstOrDefault() is { } missing
+        return
+            EnvironmentLabels.In(work.RequiredLabels).Except(offered).FirstOrDefault()
+                is { } missing
             ? $"No silo with a {wanted} has the environment '{missing}'. Available environments: {string.Join(", ", offered.DefaultIfEmpty("none"))}."
             : null;
     }

@@ -24,9 +24,14 @@ internal static class CodeEndpoints
             // An upload belongs to no project; the task that names it does, and is audited.
             .FiltersByProject()
             .NotAudited()
-            .WithSummary("Upload the code of a script or notebook: a ZIP file, or one file with ?name=")
+            .WithSummary(
+                "Upload the code of a script or notebook: a ZIP file, or one file with ?name="
+            )
             .WithName("uploadCode")
-            .TakesQuery("name", "The file's name, if the body is a single file instead of a ZIP file.")
+            .TakesQuery(
+                "name",
+                "The file's name, if the body is a single file instead of a ZIP file."
+            )
             .Accepts<Stream>("application/octet-stream", "*/*")
             .Produces<CodeUpload>(StatusCodes.Status201Created);
         routes
@@ -36,32 +41,62 @@ internal static class CodeEndpoints
             .On(ResourceKind.Task, "name")
             .WithSummary("Read the output of a script or notebook; ?wait=true waits for new output")
             .WithName("readWorkLogs")
-            .TakesQuery("attempt", "The attempt of the previous response; default 1.", JsonSchemaType.Integer)
-            .TakesQuery("offset", "The offset of the previous response; default 0.", JsonSchemaType.Integer)
-            .TakesQuery("wait", "Whether to wait up to about 15 s for new output; default false.", JsonSchemaType.Boolean);
+            .TakesQuery(
+                "attempt",
+                "The attempt of the previous response; default 1.",
+                JsonSchemaType.Integer
+            )
+            .TakesQuery(
+                "offset",
+                "The offset of the previous response; default 0.",
+                JsonSchemaType.Integer
+            )
+            .TakesQuery(
+                "wait",
+                "Whether to wait up to about 15 s for new output; default false.",
+                JsonSchemaType.Boolean
+            );
     }
 
     private static async Task<IResult> UploadAsync(IArtifactStore store, HttpContext context)
     {
         if (Loopback.IsFromOtherOrigin(context))
-            throw RequestException.Forbidden("A web page of another origin cannot upload code to a silo without API keys.");
+            throw RequestException.Forbidden(
+                "A web page of another origin cannot upload code to a silo without API keys."
+            );
 
         var name = QueryReading.Text(context.Request, "name");
         var maxBytes = context.Options.MaxCodeBytes;
         using var archive = new MemoryStream();
         (int Files, long Bytes) size;
-        using (var body = await RequestBodies.ReadAsync(context, maxBytes, nameof(GatewayOptions.MaxCodeBytes)))
+        using (
+            var body = await RequestBodies.ReadAsync(
+                context,
+                maxBytes,
+                nameof(GatewayOptions.MaxCodeBytes)
+            )
+        )
             size = Pack(name, body.Span, maxBytes, archive);
 
         archive.Position = 0;
         var stored = await store.PutAsync(archive, context.RequestAborted);
         return JsonResults.Of(
-            new CodeUpload { Code = CodeArchive.IdOf(stored.Id), Files = size.Files, Bytes = size.Bytes },
+            new CodeUpload
+            {
+                Code = CodeArchive.IdOf(stored.Id),
+                Files = size.Files,
+                Bytes = size.Bytes,
+            },
             StatusCodes.Status201Created
         );
     }
 
-    private static (int Files, long Bytes) Pack(string? name, ReadOnlySpan<byte> body, int maxBytes, Stream archive)
+    private static (int Files, long Bytes) Pack(
+        string? name,
+        ReadOnlySpan<byte> body,
+        int maxBytes,
+        Stream archive
+    )
     {
         if (name is not null)
         {
@@ -73,7 +108,11 @@ internal static class CodeEndpoints
         return CodeArchive.WriteZip(zip, maxBytes, archive);
     }
 
-    private static Task<TaskLogPage> ReadLogsAsync(string name, TaskLogs logs, HttpContext context) =>
+    private static Task<TaskLogPage> ReadLogsAsync(
+        string name,
+        TaskLogs logs,
+        HttpContext context
+    ) =>
         logs.ReadAsync(
             QueryReading.Name(name, "work"),
             QueryReading.Integer(context.Request, "attempt", 1, 1, int.MaxValue),

@@ -34,7 +34,9 @@ internal sealed class Caller(AccessGrant grant, string? keyId = null)
 
     /// <summary>The caller as the owner of the code that it starts, in JSON; null if it may run none.</summary>
     public string? CodeOwner =>
-        Permissions.HasFlag(Permission.RunCode) ? field ??= TaskOwner.Of(Grant, KeyId).ToJson() : null;
+        Permissions.HasFlag(Permission.RunCode)
+            ? field ??= TaskOwner.Of(Grant, KeyId).ToJson()
+            : null;
 
     /// <summary>The permissions that the caller has in at least one project.</summary>
     public Permission Permissions => Grant.Anywhere;

@@ -49,7 +49,9 @@ internal static class ClusterTokenEndpoints
         var request = await RequestBodies.ReadJsonAsync<ClusterTokenRequest>(context);
         var caller = Caller.Of(context);
         if (caller.Task is not null)
-            throw RequestException.Forbidden("A task's token cannot be exchanged for a cluster token, which could outlive the task.");
+            throw RequestException.Forbidden(
+                "A task's token cannot be exchanged for a cluster token, which could outlive the task."
+            );
 
         var lifetime = request.LifetimeSeconds ?? options.Value.LifetimeSeconds;
         if (
@@ -76,7 +78,13 @@ internal static class ClusterTokenEndpoints
                 ApiKey = caller.KeyId,
                 ApiKeyDigest = caller.KeyDigest,
                 Permissions = grant.Unqualified & known,
-                Projects = grant.Projects.Count > 0 ? grant.Projects.ToDictionary(project => project.Key, project => project.Value & known) : null,
+                Projects =
+                    grant.Projects.Count > 0
+                        ? grant.Projects.ToDictionary(
+                            project => project.Key,
+                            project => project.Value & known
+                        )
+                        : null,
                 Models = Models(request.Models, caller),
                 IssuedMs = 0,
                 ExpiresMs = 0,

@@ -100,7 +100,11 @@ internal static class KeyEndpoints
                 context.RequestAborted
             );
         if (request.Roles?.Contains(AccessRole.Developer) is true)
-            await upgrade.RequireAsync(IClusterUpgrade.Since020, "Keys with the role developer", context.RequestAborted);
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Keys with the role developer",
+                context.RequestAborted
+            );
 
         var id = ApiKeyText.NewId();
         var secret = ApiKeyText.NewKey(id);

@@ -40,7 +40,13 @@ internal static class Loopback
         var request = context.Request;
         var origin = request.Headers.Origin.ToString();
         return request.Headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site"
-            || (origin.Length > 0 && !origin.Equals($"{request.Scheme}://{request.Host}", StringComparison.OrdinalIgnoreCase));
+            || (
+                origin.Length > 0
+                && !origin.Equals(
+                    $"{request.Scheme}://{request.Host}",
+                    StringComparison.OrdinalIgnoreCase
+                )
+            );
     }
 
     public static bool IsName(string host) =>

@@ -16,7 +16,8 @@ internal sealed class TaskTokenAuthenticator(
     TimeProvider time
 )
 {
-    public static bool Takes(string key) => key.StartsWith(TaskToken.Prefix, StringComparison.Ordinal);
+    public static bool Takes(string key) =>
+        key.StartsWith(TaskToken.Prefix, StringComparison.Ordinal);
 
     /// <exception cref="RequestException">The token is not that of a running attempt, or its owner's key is no longer valid: 401.</exception>
     public async Task<Caller> ValidateAsync(string text, CancellationToken cancellationToken)
@@ -25,7 +26,9 @@ internal sealed class TaskTokenAuthenticator(
             TaskToken.Parse(text) is not { } token
             || await TaskTokens.VerifyAsync(grains, token, cancellationToken) is not { } owner
         )
-            throw RequestException.BadToken("The task token is not valid. It works only while its attempt is running.");
+            throw RequestException.BadToken(
+                "The task token is not valid. It works only while its attempt is running."
+            );
 
         try
         {
@@ -33,7 +36,9 @@ internal sealed class TaskTokenAuthenticator(
             return new Caller(owner.ToCodeGrant(projects.OwnerOf(token.Task)))
             {
                 Task = (token.Task, token.Attempt),
-                Limits = key is null ? null : limits.OfKey(key.Key.Id, key.Key.Limits, key.Revision),
+                Limits = key is null
+                    ? null
+                    : limits.OfKey(key.Key.Id, key.Key.Limits, key.Revision),
             };
         }
         catch (AccessRefusedException error)

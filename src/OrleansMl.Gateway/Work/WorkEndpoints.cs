@@ -169,7 +169,12 @@ internal static class WorkEndpoints
             ?? throw new NotFoundException(
                 $"Task '{name}' has no file '{file}'. Available files: {string.Join(", ", files.Take(MostNamed).Select(each => each.Name).DefaultIfEmpty("none"))}."
             );
-        return await ArtifactDownload.SendAsync(found.Artifact, Path.GetFileName(found.Name), artifacts, context);
+        return await ArtifactDownload.SendAsync(
+            found.Artifact,
+            Path.GetFileName(found.Name),
+            artifacts,
+            context
+        );
     }
 
     private static async Task<WorkSnapshot> FindAsync(string name, int? seen, HttpContext context)

@@ -15,17 +15,29 @@ namespace OrleansMl.Grains.Code;
 [OnNamedSilo]
 internal sealed class SiloCodeGrain(LiveLogs logs, GuestWorkers guests) : Grain, ISiloCodeGrain
 {
-    public Task<WorkerUpdate?> ReadLogAsync(string task, int attempt, int offset, bool wait, CancellationToken cancellationToken) =>
-        logs.ReadAsync(task, attempt, offset, wait, cancellationToken);
+    public Task<WorkerUpdate?> ReadLogAsync(
+        string task,
+        int attempt,
+        int offset,
+        bool wait,
+        CancellationToken cancellationToken
+    ) => logs.ReadAsync(task, attempt, offset, wait, cancellationToken);
 
     public Task StartWorkersAsync(string launch, CancellationToken cancellationToken)
     {
-        guests.Start(JsonSerializer.Deserialize<CodeLaunch>(launch, ContractsJson.Options)!, this.GetPrimaryKeyString());
+        guests.Start(
+            JsonSerializer.Deserialize<CodeLaunch>(launch, ContractsJson.Options)!,
+            this.GetPrimaryKeyString()
+        );
         return Task.CompletedTask;
     }
 
-    public Task<WorkerUpdate?> FollowWorkersAsync(string task, int attempt, int offset, CancellationToken cancellationToken) =>
-        guests.FollowAsync(task, attempt, offset, cancellationToken);
+    public Task<WorkerUpdate?> FollowWorkersAsync(
+        string task,
+        int attempt,
+        int offset,
+        CancellationToken cancellationToken
+    ) => guests.FollowAsync(task, attempt, offset, cancellationToken);
 
     public Task StopWorkersAsync(string task, int attempt, CancellationToken cancellationToken)
     {

@@ -49,7 +49,8 @@ internal sealed class FlowGrain(
 
     private string CodeHolder => $"code/flow/{Name}";
 
-    private IArtifactReferences References => ServiceProvider.GetRequiredService<IArtifactReferences>();
+    private IArtifactReferences References =>
+        ServiceProvider.GetRequiredService<IArtifactReferences>();
 
     private FlowPlan Plan
     {
@@ -382,9 +383,14 @@ internal sealed class FlowGrain(
         };
 
     /// <summary>If the flow runs code, requires that the caller may do so and returns the caller; a run's parameters can change what the code does.</summary>
-    private async Task<string?> AuthorizeCodeAsync(FlowPlan plan, CancellationToken cancellationToken) =>
+    private async Task<string?> AuthorizeCodeAsync(
+        FlowPlan plan,
+        CancellationToken cancellationToken
+    ) =>
         steps.RunsCode(plan)
-            ? await ServiceProvider.GetRequiredService<CodeAccess>().RequireAsync(Name, cancellationToken)
+            ? await ServiceProvider
+                .GetRequiredService<CodeAccess>()
+                .RequireAsync(Name, cancellationToken)
             : null;
 
     // The hash includes the document: a deleted and recreated flow restarts at revision 1 while its old runs still exist.

@@ -18,7 +18,11 @@ internal sealed partial class WorkGrain : ITaskTokenGrain
 
     private CodeAccess CodeAccess => provider.GetRequiredService<CodeAccess>();
 
-    public Task<string?> VerifyTokenAsync(int attempt, string proof, CancellationToken cancellationToken)
+    public Task<string?> VerifyTokenAsync(
+        int attempt,
+        string proof,
+        CancellationToken cancellationToken
+    )
     {
         var isValid =
             State is { TokenSecret: { } secret, Course.Phase: WorkPhase.Running }
@@ -28,27 +32,38 @@ internal sealed partial class WorkGrain : ITaskTokenGrain
     }
 
     protected override Task AuthorizeResumeAsync(CancellationToken cancellationToken) =>
-        State.CodeOwner is null ? Task.CompletedTask : CodeAccess.RequireAsync(Id, cancellationToken);
+        State.CodeOwner is null
+            ? Task.CompletedTask
+            : CodeAccess.RequireAsync(Id, cancellationToken);
 
     protected override async Task CommitAsync(WorkState next, WorkStateMachine course)
     {
-        var earlier = State.Files;
+        var previous = State.Files;
         await base.CommitAsync(next, course);
 
         // Checkpoints and logs are replaced many times, and would otherwise fill the store.
-        if (next.CodeOwner is not null && !ReferenceEquals(earlier, next.Files))
+        if (next.CodeOwner is not null && !ReferenceEquals(previous, next.Files))
             await Services.TryAsync(
-                DeleteAsync([.. earlier.Select(file => file.Artifact).Except(next.Files.Select(file => file.Artifact))]),
+                DeleteAsync([
+                    .. previous
+                        .Select(file => file.Artifact)
+                        .Except(next.Files.Select(file => file.Artifact)),
+                ]),
                 Key
             );
     }
 
     /// <summary>Returns the owner of a new task that runs code itself or through its children; null for any other task.</summary>
-    private async Task<string?> FindCodeOwnerAsync(WorkKind kind, CancellationToken cancellationToken)
+    private async Task<string?> FindCodeOwnerAsync(
+        WorkKind kind,
+        CancellationToken cancellationToken
+    )
     {
         if (kind.Options.RunsCode)
             return await CodeAccess.RequireAsync(Id, cancellationToken);
-        return kind.Options.InheritsOwner && CurrentOwner.Json is { Length: > 0 } owner ? owner : null;
+        return kind.Options.InheritsOwner && CurrentOwner.Json is { Length: > 0 } owner
+            ? owner
+            : null;
     }
 
     private async Task DeleteAsync(IReadOnlyList<ArtifactId> replaced)
@@ -62,7 +77,9 @@ internal sealed partial class WorkGrain : ITaskTokenGrain
 
         // Another task may have just stored the same bytes and not yet referenced them; garbage collection handles young files.
         var storedBefore = Now - TimeSpan.FromSeconds(5);
-        foreach (var artifact in await References.FindUnreferencedAsync(replaced, CancellationToken.None))
+        foreach (
+            var artifact in await References.FindUnreferencedAsync(replaced, CancellationToken.None)
+        )
             await store.DeleteOlderAsync(artifact, storedBefore, CancellationToken.None);
     }
 }

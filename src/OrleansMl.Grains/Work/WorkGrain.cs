@@ -166,7 +166,9 @@ internal sealed partial class WorkGrain(
             SubmittedAt = State.Course.SubmittedAt,
             MadeOf = State.Derivation?.Inputs ?? [],
             Owner = State.CodeOwner,
-            Token = State.TokenSecret is { } secret ? TaskToken.Create(Id, State.Course.Attempt, secret).ToText() : null,
+            Token = State.TokenSecret is { } secret
+                ? TaskToken.Create(Id, State.Course.Attempt, secret).ToText()
+                : null,
             Files = State.Files,
             FailedAttempts = State.Course.FailedAttempts,
         };
@@ -205,7 +207,10 @@ internal sealed partial class WorkGrain(
             {
                 Files = [.. next.Files.Where(other => other.Name != file.Name), file],
             };
-        if (report.Changes is { } changes && changes.Files.Count + changes.ReplacedPrefixes.Count > 0)
+        if (
+            report.Changes is { } changes
+            && changes.Files.Count + changes.ReplacedPrefixes.Count > 0
+        )
             next = next with { Files = changes.ApplyTo(next.Files) };
         return Task.FromResult<WorkState?>(next);
     }
@@ -246,9 +251,10 @@ internal sealed partial class WorkGrain(
         var derivation = await earlier.DeriveAsync(kind, Id, spec, cancellationToken);
 
         // Code may have side effects, so it runs whenever it is submitted. Flows look for an earlier result before they submit.
-        var cached = spec.Again || codeNeeds is not null
-            ? null
-            : await earlier.FindAsync(kind, derivation, cancellationToken);
+        var cached =
+            spec.Again || codeNeeds is not null
+                ? null
+                : await earlier.FindAsync(kind, derivation, cancellationToken);
         if (cached is null)
             await quota.RequireFreeSpaceAsync(
                 Id,

@@ -109,7 +109,8 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     protected virtual Task ReleaseInputsAsync() => Task.CompletedTask;
 
     /// <summary>Throws if the caller may access the task but not resume it.</summary>
-    protected virtual Task AuthorizeResumeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    protected virtual Task AuthorizeResumeAsync(CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 
     /// <summary>Throws if the caller may not access the task.</summary>
     protected virtual void RequireCaller() { }
@@ -228,7 +229,11 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         if (report.File is { } file)
             await References.AddAsync(Owner, [file.Artifact], cancellationToken);
         if (report.Changes is { Files.Count: > 0 } changes)
-            await References.AddAsync(Owner, [.. changes.Files.Select(each => each.Artifact).Distinct()], cancellationToken);
+            await References.AddAsync(
+                Owner,
+                [.. changes.Files.Select(each => each.Artifact).Distinct()],
+                cancellationToken
+            );
         if (await TakeAsync(report) is not { } next)
             return AttemptDirective.Stale;
 

@@ -32,7 +32,10 @@ internal sealed class CheckpointWatcher
     private string Folder => _node.Session.Folders.Checkpoint;
 
     /// <summary>Passes a snapshot to <paramref name="publish"/> if the folder has changed and is at rest.</summary>
-    public async Task SaveIfSettledAsync(Func<IReadOnlyList<WorkFile>, Task> publish, CancellationToken cancellationToken)
+    public async Task SaveIfSettledAsync(
+        Func<IReadOnlyList<WorkFile>, Task> publish,
+        CancellationToken cancellationToken
+    )
     {
         var (before, now) = (_seen, List());
         _seen = now;
@@ -45,7 +48,11 @@ internal sealed class CheckpointWatcher
         }
 
         _open = [.. _node.FindOpenCheckpointFiles().Where(path => !IsTemporary(path))];
-        if (_open.Count == 0 && now.SequenceEqual(before) && await TryStoreAsync(now, cancellationToken) is { } files)
+        if (
+            _open.Count == 0
+            && now.SequenceEqual(before)
+            && await TryStoreAsync(now, cancellationToken) is { } files
+        )
         {
             await publish(files);
             (_saved, _unsavedSince) = (now, null);
@@ -56,8 +63,13 @@ internal sealed class CheckpointWatcher
         if (!_hasWarned && _time.GetElapsedTime(_unsavedSince.Value) > WarningDelay)
         {
             _hasWarned = true;
-            var reason = _open.Count > 0 ? $"{Path.GetFileName(_open[0])} is still open for writing" : "its files keep changing";
-            _node.Session.Log.Note($"The checkpoint folder has not been saved for a minute, because {reason}. Keep logs elsewhere, and pause between checkpoints.");
+            var reason =
+                _open.Count > 0
+                    ? $"{Path.GetFileName(_open[0])} is still open for writing"
+                    : "its files keep changing";
+            _node.Session.Log.Note(
+                $"The checkpoint folder has not been saved for a minute, because {reason}. Keep logs elsewhere, and pause between checkpoints."
+            );
         }
     }
 
@@ -70,15 +82,25 @@ internal sealed class CheckpointWatcher
         if (succeeded || (_node.HasExitedCleanly && _open.Count == 0))
             return await TryStoreAsync(now, CancellationToken.None);
 
-        _node.Session.Log.Note("The latest changes in the checkpoint folder were not saved, because the code may have ended while writing them.");
+        _node.Session.Log.Note(
+            "The latest changes in the checkpoint folder were not saved, because the code may have ended while writing them."
+        );
         return null;
     }
 
-    private async Task<IReadOnlyList<WorkFile>?> TryStoreAsync(List<FolderEntry> entries, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<WorkFile>?> TryStoreAsync(
+        List<FolderEntry> entries,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            var files = await _node.Files.StoreAsync(Folder, entries, CodeFiles.Checkpoint, cancellationToken);
+            var files = await _node.Files.StoreAsync(
+                Folder,
+                entries,
+                CodeFiles.Checkpoint,
+                cancellationToken
+            );
             return List().SequenceEqual(entries) ? files : null;
         }
         catch (IOException) when (!List().SequenceEqual(entries))

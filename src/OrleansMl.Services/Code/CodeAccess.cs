@@ -37,7 +37,11 @@ public sealed class CodeAccess(
             );
 
         owner.RequireValidKey(keys, time.GetUtcNow());
-        await upgrade.RequireAsync(IClusterUpgrade.Since020, "Scripts and notebooks", cancellationToken);
+        await upgrade.RequireAsync(
+            IClusterUpgrade.Since020,
+            "Scripts and notebooks",
+            cancellationToken
+        );
         return json!;
     }
 
@@ -45,7 +49,9 @@ public sealed class CodeAccess(
     /// <exception cref="UnavailableException">No silo has the role gateway.</exception>
     internal string FindGatewayUrl() =>
         FindMetadata(SiloMetadataKeys.GatewayUrl)
-        ?? throw new UnavailableException("No silo with the role gateway is running, so the code could not reach the cluster.");
+        ?? throw new UnavailableException(
+            "No silo with the role gateway is running, so the code could not reach the cluster."
+        );
 
     private string? FindMetadata(string key) =>
         silos

@@ -32,7 +32,9 @@ internal sealed class CodeAttempt(
     private CodeLog Log => node.Session.Log;
 
     /// <summary>Returns the result, the exit that determined it, and a description of the failure, if any. All files are durable by then.</summary>
-    public async Task<(CodeResult Result, CodeExit Exit, string? Failure)> RunAsync(CancellationToken stop)
+    public async Task<(CodeResult Result, CodeExit Exit, string? Failure)> RunAsync(
+        CancellationToken stop
+    )
     {
         var ends = await RunWorkersAsync(stop);
         Log.Complete();
@@ -50,7 +52,10 @@ internal sealed class CodeAttempt(
         IReadOnlyList<WorkFile>? checkpoint = null;
         try
         {
-            outputs = Merge([.. await node.StoreOutputsAsync(), .. ends.SelectMany(end => end.Outputs)]);
+            outputs = Merge([
+                .. await node.StoreOutputsAsync(),
+                .. ends.SelectMany(end => end.Outputs),
+            ]);
             result = result with { Outputs = [.. outputs.Select(file => file.Name)] };
             checkpoint = await _checkpoint.TakeFinalAsync(succeeded: failure is null);
             result = result with { Results = await ReadResultsAsync() };
@@ -81,7 +86,11 @@ internal sealed class CodeAttempt(
             .. launch
                 .GetSilos()
                 .Skip(1)
-                .Select(silo => HaltOnFailureAsync(new RemoteWorkers(grains, silo, launch, time).RunAsync(Log, halt.Token))),
+                .Select(silo =>
+                    HaltOnFailureAsync(
+                        new RemoteWorkers(grains, silo, launch, time).RunAsync(Log, halt.Token)
+                    )
+                ),
         ]);
         var companions = Task.WhenAll(
             AccompanyAsync(() => SaveRegularlyAsync(ended.Token)),
@@ -93,7 +102,8 @@ internal sealed class CodeAttempt(
         await companions;
         return await workers;
 
-        async Task<WorkerUpdate> RunLocalAsync() => new("", 0) { Exit = await node.RunAsync(halt.Token) };
+        async Task<WorkerUpdate> RunLocalAsync() =>
+            new("", 0) { Exit = await node.RunAsync(halt.Token) };
 
         async Task<WorkerUpdate> HaltOnFailureAsync(Task<WorkerUpdate> running)
         {
@@ -132,7 +142,10 @@ internal sealed class CodeAttempt(
             await Task.Delay(CheckpointPeriod, time, ended);
             try
             {
-                await _checkpoint.SaveIfSettledAsync(files => PublishAsync(files, [CodeFiles.Checkpoint]), ended);
+                await _checkpoint.SaveIfSettledAsync(
+                    files => PublishAsync(files, [CodeFiles.Checkpoint]),
+                    ended
+                );
                 if (time.GetElapsedTime(logSavedAt) < LogPeriod)
                     continue;
 
@@ -143,21 +156,36 @@ internal sealed class CodeAttempt(
             {
                 // An outage of the store or the database must not end a long training.
                 if (reported != error.Message)
-                    Log.Note($"The checkpoint and output could not be saved, and will be tried again: {error.Message}");
+                    Log.Note(
+                        $"The checkpoint and output could not be saved, and will be tried again: {error.Message}"
+                    );
                 reported = error.Message;
             }
         }
     }
 
     /// <summary>Records files in the task, together with the log so far.</summary>
-    private async Task PublishAsync(IReadOnlyList<WorkFile> files, IReadOnlyList<string> replaced, CodeResult? failed = null)
+    private async Task PublishAsync(
+        IReadOnlyList<WorkFile> files,
+        IReadOnlyList<string> replaced,
+        CodeResult? failed = null
+    )
     {
         var log = Log.ToMemory();
         if (log.Length > _savedLogBytes)
         {
             using var content = new MemoryStream(log.ToArray());
             var stored = await store.PutAsync(content, CancellationToken.None);
-            files = [.. files, new WorkFile { Name = CodeFiles.LogOf(launch.Attempt), Artifact = stored.Id, Bytes = stored.Bytes }];
+            files =
+            [
+                .. files,
+                new WorkFile
+                {
+                    Name = CodeFiles.LogOf(launch.Attempt),
+                    Artifact = stored.Id,
+                    Bytes = stored.Bytes,
+                },
+            ];
         }
 
         await link.ChangeFilesAsync(
@@ -171,8 +199,14 @@ internal sealed class CodeAttempt(
     private List<WorkFile> Merge(IEnumerable<WorkFile> outputs)
     {
         var byName = outputs.GroupBy(file => file.Name).ToList();
-        foreach (var versions in byName.Where(files => files.DistinctBy(file => file.Artifact).Skip(1).Any()))
-            Log.Note($"Workers on several silos wrote {versions.Key}; the file of the lowest rank is kept.");
+        foreach (
+            var versions in byName.Where(files =>
+                files.DistinctBy(file => file.Artifact).Skip(1).Any()
+            )
+        )
+            Log.Note(
+                $"Workers on several silos wrote {versions.Key}; the file of the lowest rank is kept."
+            );
         return byName.ConvertAll(files => files.First());
     }
 
@@ -185,14 +219,20 @@ internal sealed class CodeAttempt(
         const string Expected = "OML_RESULTS_FILE: expected a JSON object of at most 256 KiB";
         await using var file = folders.OpenRead(folders.ResultsFile);
         if (file.Length > MaxResultsBytes)
-            throw new IOException($"{Expected}, got {ByteSize.Format(file.Length)}. Write large results to OML_OUTPUT_DIR.");
+            throw new IOException(
+                $"{Expected}, got {ByteSize.Format(file.Length)}. Write large results to OML_OUTPUT_DIR."
+            );
         try
         {
-            return await JsonSerializer.DeserializeAsync<Dictionary<string, JsonElement>>(file) ?? [];
+            return await JsonSerializer.DeserializeAsync<Dictionary<string, JsonElement>>(file)
+                ?? [];
         }
         catch (JsonException error)
         {
-            throw new IOException($"{Expected}, without NaN or Infinity; the text at line {error.LineNumber + 1}, column {error.BytePositionInLine + 1} is invalid.", error);
+            throw new IOException(
+                $"{Expected}, without NaN or Infinity; the text at line {error.LineNumber + 1}, column {error.BytePositionInLine + 1} is invalid.",
+                error
+            );
         }
     }
 

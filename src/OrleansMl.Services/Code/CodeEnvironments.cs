@@ -38,7 +38,11 @@ public sealed class CodeEnvironments(CodeOptions options)
                 yield return $"Code:Launcher: {launcher} needs the program '{program}', which is not on the PATH. Install it.";
             if (IsContainer(launcher) == string.IsNullOrEmpty(environment.Image))
                 yield return $"{key}:Image: expected {(IsContainer(launcher) ? "an image" : "no image")} with the launcher {launcher}, got '{environment.Image}'.";
-            foreach (var mount in environment.Mounts.Where(path => !Path.IsPathRooted(path) || !Path.Exists(path)))
+            foreach (
+                var mount in environment.Mounts.Where(path =>
+                    !Path.IsPathRooted(path) || !Path.Exists(path)
+                )
+            )
                 yield return $"{key}:Mounts: expected absolute paths that exist, got '{mount}'.";
             if (IsContainer(launcher))
                 continue;
@@ -63,7 +67,10 @@ public sealed class CodeEnvironments(CodeOptions options)
     internal static bool IsContainer(CodeLauncher launcher) =>
         launcher is CodeLauncher.Podman or CodeLauncher.Docker;
 
-    private async Task<CodeEnvironment> LocateAsync(string name, CancellationToken cancellationToken)
+    private async Task<CodeEnvironment> LocateAsync(
+        string name,
+        CancellationToken cancellationToken
+    )
     {
         var configured = OptionsOf(name);
         var launcher = configured.Launcher ?? options.Launcher;
@@ -71,7 +78,9 @@ public sealed class CodeEnvironments(CodeOptions options)
         {
             Name = name,
             Launcher = launcher,
-            LauncherPath = ProgramOf(launcher) is { } program ? FindProgram(program) ?? program : null,
+            LauncherPath = ProgramOf(launcher) is { } program
+                ? FindProgram(program) ?? program
+                : null,
             Image = configured.Image,
             Python = configured.Python ?? "python3",
             Dotnet = configured.Dotnet ?? "dotnet",
@@ -83,7 +92,13 @@ public sealed class CodeEnvironments(CodeOptions options)
 
         List<string> mounts = [.. configured.Mounts];
         Dictionary<string, string> variables = new() { ["PATH"] = SystemPath };
-        environment = environment with { Python = null, Dotnet = null, Mounts = mounts, Variables = variables };
+        environment = environment with
+        {
+            Python = null,
+            Dotnet = null,
+            Mounts = mounts,
+            Variables = variables,
+        };
 
         if (FindProgram(configured.Dotnet ?? "dotnet") is { } link)
         {
@@ -104,7 +119,9 @@ public sealed class CodeEnvironments(CodeOptions options)
             variables["PYTHONUSERBASE"] = userBase;
             if (Directory.Exists(Path.Combine(prefix, "conda-meta")))
                 variables["CONDA_PREFIX"] = prefix;
-            mounts.AddRange(folders.Prepend(prefix).Where(path => path.Length > 1 && Path.Exists(path)));
+            mounts.AddRange(
+                folders.Prepend(prefix).Where(path => path.Length > 1 && Path.Exists(path))
+            );
         }
 
         foreach (var (variable, value) in configured.Variables)
@@ -112,11 +129,15 @@ public sealed class CodeEnvironments(CodeOptions options)
         return environment;
     }
 
-    private static async Task<string[]> ProbeAsync(string python, CancellationToken cancellationToken)
+    private static async Task<string[]> ProbeAsync(
+        string python,
+        CancellationToken cancellationToken
+    )
     {
         // -E ignores the silo's PYTHONPATH, which the code does not get either.
         var start = new ProcessStartInfo(python, ["-E", "-c", PythonProbe])
         {
+            UseShellExecute = false,
             RedirectStandardOutput = true,
             WorkingDirectory = "/",
         };

@@ -25,7 +25,8 @@ internal sealed record CodeExit
     public string? Loss { get; init; }
 
     /// <summary>The signal that killed the worker, if any.</summary>
-    public int? Signal => ExitCode is > SignalBase and <= SignalBase + LastSignal ? ExitCode - SignalBase : null;
+    public int? Signal =>
+        ExitCode is > SignalBase and <= SignalBase + LastSignal ? ExitCode - SignalBase : null;
 
     public bool IsSuccess => ExitCode == 0 && Problem is null && Loss is null;
 

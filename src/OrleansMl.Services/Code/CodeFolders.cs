@@ -62,7 +62,12 @@ public sealed class CodeFolders
         if (file.Length == 0)
             return Stream.Null;
 
-        var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        var stream = new FileStream(
+            path,
+            FileMode.Open,
+            FileAccess.Read,
+            FileShare.ReadWrite | FileShare.Delete
+        );
         if (GetRealPath(stream) == path)
             return stream;
 
@@ -79,7 +84,12 @@ public sealed class CodeFolders
         new FileSystemEnumerable<FolderEntry>(
             folder,
             (ref entry) =>
-                new FolderEntry(entry.ToFullPath(), entry.Length, entry.LastWriteTimeUtc, IsLink(ref entry)),
+                new FolderEntry(
+                    entry.ToFullPath(),
+                    entry.Length,
+                    entry.LastWriteTimeUtc,
+                    IsLink(ref entry)
+                ),
             Everything
         )
         {

@@ -38,7 +38,7 @@ public sealed class CodeInputs(
 
         if (document.Code is { } code)
         {
-            using var archive = await OpenAsync(code, cancellationToken);
+            await using var archive = await OpenAsync(code, cancellationToken);
             RequireEntry(archive, document.Entry);
             inputs.Add($"file/{CodeArchive.FindIds(code)[0].Hex}");
         }
@@ -48,14 +48,19 @@ public sealed class CodeInputs(
     }
 
     /// <summary>Returns the text of a document's entry point.</summary>
-    public async Task<string> ReadEntryAsync(CodeDocument document, CancellationToken cancellationToken)
+    public async Task<string> ReadEntryAsync(
+        CodeDocument document,
+        CancellationToken cancellationToken
+    )
     {
         ArgumentNullException.ThrowIfNull(document);
         if (document.Source is { } source)
             return source;
 
-        using var archive = await OpenAsync(document.Code!, cancellationToken);
-        using var reader = new StreamReader(await RequireEntry(archive, document.Entry).OpenAsync(cancellationToken));
+        await using var archive = await OpenAsync(document.Code!, cancellationToken);
+        using var reader = new StreamReader(
+            await RequireEntry(archive, document.Entry).OpenAsync(cancellationToken)
+        );
         return await reader.ReadToEndAsync(cancellationToken);
     }
 
@@ -63,19 +68,30 @@ public sealed class CodeInputs(
     internal static Dictionary<string, string> GetPinnedDatasets(
         CodeDocument document,
         IReadOnlyList<string> inputs
-    ) => document.Datasets.Keys.Zip(inputs).ToDictionary(file => file.First, file => file.Second[Data.Length..]);
+    ) =>
+        document
+            .Datasets.Keys.Zip(inputs)
+            .ToDictionary(file => file.First, file => file.Second[Data.Length..]);
 
     /// <summary>Fills an attempt's code, data and checkpoint folders.</summary>
-    internal async Task CopyAsync(CodeLaunch launch, CodeFolders folders, CancellationToken cancellationToken)
+    internal async Task CopyAsync(
+        CodeLaunch launch,
+        CodeFolders folders,
+        CancellationToken cancellationToken
+    )
     {
         if (launch.Code is { } code)
         {
-            using var archive = await OpenAsync(code, cancellationToken);
+            await using var archive = await OpenAsync(code, cancellationToken);
             await archive.ExtractToDirectoryAsync(folders.Code, cancellationToken);
         }
         else
         {
-            await File.WriteAllTextAsync(NewFile(folders.Code, launch.Entry), launch.Source, cancellationToken);
+            await File.WriteAllTextAsync(
+                NewFile(folders.Code, launch.Entry),
+                launch.Source,
+                cancellationToken
+            );
         }
 
         var options = new DatasetExportOptions
@@ -141,16 +157,23 @@ public sealed class CodeInputs(
         try
         {
             // The open file stays readable even if the cache evicts it.
-            using var lease = await artifacts.AcquireAsync(CodeArchive.FindIds(code)[0], cancellationToken);
-            return CodeArchive.Open(File.OpenRead(lease.Path)) ?? throw new NotFoundException(missing);
+            using var lease = await artifacts.AcquireAsync(
+                CodeArchive.FindIds(code)[0],
+                cancellationToken
+            );
+            return CodeArchive.Open(File.OpenRead(lease.Path))
+                ?? throw new NotFoundException(missing);
         }
-        catch (ArtifactNotFoundException)
+        catch (ArtifactNotFoundException error)
         {
-            throw new NotFoundException(missing);
+            throw new NotFoundException(missing, error);
         }
     }
 
-    private async Task<DatasetManifest> GetDatasetAsync(string text, CancellationToken cancellationToken)
+    private async Task<DatasetManifest> GetDatasetAsync(
+        string text,
+        CancellationToken cancellationToken
+    )
     {
         var reference = DatasetReference.Parse(text);
         var dataset = grains.GetGrain<IDatasetGrain>(reference.Name);

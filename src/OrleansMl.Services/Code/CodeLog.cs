@@ -41,7 +41,9 @@ public sealed class CodeLog(int maxBytes)
             }
 
             if (!_isFull)
-                Note($"The output exceeds {ByteSize.Format(maxBytes)} (Code:MaxLogBytes). Only its last lines follow, when the code ends.");
+                Note(
+                    $"The output exceeds {ByteSize.Format(maxBytes)} (Code:MaxLogBytes). Only its last lines follow, when the code ends."
+                );
             _isFull = true;
             _tail.Append(text);
             _tail.Remove(0, Math.Max(0, _tail.Length - TailCharacters));
@@ -52,7 +54,11 @@ public sealed class CodeLog(int maxBytes)
     public void Note(string message)
     {
         lock (_lock)
-            Append(_bytes.WrittenSpan is [] or [.., (byte)'\n'] ? $"[oml] {message}\n" : $"\n[oml] {message}\n");
+            Append(
+                _bytes.WrittenSpan is [] or [.., (byte)'\n']
+                    ? $"[oml] {message}\n"
+                    : $"\n[oml] {message}\n"
+            );
     }
 
     /// <summary>Decodes up to <see cref="PageBytes"/> without splitting a character, and returns the number of bytes used.</summary>
@@ -101,7 +107,10 @@ public sealed class CodeLog(int maxBytes)
         var all = ToMemory().Span;
         var line = Encoding
             .UTF8.GetString(all[Math.Max(0, all.Length - TailCharacters)..])
-            .Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .Split(
+                ['\n', '\r'],
+                StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries
+            )
             .LastOrDefault(line =>
                 line.StartsWith(prefix, StringComparison.Ordinal)
                 && !line.StartsWith("[oml]", StringComparison.Ordinal)

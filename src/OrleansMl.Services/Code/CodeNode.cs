@@ -40,7 +40,11 @@ internal sealed class CodeNode(
         try
         {
             foreach (var (rank, command) in commands)
-                _workers = [.. _workers, (rank, new SupervisedProcess(command, output => CopyAsync(output, rank)))];
+                _workers =
+                [
+                    .. _workers,
+                    (rank, new SupervisedProcess(command, output => CopyAsync(output, rank))),
+                ];
             exit = await WatchAsync(stop);
         }
         finally
@@ -51,13 +55,18 @@ internal sealed class CodeNode(
 
         var excess = limits.CheckDisk(session.Folders);
         _isOverDiskLimit |= excess is not null;
-        HasExitedCleanly = !_isOverDiskLimit && _workers.All(worker => ExitOf(worker) is { Signal: null });
+        HasExitedCleanly =
+            !_isOverDiskLimit && _workers.All(worker => ExitOf(worker) is { Signal: null });
         return exit with { Problem = exit.Problem ?? excess };
     }
 
     /// <summary>Lists the files in the checkpoint folder that a worker has open for writing.</summary>
     public List<string> FindOpenCheckpointFiles() =>
-        [.. _workers.SelectMany(worker => worker.Process.Tree.FindOpenForWriting(session.Folders.Checkpoint))];
+        [
+            .. _workers.SelectMany(worker =>
+                worker.Process.Tree.FindOpenForWriting(session.Folders.Checkpoint)
+            ),
+        ];
 
     /// <summary>Stores the output folder's files.</summary>
     /// <exception cref="IOException">The folder has too many files, or one cannot be read or stored.</exception>
@@ -67,7 +76,12 @@ internal sealed class CodeNode(
             return [];
 
         var folder = session.Folders.Outputs;
-        return await Files.StoreAsync(folder, Files.List(folder), CodeFiles.Outputs, CancellationToken.None);
+        return await Files.StoreAsync(
+            folder,
+            Files.List(folder),
+            CodeFiles.Outputs,
+            CancellationToken.None
+        );
     }
 
     public void Dispose()
@@ -82,7 +96,10 @@ internal sealed class CodeNode(
         var startedAt = time.GetTimestamp();
         for (var check = 1; ; check++)
         {
-            var running = _workers.Select(worker => worker.Process.Exited).Where(exited => !exited.IsCompleted).ToList();
+            var running = _workers
+                .Select(worker => worker.Process.Exited)
+                .Where(exited => !exited.IsCompleted)
+                .ToList();
             if (running.Count > 0 && FindFailure() is null)
                 await Task.WhenAny([.. running, Task.Delay(CheckPeriod, time, stop)]);
 
@@ -116,7 +133,8 @@ internal sealed class CodeNode(
     }
 
     private CodeExit? FindFailure() =>
-        _workers.Select(ExitOf).OfType<CodeExit>().Where(exit => exit.ExitCode != 0).ToList() is { Count: > 0 } failures
+        _workers.Select(ExitOf).OfType<CodeExit>().Where(exit => exit.ExitCode != 0).ToList()
+            is { Count: > 0 } failures
             ? CodeExit.FindCause(failures)
             : null;
 
@@ -127,7 +145,10 @@ internal sealed class CodeNode(
 
     private async Task TerminateAsync()
     {
-        var running = _workers.Select(worker => worker.Process).Where(process => !process.Exited.IsCompleted).ToList();
+        var running = _workers
+            .Select(worker => worker.Process)
+            .Where(process => !process.Exited.IsCompleted)
+            .ToList();
         running.ForEach(process => process.Terminate());
         await Task.WhenAll(running.Select(process => process.Exited))
             .WaitAsync(GracePeriod, time)
@@ -149,7 +170,10 @@ internal sealed class CodeNode(
             foreach (var character in buffer.AsSpan(0, length))
             {
                 line.Append(character);
-                if (character is '\n' or '\r' || (line.Length >= BufferLength && !char.IsHighSurrogate(character)))
+                if (
+                    character is '\n' or '\r'
+                    || (line.Length >= BufferLength && !char.IsHighSurrogate(character))
+                )
                     Flush();
             }
         }

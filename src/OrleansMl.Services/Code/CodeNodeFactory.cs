@@ -49,7 +49,11 @@ internal sealed class CodeNodeFactory(
                 .GetRanks(silo.Name)
                 .ToDictionary(
                     rank => rank,
-                    rank => launcher.Wrap(command, CodeVariables.Create(launch, rank, session, silo, url))
+                    rank =>
+                        launcher.Wrap(
+                            command,
+                            CodeVariables.Create(launch, rank, session, silo, url)
+                        )
                 );
             return new CodeNode(session, commands, launch.Slots.Count > 1, limits, workspace, time)
             {

@@ -10,7 +10,12 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Code;
 
 /// <summary>Runs one attempt of a script or notebook on the silo of its first slot.</summary>
-public sealed class CodeRunner(CodeSilo silo, KeyRing keys, IServiceProvider services, TimeProvider time)
+public sealed class CodeRunner(
+    CodeSilo silo,
+    KeyRing keys,
+    IServiceProvider services,
+    TimeProvider time
+)
 {
     // A group restarts this often when a worker is killed, even if the task sets no retries.
     private const int GroupRestarts = 3;
@@ -32,10 +37,20 @@ public sealed class CodeRunner(CodeSilo silo, KeyRing keys, IServiceProvider ser
             TaskOwner.FromJson(work.Start.Owner!).RequireValidKey(keys, time.GetUtcNow());
             var launch = CreateLaunch(work.Start, work.Document);
             if (work.Attempt > 1)
-                log.Note($"Attempt {work.Attempt} starts {(launch.Checkpoint.Count > 0 ? "from the checkpoint" : "without a checkpoint")}.");
+                log.Note(
+                    $"Attempt {work.Attempt} starts {(launch.Checkpoint.Count > 0 ? "from the checkpoint" : "without a checkpoint")}."
+                );
 
-            using var node = await services.GetRequiredService<CodeNodeFactory>().CreateAsync(launch, program, log, stop);
-            var attempt = ActivatorUtilities.CreateInstance<CodeAttempt>(services, launch, node, program, work.Link);
+            using var node = await services
+                .GetRequiredService<CodeNodeFactory>()
+                .CreateAsync(launch, program, log, stop);
+            var attempt = ActivatorUtilities.CreateInstance<CodeAttempt>(
+                services,
+                launch,
+                node,
+                program,
+                work.Link
+            );
             var (result, exit, failure) = await attempt.RunAsync(stop);
             if (failure is null)
                 return result;
@@ -74,7 +89,12 @@ public sealed class CodeRunner(CodeSilo silo, KeyRing keys, IServiceProvider ser
             Parameters = document.Parameters?.ToJsonString() ?? "{}",
             Datasets = CodeInputs.GetPinnedDatasets(document, start.MadeOf),
             SplitColumn = document.SplitColumn,
-            Checkpoint = [.. start.Files.Where(file => file.Name.StartsWith(CodeFiles.Checkpoint, StringComparison.Ordinal))],
+            Checkpoint =
+            [
+                .. start.Files.Where(file =>
+                    file.Name.StartsWith(CodeFiles.Checkpoint, StringComparison.Ordinal)
+                ),
+            ],
             Timeout = document.Timeout,
             Memory = document.Memory,
             MasterAddress = isGroup ? silo.Address.ToString() : null,
@@ -84,7 +104,11 @@ public sealed class CodeRunner(CodeSilo silo, KeyRing keys, IServiceProvider ser
 
     private int FindFreePort()
     {
-        using var socket = new Socket(silo.Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        using var socket = new Socket(
+            silo.Address.AddressFamily,
+            SocketType.Stream,
+            ProtocolType.Tcp
+        );
         socket.Bind(new System.Net.IPEndPoint(silo.Address, 0));
         return ((System.Net.IPEndPoint)socket.LocalEndPoint!).Port;
     }

@@ -73,7 +73,9 @@ internal static class CodeVariables
             select visible is null
                 ? $"{number}"
                 : visible.ElementAtOrDefault(number)
-                    ?? throw new UnavailableException($"The silo's CUDA_VISIBLE_DEVICES hides the GPU of slot {slot}."),
+                    ?? throw new UnavailableException(
+                        $"The silo's CUDA_VISIBLE_DEVICES hides the GPU of slot {slot}."
+                    ),
         ];
     }
 

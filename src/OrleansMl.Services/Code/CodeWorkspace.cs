@@ -8,8 +8,11 @@ namespace OrleansMl.Services.Code;
 /// The private directory in which this silo's attempts get their folders. It is outside the data folder, which records its path so
 /// that a restarted silo can delete what it left behind.
 /// </summary>
-internal sealed partial class CodeWorkspace(CodeOptions options, CodeSilo silo, ILogger<CodeWorkspace> logger)
-    : IHostedService, IDisposable
+internal sealed partial class CodeWorkspace(
+    CodeOptions options,
+    CodeSilo silo,
+    ILogger<CodeWorkspace> logger
+) : IHostedService, IDisposable
 {
     private const string Prefix = "oml-code-";
 
@@ -69,9 +72,15 @@ internal sealed partial class CodeWorkspace(CodeOptions options, CodeSilo silo, 
             throw new PlatformNotSupportedException("Scripts and notebooks run only on Linux.");
 
         DeleteRecorded();
-        var root = Path.Combine(Path.GetFullPath(options.WorkDirectory ?? Path.GetTempPath()), Prefix + Guid.NewGuid().ToString("N")[..12]);
+        var root = Path.Combine(
+            Path.GetFullPath(options.WorkDirectory ?? Path.GetTempPath()),
+            Prefix + Guid.NewGuid().ToString("N")[..12]
+        );
         File.WriteAllText(_record, root);
-        Directory.CreateDirectory(root, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        Directory.CreateDirectory(
+            root,
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
+        );
 
         // The lock keeps a silo that was started from a copy of the data folder from deleting this directory.
         _inUse?.Dispose();
@@ -82,7 +91,10 @@ internal sealed partial class CodeWorkspace(CodeOptions options, CodeSilo silo, 
     private void DeleteRecorded()
     {
         var root = File.Exists(_record) ? File.ReadAllText(_record) : "";
-        if (!Path.GetFileName(root).StartsWith(Prefix, StringComparison.Ordinal) || !Directory.Exists(root))
+        if (
+            !Path.GetFileName(root).StartsWith(Prefix, StringComparison.Ordinal)
+            || !Directory.Exists(root)
+        )
             return;
 
         try
@@ -97,7 +109,12 @@ internal sealed partial class CodeWorkspace(CodeOptions options, CodeSilo silo, 
     }
 
     private static FileStream LockDirectory(string root) =>
-        new(Path.Combine(root, "lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        new(
+            Path.Combine(root, "lock"),
+            FileMode.OpenOrCreate,
+            FileAccess.ReadWrite,
+            FileShare.None
+        );
 
     [LoggerMessage(LogLevel.Warning, "The task folder {Folder} could not be deleted")]
     private partial void LogNotDeleted(Exception error, string folder);

@@ -20,12 +20,21 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
                 $"The {name} folder has more than {maxFiles:#,0} files (Code:MaxFiles). Pack them into an archive."
             );
 
-        foreach (var link in entries.Where(entry => entry.IsLink && _reportedLinks.Count < maxFiles))
+        foreach (
+            var link in entries.Where(entry => entry.IsLink && _reportedLinks.Count < maxFiles)
+        )
         {
             if (_reportedLinks.Add(link.Path))
-                session.Log.Note($"{name}/{Path.GetRelativePath(folder, link.Path)} is a symbolic link and is not stored.");
+                session.Log.Note(
+                    $"{name}/{Path.GetRelativePath(folder, link.Path)} is a symbolic link and is not stored."
+                );
         }
-        return [.. entries.Where(entry => !entry.IsLink).OrderBy(entry => entry.Path, StringComparer.Ordinal)];
+        return
+        [
+            .. entries
+                .Where(entry => !entry.IsLink)
+                .OrderBy(entry => entry.Path, StringComparer.Ordinal),
+        ];
     }
 
     /// <summary>Stores listed files, and names them by a prefix and their paths within the folder.</summary>
@@ -44,7 +53,15 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
                 await using var content = session.Folders.OpenRead(entry.Path);
                 var stored = await store.PutAsync(content, cancellationToken);
                 var name = prefix + Path.GetRelativePath(folder, entry.Path);
-                known = (entry, new WorkFile { Name = name, Artifact = stored.Id, Bytes = stored.Bytes });
+                known = (
+                    entry,
+                    new WorkFile
+                    {
+                        Name = name,
+                        Artifact = stored.Id,
+                        Bytes = stored.Bytes,
+                    }
+                );
                 _stored[entry.Path] = known;
             }
             files.Add(known.File);

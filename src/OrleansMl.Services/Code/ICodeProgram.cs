@@ -4,7 +4,10 @@ namespace OrleansMl.Services.Code;
 public interface ICodeProgram
 {
     /// <summary>Writes any additional files, and returns the command to run in the code folder: the program and its arguments.</summary>
-    Task<IReadOnlyList<string>> PrepareAsync(CodeSession session, CancellationToken cancellationToken);
+    Task<IReadOnlyList<string>> PrepareAsync(
+        CodeSession session,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Runs concurrently with the process.</summary>
     /// <param name="session">The attempt.</param>

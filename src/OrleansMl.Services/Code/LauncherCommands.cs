@@ -40,11 +40,18 @@ internal sealed class LauncherCommands(
 
     private CodeFolders Folders => session.Folders;
 
-    public ProcessCommand Wrap(IReadOnlyList<string> command, Dictionary<string, string> variables) =>
+    public ProcessCommand Wrap(
+        IReadOnlyList<string> command,
+        Dictionary<string, string> variables
+    ) =>
         Environment.Launcher switch
         {
             CodeLauncher.None => new ProcessCommand(command, variables, Folders.Code),
-            CodeLauncher.Bubblewrap => new ProcessCommand([.. Bubblewrap(), "--", .. command], variables, Folders.Code),
+            CodeLauncher.Bubblewrap => new ProcessCommand(
+                [.. Bubblewrap(), "--", .. command],
+                variables,
+                Folders.Code
+            ),
             _ => InContainer(command, variables),
         };
 
@@ -55,15 +62,21 @@ internal sealed class LauncherCommands(
         line.AddRange(["--die-with-parent", "--new-session", "--cap-drop", "ALL"]);
         line.AddRange(["--proc", "/proc", "--dev", "/dev"]);
         line.AddRange(["--bind", Folders.SharedMemory, "/dev/shm", "--bind", Folders.Temp, "/tmp"]);
-        foreach (var device in gpus.Count > 0 ? Directory.GetFileSystemEntries("/dev", "nvidia*") : [])
+        foreach (
+            var device in gpus.Count > 0 ? Directory.GetFileSystemEntries("/dev", "nvidia*") : []
+        )
             line.AddRange(["--dev-bind", device, device]);
 
         var mounts = SystemPaths.Concat(Environment.Mounts).Distinct().ToList();
-        mounts = mounts.FindAll(path => !mounts.Exists(other => other != path && IsWithin(path, other)));
+        mounts = mounts.FindAll(path =>
+            !mounts.Exists(other => other != path && IsWithin(path, other))
+        );
         foreach (var path in mounts)
             line.AddRange(["--ro-bind-try", path, path]);
 
-        foreach (var path in privatePaths.Where(path => mounts.Exists(mount => IsWithin(path, mount))))
+        foreach (
+            var path in privatePaths.Where(path => mounts.Exists(mount => IsWithin(path, mount)))
+        )
         {
             if (Directory.Exists(path))
                 line.AddRange(["--tmpfs", path]);
@@ -78,11 +91,21 @@ internal sealed class LauncherCommands(
         return line;
     }
 
-    private ProcessCommand InContainer(IReadOnlyList<string> command, Dictionary<string, string> variables)
+    private ProcessCommand InContainer(
+        IReadOnlyList<string> command,
+        Dictionary<string, string> variables
+    )
     {
         var name = $"oml-{Guid.NewGuid():N}";
         List<string> line = [Environment.LauncherPath!, "run", "--rm", "--init", "--name", name];
-        line.AddRange(["--network", "host", "--cap-drop", "ALL", "--security-opt", "no-new-privileges"]);
+        line.AddRange([
+            "--network",
+            "host",
+            "--cap-drop",
+            "ALL",
+            "--security-opt",
+            "no-new-privileges",
+        ]);
         line.AddRange(["--memory", $"{memoryBytes}", "--shm-size", $"{memoryBytes}"]);
         line.AddRange(["--pids-limit", $"{maxProcesses * ThreadsPerProcess}"]);
 
@@ -107,7 +130,10 @@ internal sealed class LauncherCommands(
 
         // Most values are passed by name, which keeps the token out of the process list.
         foreach (var (variable, value) in variables)
-            line.AddRange(["--env", EngineVariables.Contains(variable) ? $"{variable}={value}" : variable]);
+            line.AddRange([
+                "--env",
+                EngineVariables.Contains(variable) ? $"{variable}={value}" : variable,
+            ]);
         line.AddRange(["--env", ProcessTree.TagVariable, "--workdir", Folders.Code]);
         line.AddRange(["--entrypoint", command[0], Environment.Image!, .. command.Skip(1)]);
 

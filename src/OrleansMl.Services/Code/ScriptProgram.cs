@@ -3,7 +3,10 @@ namespace OrleansMl.Services.Code;
 /// <summary>Runs a Python script or a C# file-based program.</summary>
 internal sealed class ScriptProgram(string entry, IReadOnlyList<string> arguments) : ICodeProgram
 {
-    public Task<IReadOnlyList<string>> PrepareAsync(CodeSession session, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<string>> PrepareAsync(
+        CodeSession session,
+        CancellationToken cancellationToken
+    )
     {
         var path = entry.StartsWith('-') ? $"./{entry}" : entry;
         if (Path.GetExtension(entry) == ".py")

@@ -17,7 +17,10 @@ public sealed class ScriptWork(CodeRunner runner, CodeInputs inputs)
     ) => inputs.FindAsync(document, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<CodeResult> RunAsync(WorkContext<ScriptDocument, CodeResult> work, CancellationToken stop)
+    public Task<CodeResult> RunAsync(
+        WorkContext<ScriptDocument, CodeResult> work,
+        CancellationToken stop
+    )
     {
         ArgumentNullException.ThrowIfNull(work);
         var program = new ScriptProgram(work.Document.Entry, work.Document.GetArguments());

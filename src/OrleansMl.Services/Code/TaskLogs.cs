@@ -20,7 +20,13 @@ public sealed class TaskLogs(IGrainFactory grains, ILocalArtifacts artifacts, Ti
     /// <param name="wait">Whether to wait, for up to about 15 seconds, until there is new output or the task changes.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     /// <exception cref="NotFoundException">The task does not exist.</exception>
-    public async Task<TaskLogPage> ReadAsync(string id, int attempt, int offset, bool wait, CancellationToken cancellationToken)
+    public async Task<TaskLogPage> ReadAsync(
+        string id,
+        int attempt,
+        int offset,
+        bool wait,
+        CancellationToken cancellationToken
+    )
     {
         var grain = grains.GetGrain<IWorkGrain>(id);
         var task = await grain.GetAsync(cancellationToken) ?? throw NotFound(id);
@@ -37,7 +43,12 @@ public sealed class TaskLogs(IGrainFactory grains, ILocalArtifacts artifacts, Ti
         {
             if (await Task.WhenAny(change, live) == live && await live is { } news)
                 return news;
-            return await ReadStoredAsync(await change ?? throw NotFound(id), page.Attempt, page.Offset, cancellationToken);
+            return await ReadStoredAsync(
+                await change ?? throw NotFound(id),
+                page.Attempt,
+                page.Offset,
+                cancellationToken
+            );
         }
         finally
         {
@@ -47,14 +58,25 @@ public sealed class TaskLogs(IGrainFactory grains, ILocalArtifacts artifacts, Ti
     }
 
     /// <summary>Returns the end of the latest attempt's output, at most <paramref name="maxCharacters"/> long.</summary>
-    public async Task<string> ReadTailAsync(WorkSnapshot task, int maxCharacters, CancellationToken cancellationToken)
+    public async Task<string> ReadTailAsync(
+        WorkSnapshot task,
+        int maxCharacters,
+        CancellationToken cancellationToken
+    )
     {
         ArgumentNullException.ThrowIfNull(task);
-        var stored = task.Files.FirstOrDefault(file => file.Name == CodeFiles.LogOf(task.Attempt))?.Bytes ?? 0;
+        var stored =
+            task.Files.FirstOrDefault(file => file.Name == CodeFiles.LogOf(task.Attempt))?.Bytes
+            ?? 0;
         var (text, offset) = ("", (int)Math.Max(0, stored - maxCharacters));
         while (true)
         {
-            var page = await ReadStoredAsync(task, Math.Max(1, task.Attempt), offset, cancellationToken);
+            var page = await ReadStoredAsync(
+                task,
+                Math.Max(1, task.Attempt),
+                offset,
+                cancellationToken
+            );
             if (page.Text.Length == 0)
                 page = await ReadLiveAsync(task, page, wait: false, cancellationToken) ?? page;
 
@@ -66,13 +88,21 @@ public sealed class TaskLogs(IGrainFactory grains, ILocalArtifacts artifacts, Ti
         }
     }
 
-    private async Task<TaskLogPage> ReadStoredAsync(WorkSnapshot task, int attempt, int offset, CancellationToken cancellationToken)
+    private async Task<TaskLogPage> ReadStoredAsync(
+        WorkSnapshot task,
+        int attempt,
+        int offset,
+        CancellationToken cancellationToken
+    )
     {
         var hasEnded = WorkStateMachine.HasEnded(task.Phase);
         for (; ; attempt++, offset = 0)
         {
             var file = task.Files.FirstOrDefault(file => file.Name == CodeFiles.LogOf(attempt));
-            var (text, bytes) = file?.Bytes > offset ? await ReadFileAsync(file, offset, cancellationToken) : ("", 0);
+            var (text, bytes) =
+                file?.Bytes > offset
+                    ? await ReadFileAsync(file, offset, cancellationToken)
+                    : ("", 0);
             if (bytes == 0 && attempt < task.Attempt)
                 continue;
 
@@ -86,7 +116,11 @@ public sealed class TaskLogs(IGrainFactory grains, ILocalArtifacts artifacts, Ti
         }
     }
 
-    private async Task<(string Text, int Bytes)> ReadFileAsync(WorkFile file, int offset, CancellationToken cancellationToken)
+    private async Task<(string Text, int Bytes)> ReadFileAsync(
+        WorkFile file,
+        int offset,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -100,12 +134,20 @@ public sealed class TaskLogs(IGrainFactory grains, ILocalArtifacts artifacts, Ti
         }
         catch (ArtifactNotFoundException)
         {
-            return ($"[oml] {file.Name} is on a silo that is not running.\n", (int)file.Bytes - offset);
+            return (
+                $"[oml] {file.Name} is on a silo that is not running.\n",
+                (int)file.Bytes - offset
+            );
         }
     }
 
     /// <summary>Returns null if the attempt is not running or its silo does not respond; the task will then change.</summary>
-    private async Task<TaskLogPage?> ReadLiveAsync(WorkSnapshot task, TaskLogPage position, bool wait, CancellationToken cancellationToken)
+    private async Task<TaskLogPage?> ReadLiveAsync(
+        WorkSnapshot task,
+        TaskLogPage position,
+        bool wait,
+        CancellationToken cancellationToken
+    )
     {
         if (task.Phase is not WorkPhase.Running || task.Attempt != position.Attempt)
             return null;
@@ -115,8 +157,14 @@ public sealed class TaskLogs(IGrainFactory grains, ILocalArtifacts artifacts, Ti
             var read = grains
                 .GetGrain<ISiloCodeGrain>(CodeLaunch.SiloOf(task.Attempts[^1].Slot))
                 .ReadLogAsync(task.Id, position.Attempt, position.Offset, wait, cancellationToken);
-            return await (wait ? read : read.WaitAsync(QuickReadTimeout, time, cancellationToken)) is { } update
-                ? position with { Text = update.Text, Offset = update.Offset }
+            return
+                await (wait ? read : read.WaitAsync(QuickReadTimeout, time, cancellationToken))
+                    is { } update
+                ? position with
+                {
+                    Text = update.Text,
+                    Offset = update.Offset,
+                }
                 : null;
         }
         catch (Exception)

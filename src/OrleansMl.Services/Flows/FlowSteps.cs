@@ -83,7 +83,9 @@ public sealed class FlowSteps(
     public bool RunsCode(FlowPlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
-        return plan.Steps.Any(step => kinds.Any(kind => kind.Name == step.Document.Do && kind.Options.RunsCode));
+        return plan.Steps.Any(step =>
+            kinds.Any(kind => kind.Name == step.Document.Do && kind.Options.RunsCode)
+        );
     }
 
     private IEnumerable<ResourceUse> GetUses(string kind, string document) =>

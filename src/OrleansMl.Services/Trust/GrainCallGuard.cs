@@ -95,7 +95,9 @@ internal sealed partial class GrainCallGuard(
             );
 
         var mayRunCode = token.Grant.Anywhere.HasFlag(Permission.RunCode);
-        CurrentOwner.Set(mayRunCode ? TaskOwner.Of(token.Grant, token.Claims.ApiKey).ToJson() : null);
+        CurrentOwner.Set(
+            mayRunCode ? TaskOwner.Of(token.Grant, token.Claims.ApiKey).ToJson() : null
+        );
 
         var notes = ChangeNotes.Begin(token.Grant, rule, policy);
         if (access.Action is not { } action)

@@ -85,7 +85,9 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
     public override void Check(string document) => Read(document);
 
     public override CodeDocument? ReadCode(string document) =>
-        typeof(TDocument).IsAssignableTo(typeof(CodeDocument)) ? Read(document) as CodeDocument : null;
+        typeof(TDocument).IsAssignableTo(typeof(CodeDocument))
+            ? Read(document) as CodeDocument
+            : null;
 
     public override IEnumerable<ResourceUse> GetUses(string document, IReadOnlyList<string> inputs)
     {

@@ -45,8 +45,20 @@ internal sealed class WorkLink(IWorkItem item, int attempt, IArtifactStore store
         return stored.Id;
     }
 
-    public Task ChangeFilesAsync(WorkFileChanges changes, string? checkpoint, CancellationToken cancellationToken) =>
-        SendReportAsync(new WorkReport { Attempt = attempt, Changes = changes, Checkpoint = checkpoint }, cancellationToken);
+    public Task ChangeFilesAsync(
+        WorkFileChanges changes,
+        string? checkpoint,
+        CancellationToken cancellationToken
+    ) =>
+        SendReportAsync(
+            new WorkReport
+            {
+                Attempt = attempt,
+                Changes = changes,
+                Checkpoint = checkpoint,
+            },
+            cancellationToken
+        );
 
     public async Task CompleteAsync(string result) =>
         Obey(await CallAsync(token => item.CompleteAsync(attempt, result, token), default));

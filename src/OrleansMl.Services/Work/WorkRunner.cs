@@ -133,7 +133,12 @@ internal sealed partial class WorkRunner(
 
     /// <summary>Runs this silo's part of an attempt that another silo leads, and reports the slots as busy meanwhile.</summary>
     /// <exception cref="UnavailableException">The silo is leaving, or a slot is still in use.</exception>
-    public async Task RunPartAsync(WorkKey work, int attempt, IReadOnlyList<string> slots, Func<CancellationToken, Task> run)
+    public async Task RunPartAsync(
+        WorkKey work,
+        int attempt,
+        IReadOnlyList<string> slots,
+        Func<CancellationToken, Task> run
+    )
     {
         Running running;
         try
@@ -204,7 +209,10 @@ internal sealed partial class WorkRunner(
                 LogEnded(error, work, start.Attempt);
                 // Calls to a dead silo fail at once until the cluster knows of it: that is no fault of the work, whose attempts would all be spent by then.
                 var isAbsent =
-                    error is OrleansMessageRejectionException or ConnectionFailedException or AttemptLostException;
+                    error
+                    is OrleansMessageRejectionException
+                        or ConnectionFailedException
+                        or AttemptLostException;
                 if (isAbsent)
                     await Task.Delay(PauseForAbsent, time, running.Stop.Token)
                         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -50,7 +50,9 @@ internal static class CodeServiceCollectionExtensions
     private static CodeSilo Describe(SiloConfiguration configuration, DataDirectory data)
     {
         var (silo, artifacts) = (configuration.Silo, configuration.Storage.Artifacts);
-        var grainCalls = configuration.Fill(ClusterTokenOptions.Section, new ClusterTokenOptions()).GrainCalls;
+        var grainCalls = configuration
+            .Fill(ClusterTokenOptions.Section, new ClusterTokenOptions())
+            .GrainCalls;
         string?[] privatePaths =
         [
             data.Path,
@@ -70,10 +72,20 @@ internal static class CodeServiceCollectionExtensions
                 !configuration.Security.IsConfigured()
                 && SiloGrainCalls.Decide(grainCalls, configuration) is not GrainCallCheck.Check,
             DataDirectory = data.Path,
-            PrivatePaths = [.. privatePaths.Where(path => !string.IsNullOrEmpty(path)).Select(path => Path.GetFullPath(path!))],
+            PrivatePaths =
+            [
+                .. privatePaths
+                    .Where(path => !string.IsNullOrEmpty(path))
+                    .Select(path => Path.GetFullPath(path!)),
+            ],
             MemoryBytes =
-                configuration.Code.MaxMemoryBytes ?? configuration.Workers.MemoryLimitBytes ?? MemoryShares.Of(silo).Worker,
-            Cores = Math.Max(1, Environment.ProcessorCount / Math.Max(1, silo.TrainingDevices().Count)),
+                configuration.Code.MaxMemoryBytes
+                ?? configuration.Workers.MemoryLimitBytes
+                ?? MemoryShares.Of(silo).Worker,
+            Cores = Math.Max(
+                1,
+                Environment.ProcessorCount / Math.Max(1, silo.TrainingDevices().Count)
+            ),
         };
     }
 }

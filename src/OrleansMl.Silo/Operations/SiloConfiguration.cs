@@ -183,7 +183,10 @@ internal sealed class SiloConfiguration
             yield return error;
 
         var data = Path.TrimEndingDirectorySeparator(Path.GetFullPath(Silo.DataDirectory));
-        if (Code.WorkDirectory is { } work && $"{Path.GetFullPath(work)}/".StartsWith($"{data}/", StringComparison.Ordinal))
+        if (
+            Code.WorkDirectory is { } work
+            && $"{Path.GetFullPath(work)}/".StartsWith($"{data}/", StringComparison.Ordinal)
+        )
             yield return $"Code:WorkDirectory: expected a directory outside the data folder, got '{work}'.";
     }
 

@@ -140,10 +140,15 @@ internal sealed partial class SlotHeartbeat(
             Labels = _labels,
         };
 
-    private static Dictionary<string, string> GetLabels(SiloIdentity identity, SiloConfiguration configuration)
+    private static Dictionary<string, string> GetLabels(
+        SiloIdentity identity,
+        SiloConfiguration configuration
+    )
     {
         Dictionary<string, string> labels = new(identity.Labels);
-        foreach (var name in configuration.RunsCode ? new CodeEnvironments(configuration.Code).Names : [])
+        foreach (
+            var name in configuration.RunsCode ? new CodeEnvironments(configuration.Code).Names : []
+        )
             labels[EnvironmentLabels.Of(name)] = EnvironmentLabels.Value;
         return labels;
     }

@@ -22,8 +22,6 @@ internal static class SiloGrainCalls
     {
         if (asked != GrainCallCheck.Auto)
             return asked;
-        return configuration.IsLocalOnly
-            ? GrainCallCheck.Off
-            : GrainCallCheck.Check;
+        return configuration.IsLocalOnly ? GrainCallCheck.Off : GrainCallCheck.Check;
     }
 }

@@ -91,7 +91,11 @@ internal sealed class WorldWorkGrain(IEnumerable<WorkKind> kinds, IServiceProvid
         return stored.Id;
     }
 
-    public Task ChangeFilesAsync(WorkFileChanges changes, string? checkpoint, CancellationToken cancellationToken)
+    public Task ChangeFilesAsync(
+        WorkFileChanges changes,
+        string? checkpoint,
+        CancellationToken cancellationToken
+    )
     {
         Change(_work! with { Files = changes.ApplyTo(_work.Files) });
         return Task.CompletedTask;

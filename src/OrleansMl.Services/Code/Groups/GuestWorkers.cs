@@ -6,7 +6,12 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Code.Groups;
 
 /// <summary>Runs this silo's workers of attempts whose rank 0 is on another silo, for as long as that silo follows them.</summary>
-internal sealed class GuestWorkers(CodeNodeFactory nodes, WorkRunner runner, CodeOptions options, TimeProvider time)
+internal sealed class GuestWorkers(
+    CodeNodeFactory nodes,
+    WorkRunner runner,
+    CodeOptions options,
+    TimeProvider time
+)
 {
     /// <summary>The longest time that a call waits for news.</summary>
     public static readonly TimeSpan PollPeriod = TimeSpan.FromSeconds(3);
@@ -18,27 +23,44 @@ internal sealed class GuestWorkers(CodeNodeFactory nodes, WorkRunner runner, Cod
 
     public void Start(CodeLaunch launch, string silo)
     {
-        var guest = new Guest(new CodeLog(options.MaxLogBytes)) { FollowedAt = time.GetTimestamp() };
+        var guest = new Guest(new CodeLog(options.MaxLogBytes))
+        {
+            FollowedAt = time.GetTimestamp(),
+        };
         if (_guests.TryAdd((launch.Task, launch.Attempt), guest))
             _ = Task.Run(() => HostAsync(launch, silo, guest));
     }
 
-    public async Task<WorkerUpdate?> FollowAsync(string task, int attempt, int offset, CancellationToken cancellationToken)
+    public async Task<WorkerUpdate?> FollowAsync(
+        string task,
+        int attempt,
+        int offset,
+        CancellationToken cancellationToken
+    )
     {
         if (!_guests.TryGetValue((task, attempt), out var guest))
             return null;
 
         guest.FollowedAt = time.GetTimestamp();
-        await Task.WhenAny(guest.Log.WaitAsync(offset), guest.End.Task, Task.Delay(PollPeriod, time, cancellationToken));
+        await Task.WhenAny(
+            guest.Log.WaitAsync(offset),
+            guest.End.Task,
+            Task.Delay(PollPeriod, time, cancellationToken)
+        );
 
         var end = guest.End.Task.IsCompleted ? await guest.End.Task : null;
         var (text, next) = guest.Log.Read(offset);
         return end is not null && next >= guest.Log.Length
-            ? end with { Text = text, Offset = next }
+            ? end with
+            {
+                Text = text,
+                Offset = next,
+            }
             : new WorkerUpdate(text, next);
     }
 
-    public void Stop(string task, int attempt) => _guests.GetValueOrDefault((task, attempt))?.StopRequest.TrySetResult();
+    public void Stop(string task, int attempt) =>
+        _guests.GetValueOrDefault((task, attempt))?.StopRequest.TrySetResult();
 
     private async Task HostAsync(CodeLaunch launch, string silo, Guest guest)
     {
@@ -60,18 +82,30 @@ internal sealed class GuestWorkers(CodeNodeFactory nodes, WorkRunner runner, Cod
         }
         catch (Contracts.UnavailableException error)
         {
-            end = end with { Exit = new CodeExit { Loss = $"Silo {silo} could not run its workers: {error.Message}" } };
+            end = end with
+            {
+                Exit = new CodeExit
+                {
+                    Loss = $"Silo {silo} could not run its workers: {error.Message}",
+                },
+            };
         }
         catch (Exception error)
         {
-            end = end with { Exit = new CodeExit { Problem = $"The workers on silo {silo} failed: {error.Message}" } };
+            end = end with
+            {
+                Exit = new CodeExit
+                {
+                    Problem = $"The workers on silo {silo} failed: {error.Message}",
+                },
+            };
         }
 
         guest.End.SetResult(end);
         await following;
 
         // The other silo still has to collect the end.
-        await Task.Delay(MaxSilence, time);
+        await Task.Delay(MaxSilence, time, CancellationToken.None);
         _guests.TryRemove((launch.Task, launch.Attempt), out _);
     }
 
@@ -84,14 +118,21 @@ internal sealed class GuestWorkers(CodeNodeFactory nodes, WorkRunner runner, Cod
     )
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, leaving);
-        using var node = await nodes.CreateAsync(launch, new ScriptProgram(launch.Entry, launch.Arguments), log, stop);
+        using var node = await nodes.CreateAsync(
+            launch,
+            new ScriptProgram(launch.Entry, launch.Arguments),
+            log,
+            stop
+        );
         var checkpoint = new CheckpointWatcher(node, time);
 
         var exit = await node.RunAsync(either.Token);
         if (leaving.IsCancellationRequested && !exit.IsSuccess)
             exit = exit with { Loss = $"Silo {silo} is leaving the cluster." };
         if (checkpoint.HasChanges)
-            log.Note($"The workers on silo {silo} changed their checkpoint folder, but only that of rank 0 is saved. Write checkpoints from rank 0.");
+            log.Note(
+                $"The workers on silo {silo} changed their checkpoint folder, but only that of rank 0 is saved. Write checkpoints from rank 0."
+            );
         return new WorkerUpdate("", 0) { Exit = exit, Outputs = await node.StoreOutputsAsync() };
     }
 
@@ -107,8 +148,10 @@ internal sealed class GuestWorkers(CodeNodeFactory nodes, WorkRunner runner, Cod
     {
         public long FollowedAt { get; set; }
 
-        public TaskCompletionSource StopRequest { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource StopRequest { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public TaskCompletionSource<WorkerUpdate> End { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<WorkerUpdate> End { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

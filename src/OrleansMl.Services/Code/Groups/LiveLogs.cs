@@ -26,9 +26,17 @@ internal sealed class LiveLogs(CodeOptions options, TimeProvider time)
     }
 
     /// <summary>Reads the text after a position, optionally waiting a few seconds for it. A reader may arrive just before the attempt opens its log.</summary>
-    public async Task<WorkerUpdate?> ReadAsync(string task, int attempt, int offset, bool wait, CancellationToken cancellationToken)
+    public async Task<WorkerUpdate?> ReadAsync(
+        string task,
+        int attempt,
+        int offset,
+        bool wait,
+        CancellationToken cancellationToken
+    )
     {
-        var timeout = wait ? Task.Delay(GuestWorkers.PollPeriod, time, cancellationToken) : Task.CompletedTask;
+        var timeout = wait
+            ? Task.Delay(GuestWorkers.PollPeriod, time, cancellationToken)
+            : Task.CompletedTask;
         while (true)
         {
             CodeLog? log;

@@ -4,7 +4,12 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Services.Code.Groups;
 
 /// <summary>Starts and follows an attempt's workers on another silo.</summary>
-internal sealed class RemoteWorkers(IGrainFactory grains, string silo, CodeLaunch launch, TimeProvider time)
+internal sealed class RemoteWorkers(
+    IGrainFactory grains,
+    string silo,
+    CodeLaunch launch,
+    TimeProvider time
+)
 {
     private readonly ISiloCodeGrain _grain = grains.GetGrain<ISiloCodeGrain>(silo);
 
@@ -15,14 +20,22 @@ internal sealed class RemoteWorkers(IGrainFactory grains, string silo, CodeLaunc
     {
         try
         {
-            await Limit(_grain.StartWorkersAsync(JsonSerializer.Serialize(launch, ContractsJson.Options), CancellationToken.None));
+            await Limit(
+                _grain.StartWorkersAsync(
+                    JsonSerializer.Serialize(launch, ContractsJson.Options),
+                    CancellationToken.None
+                )
+            );
             return await FollowAsync(log, stop);
         }
         catch (Exception error)
         {
             return new WorkerUpdate("", 0)
             {
-                Exit = new CodeExit { Loss = $"The workers on silo {silo} were lost: {error.Message}" },
+                Exit = new CodeExit
+                {
+                    Loss = $"The workers on silo {silo} were lost: {error.Message}",
+                },
             };
         }
     }
@@ -32,13 +45,22 @@ internal sealed class RemoteWorkers(IGrainFactory grains, string silo, CodeLaunc
         var (offset, isStopping) = (0, false);
         while (true)
         {
-            var next = _grain.FollowWorkersAsync(launch.Task, launch.Attempt, offset, CancellationToken.None);
+            var next = _grain.FollowWorkersAsync(
+                launch.Task,
+                launch.Attempt,
+                offset,
+                CancellationToken.None
+            );
             if (!isStopping)
-                await Limit(next).WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Limit(next)
+                    .WaitAsync(stop)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!isStopping && stop.IsCancellationRequested)
             {
                 isStopping = true;
-                await Limit(_grain.StopWorkersAsync(launch.Task, launch.Attempt, CancellationToken.None));
+                await Limit(
+                    _grain.StopWorkersAsync(launch.Task, launch.Attempt, CancellationToken.None)
+                );
             }
 
             await Limit(next);

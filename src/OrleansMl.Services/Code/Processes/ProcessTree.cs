@@ -39,12 +39,15 @@ internal sealed class ProcessTree(int supervisor, string tag)
                     process.Session == supervisor
                     || members.Contains(process.Parent)
                     || _known.Contains((process.Id, process.StartedAt))
-                    || Read($"/proc/{process.Id}/environ").Contains($"{TagVariable}={tag}", StringComparison.Ordinal)
+                    || Read($"/proc/{process.Id}/environ")
+                        .Contains($"{TagVariable}={tag}", StringComparison.Ordinal)
                 )
                     members.Add(process.Id);
             }
 
-            var found = candidates.FindAll(process => members.Contains(process.Id) && !IsSupervisor(process));
+            var found = candidates.FindAll(process =>
+                members.Contains(process.Id) && !IsSupervisor(process)
+            );
             _known = [.. found.Select(process => (process.Id, process.StartedAt))];
             return found;
         }
@@ -74,7 +77,9 @@ internal sealed class ProcessTree(int supervisor, string tag)
                     new DirectoryInfo($"/proc/{process.Id}/fd")
                         .EnumerateFileSystemInfos()
                         .Select(descriptor => (descriptor.Name, Target: descriptor.LinkTarget))
-                        .Where(open => open.Target?.StartsWith($"{folder}/", StringComparison.Ordinal) is true)
+                        .Where(open =>
+                            open.Target?.StartsWith($"{folder}/", StringComparison.Ordinal) is true
+                        )
                         .Where(open => IsWritable(process.Id, open.Name))
                         .Select(open => open.Target!)
                 );
@@ -93,7 +98,10 @@ internal sealed class ProcessTree(int supervisor, string tag)
 
     private bool IsSupervisor(Status process) =>
         process.Id == supervisor
-        || (process.Name == "sh" && Read($"/proc/{process.Id}/cmdline").Contains(tag, StringComparison.Ordinal));
+        || (
+            process.Name == "sh"
+            && Read($"/proc/{process.Id}/cmdline").Contains(tag, StringComparison.Ordinal)
+        );
 
     private List<Status> ListYounger()
     {
@@ -124,7 +132,14 @@ internal sealed class ProcessTree(int supervisor, string tag)
             return null;
 
         var name = line[(line.IndexOf('(', StringComparison.Ordinal) + 1)..nameEnd];
-        return new Status(id, name, (int)Field(4), (int)Field(6), Field(22), Field(24) * Environment.SystemPageSize);
+        return new Status(
+            id,
+            name,
+            (int)Field(4),
+            (int)Field(6),
+            Field(22),
+            Field(24) * Environment.SystemPageSize
+        );
     }
 
     private static long? FindNumber(string text, string label) =>
@@ -148,5 +163,12 @@ internal sealed class ProcessTree(int supervisor, string tag)
         }
     }
 
-    internal sealed record Status(int Id, string Name, int Parent, int Session, long StartedAt, long ResidentBytes);
+    internal sealed record Status(
+        int Id,
+        string Name,
+        int Parent,
+        int Session,
+        long StartedAt,
+        long ResidentBytes
+    );
 }

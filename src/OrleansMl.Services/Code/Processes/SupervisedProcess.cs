@@ -40,10 +40,20 @@ internal sealed class SupervisedProcess : IDisposable
         var tag = Guid.NewGuid().ToString("N");
         var start = new ProcessStartInfo(
             "/usr/bin/env",
-            ["setsid", "/bin/sh", "-c", Supervisor, "oml", tag, command.Container ?? "", .. command.Arguments]
+            [
+                "setsid",
+                "/bin/sh",
+                "-c",
+                Supervisor,
+                "oml",
+                tag,
+                command.Container ?? "",
+                .. command.Arguments,
+            ]
         )
         {
             WorkingDirectory = command.Directory,
+            UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             StandardOutputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false),
@@ -68,7 +78,8 @@ internal sealed class SupervisedProcess : IDisposable
     public int ExitCode => _process.ExitCode;
 
     /// <summary>Sends SIGTERM to the worker's processes. Bubblewrap is spared, because its end would kill the sandbox at once.</summary>
-    public void Terminate() => Signal("TERM", Tree.Scan().FindAll(process => process.Name != "bwrap"));
+    public void Terminate() =>
+        Signal("TERM", Tree.Scan().FindAll(process => process.Name != "bwrap"));
 
     /// <summary>Kills all of the worker's processes, and waits for the end of their output.</summary>
     public async Task KillAsync(TimeProvider time)
@@ -98,7 +109,9 @@ internal sealed class SupervisedProcess : IDisposable
 
         try
         {
-            _watchdog.WriteLine($"-{signal} {string.Join(' ', targets.Select(target => target.Id))}");
+            _watchdog.WriteLine(
+                $"-{signal} {string.Join(' ', targets.Select(target => target.Id))}"
+            );
         }
         catch (IOException)
         {
@@ -114,7 +127,8 @@ internal sealed class SupervisedProcess : IDisposable
             using var process = Process.GetProcessById(id);
             process.Kill();
         }
-        catch (Exception error) when (error is ArgumentException or System.ComponentModel.Win32Exception)
+        catch (Exception error)
+            when (error is ArgumentException or System.ComponentModel.Win32Exception)
         {
             // The process has ended, or belongs to another user.
         }
