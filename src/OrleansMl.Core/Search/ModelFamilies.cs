@@ -81,7 +81,7 @@ internal sealed class ModelFamilies(string head, TableCost cost)
         var batch = BatchSize(small: 32);
         List<NamedSpace> spaces =
         [
-            new(Trees, TreeSpace(iterations), TreePortfolio(iterations)),
+            new(Trees, TreeSpace(iterations, MinRate(iterations)), TreePortfolio(iterations)),
             new(
                 Network,
                 NetworkSpace(batch, Epochs(MaxSteps, batch, least: 4), maxRate: 0.01),
@@ -106,7 +106,7 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     private NamedSpace BoostedTrees(int iterations, int quickIterations) =>
         new(
             Trees,
-            TreeSpace(iterations),
+            TreeSpace(iterations, MinRate(iterations)),
             [
                 Quick(
                     Tree(quickIterations, 0.15, cost.Rows < FewRows ? 8 : 31, 10, 0.7),
@@ -116,20 +116,23 @@ internal sealed class ModelFamilies(string head, TableCost cost)
             ]
         );
 
-    private NamedSpace RandomizedTrees(int iterations, int quickIterations) =>
-        new(
+    private NamedSpace RandomizedTrees(int iterations, int quickIterations)
+    {
+        // Random splits gain less per tree, so the learning rates are those for half as many trees.
+        var effective = iterations / 2;
+        var isSmall = cost.Rows < FewRows;
+        var quick = Tree(quickIterations, 0.2, isSmall ? 16 : 31, 3, 0.9, l2: 0.1);
+        return new(
             ExtraTrees,
-            TreeSpace(iterations)
+            TreeSpace(iterations, MinRate(effective))
                 .With(new Dictionary<string, string> { ["trees.extra_trees"] = "true" }),
             [
-                Quick(
-                    Tree(quickIterations, 0.2, cost.Rows < FewRows ? 16 : 31, 3, 0.9, l2: 0.1),
-                    quickIterations
-                ),
-                Tree(iterations, 0.08, cost.Rows < FewRows ? 31 : 64, 3, 0.8, l2: 0.1),
-                Tree(iterations, 0.08, 6, 5, 0.6),
+                Quick(quick, quickIterations),
+                Tree(effective, 0.08, isSmall ? 31 : 64, 3, 0.8, l2: 0.1),
+                Tree(effective, 0.08, isSmall ? 6 : 16, 5, 0.6),
             ]
         );
+    }
 
     private NamedSpace Networks(int batch, long steps)
     {
@@ -150,10 +153,10 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     /// <summary>Returns the lowest learning rate that fits a table in this many iterations.</summary>
     private static double MinRate(int iterations) => Math.Min(0.3, TreeSteps / iterations);
 
-    private SearchSpace TreeSpace(int iterations)
+    private SearchSpace TreeSpace(int iterations, double minRate)
     {
-        var from = Text(Math.Max(0.02, Math.Round(MinRate(iterations) / 2, 3)));
-        var to = Text(Math.Max(0.2, Math.Round(MinRate(iterations), 3)));
+        var from = Text(Math.Max(0.02, Math.Round(minRate / 2, 3)));
+        var to = Text(Math.Max(0.2, Math.Round(minRate, 3)));
         return SearchSpace.Read(
             head
                 + $$"""

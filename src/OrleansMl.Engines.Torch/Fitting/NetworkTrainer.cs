@@ -18,8 +18,8 @@ internal sealed class NetworkTrainer(
     Func<MicroBatcher> batcher
 )
 {
-    /// <summary>Of fewer, threads would wait for each other longer than they work.</summary>
-    private const long ManyValues = 250_000;
+    /// <summary>With fewer values, threads gain little on an idle machine and wait for each other on a busy one.</summary>
+    private const long ManyValues = 1_000_000;
 
     private static readonly TrainingProgress Nothing = new()
     {
