@@ -4,6 +4,7 @@ using System.CommandLine.Invocation;
 using OrleansMl.Cli.Code;
 using OrleansMl.Cli.Datasets;
 using OrleansMl.Cli.Events;
+using OrleansMl.Cli.Experiments;
 using OrleansMl.Cli.Features;
 using OrleansMl.Cli.Federated;
 using OrleansMl.Cli.Flows;
@@ -84,6 +85,7 @@ internal sealed class OmlProgram(CliEnvironment environment)
                     SearchCommand.Build(),
                     ScriptCommand.Build(),
                     RunsCommand.Build(),
+                    ExperimentCommand.Build(),
                     EvaluateCommand.Build(),
                     FlCommand.Build(),
                 ]

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Client.Code;
 using OrleansMl.Client.Datasets;
+using OrleansMl.Client.Experiments;
 using OrleansMl.Client.Features;
 using OrleansMl.Client.Federated;
 using OrleansMl.Client.Flows;
@@ -27,6 +28,9 @@ public interface IOrleansMlClient
 
     /// <inheritdoc cref="OrleansMlClient.Runs"/>
     IRunsClient Runs { get; }
+
+    /// <inheritdoc cref="OrleansMlClient.Experiments"/>
+    IExperimentsClient Experiments { get; }
 
     /// <inheritdoc cref="OrleansMlClient.Models"/>
     IModelsClient Models { get; }

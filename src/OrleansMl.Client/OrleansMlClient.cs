@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Client.Code;
 using OrleansMl.Client.Datasets;
+using OrleansMl.Client.Experiments;
 using OrleansMl.Client.Features;
 using OrleansMl.Client.Federated;
 using OrleansMl.Client.Flows;
@@ -53,6 +54,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         Datasets = new DatasetsClient(_transport);
         Features = new FeaturesClient(_transport);
         Runs = new RunsClient(_transport);
+        Experiments = new ExperimentsClient(_transport);
         Models = new ModelsClient(_transport);
         Keys = new KeysClient(_transport);
         Projects = new ProjectsClient(_transport);
@@ -76,6 +78,9 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
 
     /// <summary>Training runs: submit, watch, cancel, resume, compare.</summary>
     public RunsClient Runs { get; }
+
+    /// <summary>Lists experiments and compares their runs.</summary>
+    public ExperimentsClient Experiments { get; }
 
     /// <summary>The model registry: versions, aliases, import, download.</summary>
     public ModelsClient Models { get; }
@@ -188,6 +193,8 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     IFeaturesClient IOrleansMlClient.Features => Features;
 
     IRunsClient IOrleansMlClient.Runs => Runs;
+
+    IExperimentsClient IOrleansMlClient.Experiments => Experiments;
 
     IModelsClient IOrleansMlClient.Models => Models;
 

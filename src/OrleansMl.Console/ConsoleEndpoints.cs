@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using OrleansMl.Console.Experiments;
 using OrleansMl.Console.Features;
 using OrleansMl.Console.Federated;
 using OrleansMl.Console.Flows;
@@ -44,6 +45,7 @@ public static class ConsoleEndpoints
         ProviderSignIn.Map(pages);
         FeaturePages.Map(pages);
         RunPages.Map(pages);
+        ExperimentPages.Map(pages);
         ModelPages.Map(pages);
         FederatedPages.Map(pages);
         WorkPages.Map(pages);

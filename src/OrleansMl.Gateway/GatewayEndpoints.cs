@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using OrleansMl.Gateway.Code;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Events;
+using OrleansMl.Gateway.Experiments;
 using OrleansMl.Gateway.Features;
 using OrleansMl.Gateway.Federated;
 using OrleansMl.Gateway.Federated.Grpc;
@@ -41,6 +42,7 @@ public static class GatewayEndpoints
         DatasetEndpoints.Map(app);
         FeatureEndpoints.Map(app);
         RunEndpoints.Map(app);
+        ExperimentEndpoints.Map(app);
         ModelEndpoints.Map(app);
         ReviewEndpoints.Map(app);
         RegistryEndpoints.Map(app);

@@ -22,6 +22,7 @@ using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Serving;
+using OrleansMl.Services.Tracking.Mirroring;
 using OrleansMl.Services.Work;
 using OrleansMl.Silo.Artifacts;
 using OrleansMl.Silo.Code;
@@ -161,6 +162,8 @@ internal static class SiloHost
         });
         services.AddWork<LineageWork>(LineageWork.Kind);
         services.AddHostedService<OldVersions>();
+        services.AddSingleton<RunCopier>().AddSingleton<RunMirror>();
+        services.AddHostedService(provider => provider.GetRequiredService<RunMirror>());
         services.AddHostedService<ClockJumps>();
         services.AddSingleton(Options.Create(configuration.Audit));
         services.AddHostedService<AuditRetention>();

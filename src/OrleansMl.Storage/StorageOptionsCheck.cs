@@ -20,7 +20,15 @@ internal static class StorageOptionsCheck
             .. DeclaredRanges.Problems(options.Artifacts.Collector, "Storage:Artifacts:Collector:"),
             .. DeclaredRanges.Problems(options.Federated, "Storage:Federated:"),
             .. DeclaredRanges.Problems(options.Tracking, "Storage:Tracking:"),
+            .. OfArtifactRoot(options.Tracking.DefaultArtifactRoot),
         ];
+
+    private static IEnumerable<string> OfArtifactRoot(string root)
+    {
+        var isValid = Uri.TryCreate(root, UriKind.Absolute, out var uri) && uri is { Query: "", Fragment: "", Scheme: not ("mlflow-artifacts" or "runs") };
+        if (root.Length > 0 && !isValid)
+            yield return $"Storage:Tracking:DefaultArtifactRoot is '{root}': expected a storage URI such as s3://bucket/path, without a query, or none.";
+    }
 
     private static IEnumerable<string> OfDatabase(DatabaseOptions database)
     {

@@ -12,6 +12,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Tracking;
+using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Watching.Quality;
@@ -61,6 +62,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IFormerMembers, FormerMembers>();
         services.AddSingleton<IDatabaseHealth, DatabaseHealth>();
         services.AddSingleton<ICatalog, SqlCatalog>();
+        services.AddSingleton<IMirrorQueue, SqlMirrorQueue>();
         services.AddSingleton<IArtifactReferences, SqlArtifactReferences>();
         services.AddSingleton<ITrackedFiles, SqlTrackedFiles>();
         services.AddSingleton<IRegistryStore, SqlRegistryStore>();

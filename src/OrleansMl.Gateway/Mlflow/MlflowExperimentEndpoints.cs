@@ -154,6 +154,7 @@ internal static class MlflowExperimentEndpoints
     {
         var (name, scope) = (call.Fields.Text("experiment_name"), call.Scope);
         Caller.Require(call.Context, ResourceKind.Experiment, scope.FullName(name));
+        await scope.CatchUpAsync();
         await scope.Store.GetDefaultExperimentAsync(scope.ProjectOf(name), call.Aborted);
 
         return
@@ -172,6 +173,7 @@ internal static class MlflowExperimentEndpoints
         var view = fields.OptionalEnum<LifecycleView>("view_type") ?? LifecycleView.ActiveOnly;
         var (offset, limit) = (fields.Offset(), fields.MaxResults(1000, 50_000));
 
+        await call.Scope.CatchUpAsync();
         var page = (await call.Scope.ListExperimentsAsync())
             .Where(experiment =>
                 view == LifecycleView.All

@@ -93,6 +93,7 @@ internal static class MlflowRunEndpoints
             Offset = fields.Offset(),
             Limit = fields.MaxResults(1000, 50_000),
         };
+        await call.Scope.CatchUpAsync();
         var experiments = await call.Scope.ReadableAsync(fields.Texts("experiment_ids"));
 
         var page = await call.Scope.Store.SearchRunsAsync(

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Tracking.Mirroring;
 
 namespace OrleansMl.Gateway.Mlflow;
 
@@ -132,6 +133,9 @@ internal sealed class TrackingScope(HttpContext context)
             ? [only]
             : [];
     }
+
+    /// <summary>Waits briefly until the copies of the cluster's own training runs and searches are up to date.</summary>
+    public Task CatchUpAsync() => context.RequestServices.GetService<RunMirror>()?.CatchUpAsync(Aborted) ?? Task.CompletedTask;
 
     public bool MayRead(string project) => Grant.Has(Permission.Read, project);
 

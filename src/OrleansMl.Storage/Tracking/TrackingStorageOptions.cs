@@ -19,4 +19,11 @@ public sealed class TrackingStorageOptions
     /// <summary>Maximum experiments per project, including deleted ones. Default 20,000.</summary>
     [Range(2, 1_000_000)]
     public int MaxExperiments { get; set; } = 20_000;
+
+    /// <summary>
+    /// A URI such as <c>s3://bucket/mlflow</c> under which MLflow's clients store the artifacts of new experiments themselves, like MLflow's
+    /// <c>--default-artifact-root</c>. The cluster never reads these files, so it cannot serve the models among them. Default experiments
+    /// are not affected. Default: empty, which stores artifacts in the cluster.
+    /// </summary>
+    public string DefaultArtifactRoot { get; set; } = "";
 }

@@ -37,6 +37,8 @@ public sealed class AccessibilityTests(ConsoleWorld world, Browser browser)
                 "/console/runs",
                 $"/console/runs/{world.Run.Id}",
                 $"/console/runs/{world.Run.Id}/cancel",
+                "/console/experiments",
+                "/console/experiments/runs",
                 "/console/models",
                 $"/console/models/{ConsoleWorld.Model}",
                 $"/console/models/{ConsoleWorld.Model}/versions/1",

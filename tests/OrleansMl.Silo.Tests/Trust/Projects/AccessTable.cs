@@ -70,6 +70,9 @@ internal static class AccessTable
         POST /api/2.0/mlflow/experiments/create <- {"name":"$"}
 
         reader trainer operator admin | any | all models
+        GET /api/v1/experiments
+        GET /api/v1/experiments/runs
+        GET /api/v1/experiments/runs.csv
         GET /api/2.0/mlflow/experiments/get
         GET /api/2.0/mlflow/experiments/search
         POST /api/2.0/mlflow/experiments/search
