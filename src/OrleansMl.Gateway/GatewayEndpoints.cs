@@ -10,6 +10,7 @@ using OrleansMl.Gateway.Flows;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Lineage;
 using OrleansMl.Gateway.Mlflow;
+using OrleansMl.Gateway.Mlflow.GraphQl;
 using OrleansMl.Gateway.Mlflow.Registry;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
@@ -59,6 +60,7 @@ public static class GatewayEndpoints
         MlflowRunEndpoints.Map(app);
         MlflowLoggingEndpoints.Map(app);
         MlflowMetricEndpoints.Map(app);
+        GraphQlEndpoint.Map(app);
         DeviceEndpoints.Map(app);
         DeviceGrpcService.Map(app);
         FederatedJobEndpoints.Map(app);

@@ -25,7 +25,9 @@ internal static class StorageOptionsCheck
 
     private static IEnumerable<string> OfArtifactRoot(string root)
     {
-        var isValid = Uri.TryCreate(root, UriKind.Absolute, out var uri) && uri is { Query: "", Fragment: "", Scheme: not ("mlflow-artifacts" or "runs") };
+        var isValid =
+            Uri.TryCreate(root, UriKind.Absolute, out var uri)
+            && uri is { Query: "", Fragment: "", Scheme: not ("mlflow-artifacts" or "runs") };
         if (root.Length > 0 && !isValid)
             yield return $"Storage:Tracking:DefaultArtifactRoot is '{root}': expected a storage URI such as s3://bucket/path, without a query, or none.";
     }

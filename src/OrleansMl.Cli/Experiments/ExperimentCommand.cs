@@ -9,12 +9,19 @@ internal static class ExperimentCommand
     private const int DefaultRuns = 50;
 
     public static Command Build() =>
-        new Command("experiment", "Compare the runs of experiments: MLflow runs, training runs and search trials.")
+        new Command(
+            "experiment",
+            "Compare the runs of experiments: MLflow runs, training runs and search trials."
+        )
         {
             List(),
             Runs(),
             Compare(),
-        }.Examples("oml experiment ls", "oml experiment runs churn --sort \"metrics.test_roc_auc DESC\"", "oml experiment compare RUN1 RUN2");
+        }.Examples(
+            "oml experiment ls",
+            "oml experiment runs churn --sort \"metrics.test_roc_auc DESC\"",
+            "oml experiment compare RUN1 RUN2"
+        );
 
     private static Command List() =>
         new Command("ls", "List experiments, newest first.")
@@ -28,17 +35,41 @@ internal static class ExperimentCommand
 
     private static Command Runs()
     {
-        var command = new Command("runs", "List runs with their metrics and the parameters in which they differ.");
-        var experiments = command.Argument<string[]>("EXPERIMENTS", "The experiments' names; default: all experiments.", ArgumentArity.ZeroOrMore);
-        var filter = command.Option<string?>("--filter FILTER", "A filter in MLflow's syntax, such as \"metrics.rmse < 3 and params.depth = '4'\".");
-        var sort = command.Option<string[]>("--sort KEY", "A sort key, such as \"metrics.rmse ASC\"; default: newest first. You can repeat this option.");
-        var columns = command.Option<string[]>("--column KEY", "Show this column, such as metrics.rmse, params.depth or tags.team. You can repeat this option.");
-        var limit = command.Option<int?>("--limit", $"Maximum number of runs; default: {DefaultRuns}, or all with --csv.");
-        var csv = command.Option<string?>("--csv FILE", "Write the runs to a CSV file, with all columns.");
+        var command = new Command(
+            "runs",
+            "List runs with their metrics and the parameters in which they differ."
+        );
+        var experiments = command.Argument<string[]>(
+            "EXPERIMENTS",
+            "The experiments' names; default: all experiments.",
+            ArgumentArity.ZeroOrMore
+        );
+        var filter = command.Option<string?>(
+            "--filter FILTER",
+            "A filter in MLflow's syntax, such as \"metrics.rmse < 3 and params.depth = '4'\"."
+        );
+        var sort = command.Option<string[]>(
+            "--sort KEY",
+            "A sort key, such as \"metrics.rmse ASC\"; default: newest first. You can repeat this option."
+        );
+        var columns = command.Option<string[]>(
+            "--column KEY",
+            "Show this column, such as metrics.rmse, params.depth or tags.team. You can repeat this option."
+        );
+        var limit = command.Option<int?>(
+            "--limit",
+            $"Maximum number of runs; default: {DefaultRuns}, or all with --csv."
+        );
+        var csv = command.Option<string?>(
+            "--csv FILE",
+            "Write the runs to a CSV file, with all columns."
+        );
         command.Validators.Add(result =>
         {
             if (result.GetResult(csv) is not null && result.GetResult(columns) is not null)
-                result.AddError("--column cannot be combined with --csv: the file has all columns.");
+                result.AddError(
+                    "--column cannot be combined with --csv: the file has all columns."
+                );
         });
         command.Examples(
             "oml experiment runs churn --sort \"metrics.test_roc_auc DESC\" --limit 10",
@@ -57,27 +88,51 @@ internal static class ExperimentCommand
 
             if (session.Get(csv) is { Length: > 0 } file)
             {
-                var bytes = await session.Client.Experiments.DownloadRunsAsync(query, file, session.Stopping);
+                var bytes = await session.Client.Experiments.DownloadRunsAsync(
+                    query,
+                    file,
+                    session.Stopping
+                );
                 session.Result(new { file, bytes }, $"wrote {file} ({TextFormat.Bytes(bytes)})");
                 return;
             }
 
-            var table = await session.Client.Experiments.CompareRunsAsync(query with { Limit = query.Limit ?? DefaultRuns }, session.Stopping);
+            var table = await session.Client.Experiments.CompareRunsAsync(
+                query with
+                {
+                    Limit = query.Limit ?? DefaultRuns,
+                },
+                session.Stopping
+            );
             session.Result(table, () => RunTableText.List(session, table, session.Get(columns)));
         });
     }
 
     private static Command Compare()
     {
-        var command = new Command("compare", "Show runs side by side: the parameters that differ, and all metrics.");
-        var runs = command.Argument<string[]>("RUNS", "The IDs or names of 1 to 50 runs. For one run, all parameters are shown.", new ArgumentArity(1, 50));
-        var experiments = command.Option<string[]>("--experiment NAME", "Look for the runs only in this experiment. You can repeat this option.");
+        var command = new Command(
+            "compare",
+            "Show runs side by side: the parameters that differ, and all metrics."
+        );
+        var runs = command.Argument<string[]>(
+            "RUNS",
+            "The IDs or names of 1 to 50 runs. For one run, all parameters are shown.",
+            new ArgumentArity(1, 50)
+        );
+        var experiments = command.Option<string[]>(
+            "--experiment NAME",
+            "Look for the runs only in this experiment. You can repeat this option."
+        );
         command.Examples("oml experiment compare baseline deeper --experiment churn");
 
         return command.Shows(
             session =>
                 session.Client.Experiments.CompareRunsAsync(
-                    new ExperimentRunQuery { Runs = session.Get(runs), Experiments = session.Get(experiments) },
+                    new ExperimentRunQuery
+                    {
+                        Runs = session.Get(runs),
+                        Experiments = session.Get(experiments),
+                    },
                     session.Stopping
                 ),
             RunTableText.Compare

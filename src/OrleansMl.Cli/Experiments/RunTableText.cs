@@ -14,7 +14,11 @@ internal static class RunTableText
     /// <param name="session">The output.</param>
     /// <param name="table">The runs.</param>
     /// <param name="chosen">The columns that the user chose; empty shows the first few.</param>
-    public static void List(CliSession session, ExperimentRunTable table, IReadOnlyList<string> chosen)
+    public static void List(
+        CliSession session,
+        ExperimentRunTable table,
+        IReadOnlyList<string> chosen
+    )
     {
         if (table.Runs.Count == 0)
         {
@@ -22,8 +26,19 @@ internal static class RunTableText
             return;
         }
 
-        var columns = chosen.Count > 0 ? chosen : [.. Keys("metrics", table.Metrics.Take(MaxColumnsPerKind)), .. Keys("params", table.DifferingParams.Take(MaxColumnsPerKind))];
-        List<(string, Func<ExperimentRun, string>)> cells = [("run", run => Printable(run.Name)), ("status", run => run.Status)];
+        var columns =
+            chosen.Count > 0
+                ? chosen
+                :
+                [
+                    .. Keys("metrics", table.Metrics.Take(MaxColumnsPerKind)),
+                    .. Keys("params", table.DifferingParams.Take(MaxColumnsPerKind)),
+                ];
+        List<(string, Func<ExperimentRun, string>)> cells =
+        [
+            ("run", run => Printable(run.Name)),
+            ("status", run => run.Status),
+        ];
         if (table.Runs.DistinctBy(run => run.Experiment).Skip(1).Any())
             cells.Add(("experiment", run => Printable(run.Experiment)));
         foreach (var column in columns)
@@ -36,8 +51,14 @@ internal static class RunTableText
 
         var hidden = table.Metrics.Count + table.DifferingParams.Count - columns.Count;
         if (chosen.Count == 0 && hidden > 0)
-            session.Note($"note: {hidden} of the metrics and differing parameters are not shown; choose with --column, or get all with --csv.");
-        foreach (var column in chosen.Where(column => table.Runs.All(run => Cell(run, column).Length == 0)))
+            session.Note(
+                $"note: {hidden} of the metrics and differing parameters are not shown; choose with --column, or get all with --csv."
+            );
+        foreach (
+            var column in chosen.Where(column =>
+                table.Runs.All(run => Cell(run, column).Length == 0)
+            )
+        )
             session.Note($"note: None of these runs has a value for {column}.");
         foreach (var note in table.Notes)
             session.Note($"note: {note}");
@@ -49,33 +70,48 @@ internal static class RunTableText
     public static void Compare(CliSession session, ExperimentRunTable table)
     {
         var parameters = table.Runs is [var only] ? only.Params.Keys : table.DifferingParams;
-        string[] keys = [.. Keys("params", parameters.Order(StringComparer.Ordinal)), .. Keys("metrics", table.Metrics.Order(StringComparer.Ordinal))];
+        string[] keys =
+        [
+            .. Keys("params", parameters.Order(StringComparer.Ordinal)),
+            .. Keys("metrics", table.Metrics.Order(StringComparer.Ordinal)),
+        ];
 
         session.Table(
             ["run", .. table.Runs.Select(run => Printable(run.Name))],
-            [Row("status", run => run.Status), .. keys.Select(key => Row(key, run => Cell(run, key)))]
+            [
+                Row("status", run => run.Status),
+                .. keys.Select(key => Row(key, run => Cell(run, key))),
+            ]
         );
 
-        IReadOnlyList<string> Row(string name, Func<ExperimentRun, string> cell) => [name, .. table.Runs.Select(cell)];
+        IReadOnlyList<string> Row(string name, Func<ExperimentRun, string> cell) =>
+            [name, .. table.Runs.Select(cell)];
     }
 
     /// <summary>Replaces control characters, with which one user's text could rewrite another's terminal.</summary>
-    public static string Printable(string text) => string.Concat(text.Select(c => char.IsControl(c) ? ' ' : c));
+    public static string Printable(string text) =>
+        string.Concat(text.Select(c => char.IsControl(c) ? ' ' : c));
 
-    private static IEnumerable<string> Keys(string kind, IEnumerable<string> names) => names.Select(name => $"{kind}.{name}");
+    private static IEnumerable<string> Keys(string kind, IEnumerable<string> names) =>
+        names.Select(name => $"{kind}.{name}");
 
     // Significant digits instead of decimals, since a logged metric can be as small as a learning rate.
     private static string Cell(ExperimentRun run, string column) =>
         column.Split('.', 2) switch
         {
-            ["metrics", var key] => run.Metrics.TryGetValue(key, out var value) ? value.ToString("G6", CultureInfo.InvariantCulture) : "",
+            ["metrics", var key] => run.Metrics.TryGetValue(key, out var value)
+                ? value.ToString("G6", CultureInfo.InvariantCulture)
+                : "",
             ["params", var key] => Printable(run.Params.GetValueOrDefault(key, "")),
             ["tags", var key] => Printable(run.Tags.GetValueOrDefault(key, "")),
             ["run_id"] => run.Id,
             ["start_time"] => TextFormat.Time(run.StartedAt),
             ["end_time"] => TextFormat.Time(run.EndedAt),
-            _ => throw new InvalidInputException($"--column: expected metrics.NAME, params.NAME, tags.NAME, run_id, start_time or end_time, got '{column}'."),
+            _ => throw new InvalidInputException(
+                $"--column: expected metrics.NAME, params.NAME, tags.NAME, run_id, start_time or end_time, got '{column}'."
+            ),
         };
 
-    private static string Shorten(string text) => text.Length <= MaxListCellLength ? text : $"{text[..(MaxListCellLength - 1)]}…";
+    private static string Shorten(string text) =>
+        text.Length <= MaxListCellLength ? text : $"{text[..(MaxListCellLength - 1)]}…";
 }

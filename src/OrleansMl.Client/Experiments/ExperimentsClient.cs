@@ -14,12 +14,18 @@ public sealed class ExperimentsClient : IExperimentsClient
 
     /// <summary>Lists the experiments that the caller may read, newest first.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
-    public async IAsyncEnumerable<ExperimentSummary> ListAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public async IAsyncEnumerable<ExperimentSummary> ListAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken = default
+    )
     {
         int? offset = 0;
         while (offset is { } from)
         {
-            var page = await _transport.At("api/v1/experiments").With("offset", from).With("limit", PageSize).GetAsync<ExperimentPage>(cancellationToken);
+            var page = await _transport
+                .At("api/v1/experiments")
+                .With("offset", from)
+                .With("limit", PageSize)
+                .GetAsync<ExperimentPage>(cancellationToken);
             foreach (var experiment in page.Items)
                 yield return experiment;
 
@@ -29,17 +35,25 @@ public sealed class ExperimentsClient : IExperimentsClient
 
     /// <summary>Gets a page of runs with their parameters and latest metrics, and the parameters in which they differ.</summary>
     /// <exception cref="OrleansMlException"><c>invalid_input</c> for a malformed filter or order, <c>not_found</c> for an unknown experiment or run; or no response.</exception>
-    public Task<ExperimentRunTable> CompareRunsAsync(ExperimentRunQuery query, CancellationToken cancellationToken = default) =>
-        Path("runs", query).GetAsync<ExperimentRunTable>(cancellationToken);
+    public Task<ExperimentRunTable> CompareRunsAsync(
+        ExperimentRunQuery query,
+        CancellationToken cancellationToken = default
+    ) => Path("runs", query).GetAsync<ExperimentRunTable>(cancellationToken);
 
     /// <summary>Writes runs to a CSV file, with all their metrics, parameters and tags.</summary>
     /// <returns>The file's size in bytes.</returns>
     /// <exception cref="OrleansMlException">As <see cref="CompareRunsAsync"/>; also <c>invalid_input</c> if the query has no limit and more than 50,000 runs match.</exception>
-    public Task<long> DownloadRunsAsync(ExperimentRunQuery query, string file, CancellationToken cancellationToken = default)
+    public Task<long> DownloadRunsAsync(
+        ExperimentRunQuery query,
+        string file,
+        CancellationToken cancellationToken = default
+    )
     {
         ArgumentException.ThrowIfNullOrEmpty(file);
         var call = Path("runs.csv", query).Get() with { Accept = "text/csv", Transfer = true };
-        return new FileDownload(_transport, call, file) { HasChecksum = false }.RunAsync(cancellationToken);
+        return new FileDownload(_transport, call, file) { HasChecksum = false }.RunAsync(
+            cancellationToken
+        );
     }
 
     private GatewayPath Path(string resource, ExperimentRunQuery query)
@@ -53,6 +67,8 @@ public sealed class ExperimentsClient : IExperimentsClient
         foreach (var key in query.OrderBy)
             path.With("orderBy", key);
 
-        return path.With("filter", query.Filter).With("offset", query.Offset == 0 ? null : query.Offset).With("limit", query.Limit);
+        return path.With("filter", query.Filter)
+            .With("offset", query.Offset == 0 ? null : query.Offset)
+            .With("limit", query.Limit);
     }
 }

@@ -9,8 +9,15 @@ public interface IExperimentsClient
     IAsyncEnumerable<ExperimentSummary> ListAsync(CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="ExperimentsClient.CompareRunsAsync"/>
-    Task<ExperimentRunTable> CompareRunsAsync(ExperimentRunQuery query, CancellationToken cancellationToken = default);
+    Task<ExperimentRunTable> CompareRunsAsync(
+        ExperimentRunQuery query,
+        CancellationToken cancellationToken = default
+    );
 
     /// <inheritdoc cref="ExperimentsClient.DownloadRunsAsync"/>
-    Task<long> DownloadRunsAsync(ExperimentRunQuery query, string file, CancellationToken cancellationToken = default);
+    Task<long> DownloadRunsAsync(
+        ExperimentRunQuery query,
+        string file,
+        CancellationToken cancellationToken = default
+    );
 }

@@ -12,7 +12,10 @@ internal static class ExperimentPages
 {
     public static void Map(RouteGroupBuilder pages)
     {
-        var experiments = pages.MapGroup("/experiments").Needs(Permission.Read, ModelScope.All).FiltersByProject();
+        var experiments = pages
+            .MapGroup("/experiments")
+            .Needs(Permission.Read, ModelScope.All)
+            .FiltersByProject();
         experiments.MapGet("/", context => Page.WriteAsync<ExperimentList>(context));
         experiments.MapGet("/runs", context => Page.WriteAsync<ExperimentRuns>(context));
 

@@ -14,9 +14,16 @@ internal static class ExperimentEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var experiments = routes.MapGroup("/api/v1/experiments").InArea("Experiments").Needs(Permission.Read, ModelScope.All).FiltersByProject();
+        var experiments = routes
+            .MapGroup("/api/v1/experiments")
+            .InArea("Experiments")
+            .Needs(Permission.Read, ModelScope.All)
+            .FiltersByProject();
 
-        experiments.MapGet("/", (Delegate)ListAsync).WithSummary("List experiments, newest first").TakesPage();
+        experiments
+            .MapGet("/", (Delegate)ListAsync)
+            .WithSummary("List experiments, newest first")
+            .TakesPage();
         experiments
             .MapGet("/runs", (Delegate)CompareAsync)
             .WithSummary("Filter, sort and compare the runs of experiments")
@@ -39,7 +46,13 @@ internal static class ExperimentEndpoints
             Runs = Values(request, "run"),
             Filter = filters.Length == 0 ? null : string.Join(" and ", filters),
             OrderBy = Values(request, "orderBy"),
-            Offset = QueryReading.Integer(request, "offset", 0, 0, int.MaxValue - ExperimentReader.MaxRuns - 1),
+            Offset = QueryReading.Integer(
+                request,
+                "offset",
+                0,
+                0,
+                int.MaxValue - ExperimentReader.MaxRuns - 1
+            ),
             Limit = QueryReading.OptionalInteger(request, "limit", 1, ExperimentReader.MaxRuns),
         };
     }
@@ -49,13 +62,19 @@ internal static class ExperimentEndpoints
     {
         var query = ReadQuery(context.Request);
         var wantsAll = query is { Limit: null, Runs: [] };
-        var table = await new ExperimentReader(context).CompareAsync(wantsAll ? query with { Limit = ExperimentReader.MaxRuns } : query);
+        var table = await new ExperimentReader(context).CompareAsync(
+            wantsAll ? query with { Limit = ExperimentReader.MaxRuns } : query
+        );
         if (wantsAll && table.Next is not null)
             throw RequestException.Invalid(
                 $"More than {ExperimentReader.MaxRuns} runs match, which exceeds the limit of one file. Add a filter, or download parts with limit and offset."
             );
 
-        return Results.Stream(body => RunCsv.WriteAsync(body, table, context.RequestAborted), "text/csv; charset=utf-8", "runs.csv");
+        return Results.Stream(
+            body => RunCsv.WriteAsync(body, table, context.RequestAborted),
+            "text/csv; charset=utf-8",
+            "runs.csv"
+        );
     }
 
     private static Task<ExperimentPage> ListAsync(HttpContext context)
@@ -64,22 +83,51 @@ internal static class ExperimentEndpoints
         return new ExperimentReader(context).ListAsync(offset, limit);
     }
 
-    private static Task<ExperimentRunTable> CompareAsync(HttpContext context) => new ExperimentReader(context).CompareAsync(ReadQuery(context.Request));
+    private static Task<ExperimentRunTable> CompareAsync(HttpContext context) =>
+        new ExperimentReader(context).CompareAsync(ReadQuery(context.Request));
 
     private static string[] Values(HttpRequest request, string key)
     {
-        string[] values = [.. request.Query[key].OfType<string>().Where(value => !string.IsNullOrWhiteSpace(value))];
+        string[] values =
+        [
+            .. request
+                .Query[key]
+                .OfType<string>()
+                .Where(value => !string.IsNullOrWhiteSpace(value)),
+        ];
         return values.Any(value => value.Contains('\0', StringComparison.Ordinal))
             ? throw RequestException.Invalid($"{key}: expected text without the character U+0000.")
             : values;
     }
 
-    private static RouteHandlerBuilder TakesRunQuery(this RouteHandlerBuilder route, string defaultLimit) =>
+    private static RouteHandlerBuilder TakesRunQuery(
+        this RouteHandlerBuilder route,
+        string defaultLimit
+    ) =>
         route
-            .TakesQuery("experiment", "The name of an experiment; default: all experiments.", isList: true)
-            .TakesQuery("run", "The ID or name of a run to compare, instead of a filter; at most 50.", isList: true)
-            .TakesQuery("filter", "A filter in MLflow's syntax, such as metrics.rmse < 3 and params.depth = '4'.")
-            .TakesQuery("orderBy", "A sort key, such as metrics.rmse ASC; default: newest first.", isList: true)
+            .TakesQuery(
+                "experiment",
+                "The name of an experiment; default: all experiments.",
+                isList: true
+            )
+            .TakesQuery(
+                "run",
+                "The ID or name of a run to compare, instead of a filter; at most 50.",
+                isList: true
+            )
+            .TakesQuery(
+                "filter",
+                "A filter in MLflow's syntax, such as metrics.rmse < 3 and params.depth = '4'."
+            )
+            .TakesQuery(
+                "orderBy",
+                "A sort key, such as metrics.rmse ASC; default: newest first.",
+                isList: true
+            )
             .TakesQuery("offset", "Number of runs to skip; default 0.", JsonSchemaType.Integer)
-            .TakesQuery("limit", $"Maximum number of runs, 1 to 50,000; {defaultLimit}.", JsonSchemaType.Integer);
+            .TakesQuery(
+                "limit",
+                $"Maximum number of runs, 1 to 50,000; {defaultLimit}.",
+                JsonSchemaType.Integer
+            );
 }

@@ -20,7 +20,10 @@ internal sealed class ExperimentReader(HttpContext context)
     public async Task<ExperimentPage> ListAsync(int offset, int limit)
     {
         await _scope.CatchUpAsync();
-        var all = (await _scope.ListExperimentsAsync()).Where(experiment => !experiment.IsDeleted).Reverse().ToList();
+        var all = (await _scope.ListExperimentsAsync())
+            .Where(experiment => !experiment.IsDeleted)
+            .Reverse()
+            .ToList();
 
         List<ExperimentSummary> items = [];
         foreach (var experiment in all.Skip(offset).Take(limit))
@@ -35,7 +38,11 @@ internal sealed class ExperimentReader(HttpContext context)
             );
         }
 
-        return new ExperimentPage { Items = items, Next = offset + limit < all.Count ? offset + limit : null };
+        return new ExperimentPage
+        {
+            Items = items,
+            Next = offset + limit < all.Count ? offset + limit : null,
+        };
     }
 
     public async Task<ExperimentRunTable> CompareAsync(ExperimentRunQuery query)
@@ -54,26 +61,39 @@ internal sealed class ExperimentReader(HttpContext context)
             Limit = query.Limit ?? DefaultRuns,
         };
 
-        var page = query.Runs.Count == 0
-            ? await _scope.Store.SearchRunsAsync(search, context.RequestAborted)
-            : new SearchPage<TrackedRun>(await FindRunsAsync(query.Runs, search), null);
+        var page =
+            query.Runs.Count == 0
+                ? await _scope.Store.SearchRunsAsync(search, context.RequestAborted)
+                : new SearchPage<TrackedRun>(await FindRunsAsync(query.Runs, search), null);
         return RunTables.Of(page, experiments, search);
     }
 
     private static void RequireValidSelection(ExperimentRunQuery query)
     {
         if (query.Runs.Count > MaxNamedRuns)
-            throw new InvalidInputException($"run: expected at most {MaxNamedRuns} runs, got {query.Runs.Count}. Select more runs with a filter.");
-        if (query.Runs.Count > 0 && query is not { Filter: null, OrderBy: [], Offset: 0, Limit: null })
-            throw new InvalidInputException("run cannot be combined with filter, orderBy, offset or limit: named runs are returned as given.");
+            throw new InvalidInputException(
+                $"run: expected at most {MaxNamedRuns} runs, got {query.Runs.Count}. Select more runs with a filter."
+            );
+        if (
+            query.Runs.Count > 0
+            && query is not { Filter: null, OrderBy: [], Offset: 0, Limit: null }
+        )
+            throw new InvalidInputException(
+                "run cannot be combined with filter, orderBy, offset or limit: named runs are returned as given."
+            );
     }
 
     /// <summary>Returns the names of experiments by their IDs.</summary>
     private async Task<Dictionary<long, string>> FindExperimentsAsync(IReadOnlyList<string> names)
     {
-        var readable = (await _scope.ListExperimentsAsync()).Where(experiment => !experiment.IsDeleted).ToList();
+        var readable = (await _scope.ListExperimentsAsync())
+            .Where(experiment => !experiment.IsDeleted)
+            .ToList();
         if (names.Count == 0)
-            return readable.ToDictionary(experiment => experiment.Id, experiment => experiment.Name);
+            return readable.ToDictionary(
+                experiment => experiment.Id,
+                experiment => experiment.Name
+            );
 
         var found = new Dictionary<long, string>();
         foreach (var name in names)
@@ -82,35 +102,56 @@ internal sealed class ExperimentReader(HttpContext context)
             var experiment =
                 readable.Find(each => each.Name == name)
                 ?? readable.Find(each => each.Name == _scope.FullName(name))
-                ?? throw new NotFoundException($"Experiment '{name}' was not found. List the experiments with 'oml experiment ls'.");
+                ?? throw new NotFoundException(
+                    $"Experiment '{name}' was not found. List the experiments with 'oml experiment ls'."
+                );
             found[experiment.Id] = experiment.Name;
         }
 
         return found;
     }
 
-    private async Task<List<TrackedRun>> FindRunsAsync(IReadOnlyList<string> references, RunQuery search)
+    private async Task<List<TrackedRun>> FindRunsAsync(
+        IReadOnlyList<string> references,
+        RunQuery search
+    )
     {
         List<TrackedRun> runs = [];
         foreach (var reference in references)
-            runs.Add(await FindByIdAsync(reference, search) ?? await FindByNameAsync(reference, search));
+            runs.Add(
+                await FindByIdAsync(reference, search) ?? await FindByNameAsync(reference, search)
+            );
 
         return [.. runs.DistinctBy(run => run.Info.Id)];
     }
 
     private async Task<TrackedRun?> FindByIdAsync(string id, RunQuery search)
     {
-        var runs = await _scope.Store.GetRunsAsync([id, MirroredRunIds.OfTrainingRun(id)], context.RequestAborted);
-        return runs.FirstOrDefault(run => !run.Info.IsDeleted && search.ExperimentIds.Contains(run.Info.ExperimentId));
+        var runs = await _scope.Store.GetRunsAsync(
+            [id, MirroredRunIds.OfTrainingRun(id)],
+            context.RequestAborted
+        );
+        return runs.FirstOrDefault(run =>
+            !run.Info.IsDeleted && search.ExperimentIds.Contains(run.Info.ExperimentId)
+        );
     }
 
     private async Task<TrackedRun> FindByNameAsync(string name, RunQuery search)
     {
         var named = SearchGrammar.Runs.ParseFilter("run_name = ''")[0] with { Text = name };
-        var page = await _scope.Store.SearchRunsAsync(search with { Filter = [named], Limit = 2 }, context.RequestAborted);
+        var page = await _scope.Store.SearchRunsAsync(
+            search with
+            {
+                Filter = [named],
+                Limit = 2,
+            },
+            context.RequestAborted
+        );
         return page.Items switch
         {
-            [] => throw new NotFoundException($"No run has the ID or name '{name}'. List the runs with 'oml experiment runs'."),
+            [] => throw new NotFoundException(
+                $"No run has the ID or name '{name}'. List the runs with 'oml experiment runs'."
+            ),
             [var only] => only,
             var several => throw new InvalidInputException(
                 $"Several runs have the name '{name}', such as {several[0].Info.Id} and {several[1].Info.Id}. Give the run's ID instead."

@@ -8,7 +8,11 @@ namespace OrleansMl.Gateway.Experiments;
 /// <summary>Writes runs as CSV, one row each, with the column names of <c>mlflow.search_runs</c>.</summary>
 internal static class RunCsv
 {
-    public static async Task WriteAsync(Stream body, ExperimentRunTable table, CancellationToken cancellationToken)
+    public static async Task WriteAsync(
+        Stream body,
+        ExperimentRunTable table,
+        CancellationToken cancellationToken
+    )
     {
         List<(string Name, Func<ExperimentRun, string> Cell)> columns =
         [
@@ -26,11 +30,20 @@ internal static class RunCsv
         await using var writer = new StreamWriter(body, leaveOpen: true);
         await writer.WriteAsync(Line(columns.Select(column => column.Name)), cancellationToken);
         foreach (var run in table.Runs)
-            await writer.WriteAsync(Line(columns.Select(column => column.Cell(run))), cancellationToken);
+            await writer.WriteAsync(
+                Line(columns.Select(column => column.Cell(run))),
+                cancellationToken
+            );
     }
 
     private static (string, Func<ExperimentRun, string>) MetricColumn(string key) =>
-        ($"metrics.{key}", run => run.Metrics.TryGetValue(key, out var value) ? value.ToString(CultureInfo.InvariantCulture) : "");
+        (
+            $"metrics.{key}",
+            run =>
+                run.Metrics.TryGetValue(key, out var value)
+                    ? value.ToString(CultureInfo.InvariantCulture)
+                    : ""
+        );
 
     private static IEnumerable<(string, Func<ExperimentRun, string>)> TextColumns(
         string prefix,
@@ -38,7 +51,12 @@ internal static class RunCsv
         Func<ExperimentRun, IReadOnlyDictionary<string, string>> values
     )
     {
-        foreach (var key in table.Runs.SelectMany(run => values(run).Keys).Distinct().Order(StringComparer.Ordinal))
+        foreach (
+            var key in table
+                .Runs.SelectMany(run => values(run).Keys)
+                .Distinct()
+                .Order(StringComparer.Ordinal)
+        )
             yield return ($"{prefix}.{key}", run => values(run).GetValueOrDefault(key, ""));
     }
 
@@ -51,5 +69,7 @@ internal static class RunCsv
         return line.Append('\n');
     }
 
-    private static string Format(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture) ?? "";
+    private static string Format(DateTimeOffset? time) =>
+        time?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture)
+        ?? "";
 }

@@ -11,10 +11,21 @@ internal static class RunTables
     private static readonly string[] HeldOutPrefixes = ["test_", "cross_validation_", "val"];
     private static readonly string[] MainMetrics = ["accuracy", "roc_auc", "rmse", "r2"];
 
-    public static ExperimentRunTable Of(SearchPage<TrackedRun> page, IReadOnlyDictionary<long, string> experiments, RunQuery query)
+    public static ExperimentRunTable Of(
+        SearchPage<TrackedRun> page,
+        IReadOnlyDictionary<long, string> experiments,
+        RunQuery query
+    )
     {
-        List<ExperimentRun> runs = [.. page.Items.Select(run => Describe(run, experiments[run.Info.ExperimentId]))];
-        List<SearchField> named = [.. query.OrderBy.Select(key => key.Field), .. query.Filter.Select(clause => clause.Field)];
+        List<ExperimentRun> runs =
+        [
+            .. page.Items.Select(run => Describe(run, experiments[run.Info.ExperimentId])),
+        ];
+        List<SearchField> named =
+        [
+            .. query.OrderBy.Select(key => key.Field),
+            .. query.Filter.Select(clause => clause.Field),
+        ];
 
         var differing = runs.SelectMany(run => run.Params)
             .GroupBy(pair => pair.Key, pair => pair.Value)
@@ -50,7 +61,9 @@ internal static class RunTables
             StartedAt = ToTime(run.Info.StartTime),
 
             // A run that was resumed still has the end time of its earlier part.
-            EndedAt = run.Info.Status is TrackedRunStatus.Running or TrackedRunStatus.Scheduled ? null : ToTime(run.Info.EndTime),
+            EndedAt = run.Info.Status is TrackedRunStatus.Running or TrackedRunStatus.Scheduled
+                ? null
+                : ToTime(run.Info.EndTime),
             Params = run.Params.ToDictionary(),
             Metrics = run.Metrics.ToDictionary(metric => metric.Key, metric => metric.Value),
             Tags = run.Tags.ToDictionary(),
@@ -58,14 +71,20 @@ internal static class RunTables
 
     // MLflow's API accepts any integer as a time.
     private static DateTimeOffset? ToTime(long? milliseconds) =>
-        milliseconds is { } time and >= 0 && time <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() ? DateTimeOffset.FromUnixTimeMilliseconds(time) : null;
+        milliseconds is { } time and >= 0
+        && time <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? DateTimeOffset.FromUnixTimeMilliseconds(time)
+            : null;
 
     private static int Position(List<SearchField> named, FieldKind kind, string key) =>
         named.IndexOf(new SearchField(kind, key)) is >= 0 and var index ? index : named.Count;
 
     private static (bool IsCurve, bool IsMinor, int Split) Rank(string metric)
     {
-        var split = Array.FindIndex(HeldOutPrefixes, prefix => metric.StartsWith(prefix, StringComparison.Ordinal));
+        var split = Array.FindIndex(
+            HeldOutPrefixes,
+            prefix => metric.StartsWith(prefix, StringComparison.Ordinal)
+        );
         return (
             metric.StartsWith(MirroredRun.CurvePrefix, StringComparison.Ordinal),
             !MainMetrics.Any(name => metric.EndsWith(name, StringComparison.Ordinal)),

@@ -147,7 +147,7 @@ internal static class MlflowExperimentEndpoints
             : Path.GetFullPath(location);
     }
 
-    private static async Task<object?> GetAsync(MlflowCall call) =>
+    public static async Task<object?> GetAsync(MlflowCall call) =>
         new { Experiment = await TrackingJson.OfAsync(await FindAsync(call), call.Scope) };
 
     private static async Task<object?> GetByNameAsync(MlflowCall call)
@@ -197,7 +197,7 @@ internal static class MlflowExperimentEndpoints
             };
     }
 
-    private static async Task<object?> ListDatasetsAsync(MlflowCall call)
+    public static async Task<object?> ListDatasetsAsync(MlflowCall call)
     {
         var ids = call.Fields.Texts("experiment_ids");
         if (ids.Count == 0)

@@ -43,6 +43,9 @@ internal readonly struct MlflowFields(
         return new(JsonSerializer.SerializeToElement(query), isQuery: true);
     }
 
+    /// <summary>The fields as they were sent.</summary>
+    public JsonElement Json => json;
+
     public bool Has(string name) => Find(name) is not null;
 
     /// <summary>Returns a string that must be present and not empty.</summary>

@@ -90,7 +90,7 @@ internal static class MlflowMetricEndpoints
         return new { Metrics = (object)metrics };
     }
 
-    private static async Task<object?> GetSampledAsync(MlflowCall call)
+    public static async Task<object?> GetSampledAsync(MlflowCall call)
     {
         var fields = call.Fields;
         var ids = fields.Texts("run_ids") is { Count: > 0 } given

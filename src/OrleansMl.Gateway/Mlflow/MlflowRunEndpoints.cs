@@ -13,12 +13,7 @@ internal static class MlflowRunEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         routes.MapMlflow("POST runs/create", Permission.Train, "Create a tracked run", CreateAsync);
-        routes.MapMlflow(
-            "GET runs/get",
-            Permission.Read,
-            "Get a tracked run",
-            async call => await GetAsync(call, (await call.Scope.RunAsync(call.RunId())).Id)
-        );
+        routes.MapMlflow("GET runs/get", Permission.Read, "Get a tracked run", GetAsync);
         routes.MapMlflow("POST runs/search", Permission.Read, "Search tracked runs", SearchAsync);
         routes.MapMlflow(
             "POST runs/update",
@@ -77,12 +72,15 @@ internal static class MlflowRunEndpoints
         return await GetAsync(call, id);
     }
 
+    public static async Task<object?> GetAsync(MlflowCall call) =>
+        await GetAsync(call, (await call.Scope.RunAsync(call.RunId())).Id);
+
     private static async Task<object> GetAsync(MlflowCall call, string id) =>
         await call.Scope.Store.GetRunsAsync([id], call.Aborted) is [var run]
             ? new { Run = await TrackingJson.OfAsync(run, call.Scope) }
             : throw new NotFoundException($"Run with id={id} not found.");
 
-    private static async Task<object?> SearchAsync(MlflowCall call)
+    public static async Task<object?> SearchAsync(MlflowCall call)
     {
         var fields = call.Fields;
         var query = new RunQuery([])

@@ -135,7 +135,9 @@ internal sealed class TrackingScope(HttpContext context)
     }
 
     /// <summary>Waits briefly until the copies of the cluster's own training runs and searches are up to date.</summary>
-    public Task CatchUpAsync() => context.RequestServices.GetService<RunMirror>()?.CatchUpAsync(Aborted) ?? Task.CompletedTask;
+    public Task CatchUpAsync() =>
+        context.RequestServices.GetService<RunMirror>()?.CatchUpAsync(Aborted)
+        ?? Task.CompletedTask;
 
     public bool MayRead(string project) => Grant.Has(Permission.Read, project);
 

@@ -8,7 +8,10 @@ internal sealed class SqlMirrorQueue(Database database, TimeProvider time) : IMi
 {
     private const string Action = "update the queue of runs to copy";
 
-    public async Task<IReadOnlyList<MirrorChange>> ListAsync(int limit, CancellationToken cancellationToken) =>
+    public async Task<IReadOnlyList<MirrorChange>> ListAsync(
+        int limit,
+        CancellationToken cancellationToken
+    ) =>
         await database.QueryAsync(
             "read the queue of runs to copy",
             "SELECT kind, key, revision FROM oml_mirror_queue WHERE claimed_until_ticks <= @now ORDER BY created_ticks DESC LIMIT @limit",
@@ -19,7 +22,11 @@ internal sealed class SqlMirrorQueue(Database database, TimeProvider time) : IMi
         );
 
     // Requiring the listed revision keeps a stale list from claiming a later entry, whose revisions count from 1 again.
-    public async Task<bool> ClaimAsync(MirrorChange change, TimeSpan duration, CancellationToken cancellationToken) =>
+    public async Task<bool> ClaimAsync(
+        MirrorChange change,
+        TimeSpan duration,
+        CancellationToken cancellationToken
+    ) =>
         await database.RunAsync(
             Action,
             "UPDATE oml_mirror_queue SET claimed_until_ticks = @until WHERE kind = @kind AND key = @key AND revision >= @revision AND claimed_until_ticks <= @now",

@@ -43,13 +43,30 @@ internal sealed partial class SqlTrackingStore
                         $"Project '{project}' has {count} experiments, the limit set by Storage:Tracking:MaxExperiments. Log to an existing experiment, or raise the limit."
                     );
 
-                var created = await InsertExperimentAsync(connection, project, name, artifactLocation, json, isDefault: false, token);
-                if (created is null || artifactLocation is not null || options.DefaultArtifactRoot.Length == 0)
+                var created = await InsertExperimentAsync(
+                    connection,
+                    project,
+                    name,
+                    artifactLocation,
+                    json,
+                    isDefault: false,
+                    token
+                );
+                if (
+                    created is null
+                    || artifactLocation is not null
+                    || options.DefaultArtifactRoot.Length == 0
+                )
                     return created;
 
                 // The location is stored, so that the experiment keeps its files if the option changes.
                 var location = $"{options.DefaultArtifactRoot.TrimEnd('/')}/{created.Id}";
-                await connection.RunAsync("UPDATE oml_experiment SET artifact_location = @location WHERE id = @id", token, ("location", location), ("id", created.Id));
+                await connection.RunAsync(
+                    "UPDATE oml_experiment SET artifact_location = @location WHERE id = @id",
+                    token,
+                    ("location", location),
+                    ("id", created.Id)
+                );
                 return created with { ArtifactLocation = location };
             },
             cancellationToken

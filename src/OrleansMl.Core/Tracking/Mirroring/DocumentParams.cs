@@ -13,7 +13,10 @@ internal static class DocumentParams
     /// <summary>Adds the values of a document, or of the part of one at a path such as <c>input_features[2].encoder</c>.</summary>
     public static void Add(Dictionary<string, string> parameters, string yaml, string path = "")
     {
-        var key = string.Join('.', path.Split(['.', '[', ']'], StringSplitOptions.RemoveEmptyEntries));
+        var key = string.Join(
+            '.',
+            path.Split(['.', '[', ']'], StringSplitOptions.RemoveEmptyEntries)
+        );
         if (DocumentReader.Read(yaml, Limits, new DocumentReading(Limits)) is { } node)
             Add(parameters, node, key);
         else
@@ -28,7 +31,8 @@ internal static class DocumentParams
                 foreach (var (name, value) in mapping.Entries)
                     Add(parameters, value, key.Length == 0 ? name.Text : $"{key}.{name.Text}");
                 break;
-            case SequenceNode { Items.Count: <= MaxExpandedItems } list when list.Items.Any(item => item is MappingNode):
+            case SequenceNode { Items.Count: <= MaxExpandedItems } list
+                when list.Items.Any(item => item is MappingNode):
                 foreach (var (index, item) in list.Items.Index())
                     Add(parameters, item, $"{key}.{index}");
                 break;

@@ -10,7 +10,11 @@ public interface IMirrorQueue
     Task<IReadOnlyList<MirrorChange>> ListAsync(int limit, CancellationToken cancellationToken);
 
     /// <summary>Hides a change from all silos for a time. Returns false if it is claimed already or was completed.</summary>
-    Task<bool> ClaimAsync(MirrorChange change, TimeSpan duration, CancellationToken cancellationToken);
+    Task<bool> ClaimAsync(
+        MirrorChange change,
+        TimeSpan duration,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Removes a claimed change. If its run has changed again, only releases the claim.</summary>
     Task CompleteAsync(MirrorChange change, CancellationToken cancellationToken);

@@ -33,10 +33,12 @@ public sealed record MirroredRun
     public DateTimeOffset? EndedAt { get; init; }
 
     /// <summary>The parameters.</summary>
-    public IReadOnlyDictionary<string, string> Params { get; init; } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, string> Params { get; init; } =
+        new Dictionary<string, string>();
 
     /// <summary>The tags. A null value removes a tag that no longer applies, such as the error of a resumed run.</summary>
-    public IReadOnlyDictionary<string, string?> Tags { get; init; } = new Dictionary<string, string?>();
+    public IReadOnlyDictionary<string, string?> Tags { get; init; } =
+        new Dictionary<string, string?>();
 
     /// <summary>The current scores.</summary>
     public IReadOnlyList<TrackedMetric> Scores { get; init; } = [];
@@ -71,13 +73,19 @@ public sealed record MirroredRun
             ],
             Metrics =
             [
-                .. Scores.Where(score => !score.Value.Equals(latest.GetValueOrDefault(score.Key)?.Value)),
+                .. Scores.Where(score =>
+                    !score.Value.Equals(latest.GetValueOrDefault(score.Key)?.Value)
+                ),
                 .. Curves.Where(point => IsNew(point, latest.GetValueOrDefault(point.Key))),
             ],
             Datasets = stored is { Datasets.Count: > 0 } ? [] : Datasets,
         };
 
-        return batch is { Status: null, EndTime: null, Params: [], Tags: [], Metrics: [], Datasets: [] } ? null : batch;
+        return
+            batch
+                is { Status: null, EndTime: null, Params: [], Tags: [], Metrics: [], Datasets: [] }
+            ? null
+            : batch;
     }
 
     /// <summary>Translates a task's phase.</summary>

@@ -11,13 +11,19 @@ public static class MirroredSearch
 {
     /// <summary>Returns the result or the latest checkpoint of a search; null before its first trial is scored.</summary>
     public static SearchState? StateOf(WorkSnapshot search) =>
-        (search.Result ?? search.Checkpoint) is { } json ? JsonSerializer.Deserialize<SearchState>(json, ContractsJson.Options) : null;
+        (search.Result ?? search.Checkpoint) is { } json
+            ? JsonSerializer.Deserialize<SearchState>(json, ContractsJson.Options)
+            : null;
 
     /// <summary>Returns the copy of the search, followed by those of its trials.</summary>
     /// <param name="search">The search.</param>
     /// <param name="state">Its state.</param>
     /// <param name="best">The run that trained its result, if there is one yet.</param>
-    public static IReadOnlyList<MirroredRun> Of(WorkSnapshot search, SearchState? state, TrainingRunSnapshot? best)
+    public static IReadOnlyList<MirroredRun> Of(
+        WorkSnapshot search,
+        SearchState? state,
+        TrainingRunSnapshot? best
+    )
     {
         var parameters = new Dictionary<string, string>();
         DocumentParams.Add(parameters, search.Spec.Document);
@@ -53,7 +59,11 @@ public static class MirroredSearch
 
     private static MirroredRun OfTrial(WorkSnapshot search, SearchState state, SearchTrial trial)
     {
-        var parameters = new Dictionary<string, string> { ["dataset"] = state.Dataset.ToString(), ["search_space"] = trial.Space };
+        var parameters = new Dictionary<string, string>
+        {
+            ["dataset"] = state.Dataset.ToString(),
+            ["search_space"] = trial.Space,
+        };
         foreach (var (path, value) in trial.Values)
             DocumentParams.Add(parameters, value, path);
 
@@ -87,14 +97,19 @@ public static class MirroredSearch
         };
     }
 
-    private static TrackedRunStatus StatusOf(WorkSnapshot search, SearchState state, SearchTrial trial)
+    private static TrackedRunStatus StatusOf(
+        WorkSnapshot search,
+        SearchState state,
+        SearchTrial trial
+    )
     {
         if (trial.Error is not null)
             return TrackedRunStatus.Failed;
         if (trial.IsDone)
             return TrackedRunStatus.Finished;
 
-        var isStopped = trial.IsEnded || search.EndedAt is not null || state.Configuration.Length > 0;
+        var isStopped =
+            trial.IsEnded || search.EndedAt is not null || state.Configuration.Length > 0;
         return isStopped ? TrackedRunStatus.Killed : TrackedRunStatus.Running;
     }
 }

@@ -15,7 +15,11 @@ public static class MirroredTraining
     /// <param name="run">The run.</param>
     /// <param name="points">Its points of <see cref="CurveSeries"/>.</param>
     /// <param name="search">The search that submitted it, if any.</param>
-    public static MirroredRun Of(TrainingRunSnapshot run, IEnumerable<MetricPoint> points, WorkSnapshot? search)
+    public static MirroredRun Of(
+        TrainingRunSnapshot run,
+        IEnumerable<MetricPoint> points,
+        WorkSnapshot? search
+    )
     {
         var parameters = new Dictionary<string, string>();
         DocumentParams.Add(parameters, run.Spec.Config);
@@ -45,7 +49,17 @@ public static class MirroredTraining
             Params = parameters,
             Tags = tags,
             Scores = ScoresOf(run),
-            Curves = [.. points.SelectMany(point => MetricsOf($"{MirroredRun.CurvePrefix}{point.Series}", point.Values, TimeOf(run, point), point.Step))],
+            Curves =
+            [
+                .. points.SelectMany(point =>
+                    MetricsOf(
+                        $"{MirroredRun.CurvePrefix}{point.Series}",
+                        point.Values,
+                        TimeOf(run, point),
+                        point.Step
+                    )
+                ),
+            ],
             Datasets = [InputOf(run.Spec.Dataset)],
         };
     }
@@ -54,22 +68,44 @@ public static class MirroredTraining
     internal static IReadOnlyList<TrackedMetric> ScoresOf(TrainingRunSnapshot run) =>
         [
             .. run.Evaluations.SelectMany(evaluation =>
-                MetricsOf(evaluation.Split, evaluation.Metrics, run.EndedAt ?? run.SubmittedAt, run.Progress?.Step ?? 0)
+                MetricsOf(
+                    evaluation.Split,
+                    evaluation.Metrics,
+                    run.EndedAt ?? run.SubmittedAt,
+                    run.Progress?.Step ?? 0
+                )
             ),
         ];
 
-    internal static IEnumerable<TrackedMetric> MetricsOf(string prefix, IReadOnlyDictionary<string, double> values, DateTimeOffset time, long step) =>
-        values.Select(pair => new TrackedMetric(TrackedText.Key($"{prefix}_{pair.Key}"), pair.Value, time.ToUnixTimeMilliseconds(), step));
+    internal static IEnumerable<TrackedMetric> MetricsOf(
+        string prefix,
+        IReadOnlyDictionary<string, double> values,
+        DateTimeOffset time,
+        long step
+    ) =>
+        values.Select(pair => new TrackedMetric(
+            TrackedText.Key($"{prefix}_{pair.Key}"),
+            pair.Value,
+            time.ToUnixTimeMilliseconds(),
+            step
+        ));
 
     // A dataset version is immutable, so its number identifies its content.
     internal static DatasetInput InputOf(DatasetVersionId dataset) =>
-        new(dataset.Name, $"v{dataset.Version}", "orleansml", JsonSerializer.Serialize(new { dataset = dataset.ToString() }))
+        new(
+            dataset.Name,
+            $"v{dataset.Version}",
+            "orleansml",
+            JsonSerializer.Serialize(new { dataset = dataset.ToString() })
+        )
         {
             Tags = [KeyValuePair.Create(TrackingTags.DatasetContext, "training")],
         };
 
     internal static string? Describe(IReadOnlyList<TrainingWarning>? warnings) =>
-        warnings is { Count: > 0 } ? string.Join('\n', warnings.Select(warning => warning.Message)) : null;
+        warnings is { Count: > 0 }
+            ? string.Join('\n', warnings.Select(warning => warning.Message))
+            : null;
 
     // Points carry only the training time. Counting it from the first attempt gives a point the same timestamp whenever it is copied.
     private static DateTimeOffset TimeOf(TrainingRunSnapshot run, MetricPoint point) =>

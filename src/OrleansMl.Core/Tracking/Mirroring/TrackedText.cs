@@ -11,11 +11,19 @@ internal static class TrackedText
     /// <summary>Returns a valid key. If characters had to be replaced, a hash of the name keeps it distinct from other keys.</summary>
     public static string Key(string name)
     {
-        var key = string.Concat(name.Select(c => char.IsLetterOrDigit(c) || c is '_' or '-' or '.' or ' ' or ':' ? c : '_'));
+        var key = string.Concat(
+            name.Select(c =>
+                char.IsLetterOrDigit(c) || c is '_' or '-' or '.' or ' ' or ':' ? c : '_'
+            )
+        );
         if (key == name && key.Length <= TrackingRules.MaxKeyLength)
             return key;
 
-        var suffix = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, SuffixBytes);
+        var suffix = Convert.ToHexStringLower(
+            SHA256.HashData(Encoding.UTF8.GetBytes(name)),
+            0,
+            SuffixBytes
+        );
         return $"{key[..Math.Min(key.Length, TrackingRules.MaxKeyLength - suffix.Length - 1)]}-{suffix}";
     }
 

@@ -44,6 +44,13 @@ internal static class ArtifactEndpoints
             "Make the client fall back to a single upload",
             RejectMultipart
         );
+        Map(
+            "POST",
+            "/api/2.0/mlflow/upload-artifact",
+            Permission.Train,
+            "Upload a run's artifact",
+            UploadToRunAsync
+        );
         routes.MapMlflow(
             "GET artifacts/list",
             Permission.Read,
@@ -87,7 +94,7 @@ internal static class ArtifactEndpoints
         return new { Files = location is null ? [] : await reader.ListAsync(location, prefix: "") };
     }
 
-    private static async Task<object?> ListOfRunAsync(MlflowCall call) =>
+    public static async Task<object?> ListOfRunAsync(MlflowCall call) =>
         await new ArtifactReader(call).ListAsync(
             (await call.Scope.RunAsync(call.RunId())).ArtifactUri,
             "path"
@@ -111,9 +118,41 @@ internal static class ArtifactEndpoints
         return await reader.SendAsync(RegistryJson.DownloadUri(version), path);
     }
 
-    private static async Task<object?> UploadAsync(MlflowCall call)
+    private static async Task<object?> UploadAsync(MlflowCall call) =>
+        await StoreAsync(call, await LocateWritableAsync(call));
+
+    private static async Task<object?> UploadToRunAsync(MlflowCall call)
     {
-        var location = await LocateWritableAsync(call);
+        var request = call.Context.Request;
+        var (id, path) = (Required("run_uuid"), Required("path"));
+        if (!TrackedPath.IsSafe(path))
+            throw new InvalidInputException(
+                $"Invalid path '{path}': expected a path inside the run's artifacts."
+            );
+        if (request.ContentLength == 0)
+            throw new InvalidInputException(
+                "Request must specify data. Send the file as the body."
+            );
+
+        var uri = (await call.Scope.RunAsync(id)).ArtifactUri;
+        var location =
+            await new ArtifactLocator(call).FindUriAsync(uri, TrackedPath.Normalize(path))
+            ?? throw new InvalidInputException(
+                $"The artifacts at '{uri}' are not stored in this cluster. Upload the file with MLflow's client."
+            );
+        return location.ReadOnlyReason is { } reason
+            ? throw new InvalidInputException(reason)
+            : await StoreAsync(call, location);
+
+        string Required(string name) =>
+            request.Query[name] is [{ Length: > 0 } value]
+            && !value.Contains('\0', StringComparison.Ordinal)
+                ? value
+                : throw new InvalidInputException($"Request must specify {name}.");
+    }
+
+    private static async Task<object?> StoreAsync(MlflowCall call, ArtifactLocation location)
+    {
         var (context, spool) = (call.Context, call.Service<Spool>());
         var limit = context.Options.MaxUploadBytes;
         if (context.Request.ContentLength > limit)

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
 using OrleansMl.Core.Tracking;
+using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
@@ -203,7 +204,7 @@ internal sealed class RegistryReader(MlflowCall call)
         )
         {
             User = by,
-            RunId = run?.Value ?? "",
+            RunId = run is { } training ? MirroredRunIds.OfTrainingRun(training.Value) : "",
         };
 
     private async Task<List<T>> ReadCatalogAsync<T>(

@@ -36,12 +36,21 @@ public sealed class RunCopier(
 
         List<MetricPoint> points = [];
         foreach (var series in MirroredTraining.CurveSeries)
-            points.AddRange(await metrics.ReadAsync(run.Id, series, MaxCurvePoints, cancellationToken));
+            points.AddRange(
+                await metrics.ReadAsync(run.Id, series, MaxCurvePoints, cancellationToken)
+            );
 
         var search = run.Spec.SubmittedBy.StartsWith(SearchSubmitter, StringComparison.Ordinal)
-            ? await FindSearchAsync(run.Spec.SubmittedBy[SearchSubmitter.Length..], cancellationToken)
+            ? await FindSearchAsync(
+                run.Spec.SubmittedBy[SearchSubmitter.Length..],
+                cancellationToken
+            )
             : null;
-        return await StoreAsync(run.Spec.Model, [MirroredTraining.Of(run, points, search)], cancellationToken);
+        return await StoreAsync(
+            run.Spec.Model,
+            [MirroredTraining.Of(run, points, search)],
+            cancellationToken
+        );
     }
 
     private async Task<bool> CopySearchAsync(string id, CancellationToken cancellationToken)
@@ -51,21 +60,35 @@ public sealed class RunCopier(
 
         var state = MirroredSearch.StateOf(search);
         var best = state?.Run is { } run ? await FindRunAsync(run, cancellationToken) : null;
-        return await StoreAsync(state?.Model ?? ModelOf(search), MirroredSearch.Of(search, state, best), cancellationToken);
+        return await StoreAsync(
+            state?.Model ?? ModelOf(search),
+            MirroredSearch.Of(search, state, best),
+            cancellationToken
+        );
     }
 
-    private async Task<bool> StoreAsync(string model, IReadOnlyList<MirroredRun> runs, CancellationToken cancellationToken)
+    private async Task<bool> StoreAsync(
+        string model,
+        IReadOnlyList<MirroredRun> runs,
+        CancellationToken cancellationToken
+    )
     {
         var experiment = await GetExperimentAsync(model, runs[0].Id, cancellationToken);
         if (experiment is not { IsDeleted: false })
             return false;
 
-        var stored = (await store.GetRunsAsync([.. runs.Select(run => run.Id)], cancellationToken)).ToDictionary(run => run.Info.Id);
+        var stored = (
+            await store.GetRunsAsync([.. runs.Select(run => run.Id)], cancellationToken)
+        ).ToDictionary(run => run.Info.Id);
         foreach (var run in runs)
         {
             var copy = stored.GetValueOrDefault(run.Id);
             if (copy is null)
-                await store.CreateRunAsync(InfoOf(run, experiment), run.ChangesSince(null)!, cancellationToken);
+                await store.CreateRunAsync(
+                    InfoOf(run, experiment),
+                    run.ChangesSince(null)!,
+                    cancellationToken
+                );
             else if (!copy.Info.IsDeleted)
                 await UpdateAsync(run, copy, cancellationToken);
         }
@@ -73,7 +96,11 @@ public sealed class RunCopier(
         return true;
     }
 
-    private async Task UpdateAsync(MirroredRun run, TrackedRun copy, CancellationToken cancellationToken)
+    private async Task UpdateAsync(
+        MirroredRun run,
+        TrackedRun copy,
+        CancellationToken cancellationToken
+    )
     {
         foreach (var (key, _) in copy.Tags)
         {
@@ -86,24 +113,46 @@ public sealed class RunCopier(
     }
 
     // A run stays in its experiment even if a client has renamed that.
-    private async Task<Experiment?> GetExperimentAsync(string model, string runId, CancellationToken cancellationToken)
+    private async Task<Experiment?> GetExperimentAsync(
+        string model,
+        string runId,
+        CancellationToken cancellationToken
+    )
     {
         if (await store.FindRunAsync(runId, cancellationToken) is { } run)
             return await store.FindExperimentAsync(run.ExperimentId, cancellationToken);
 
         return await store.FindExperimentAsync(model, cancellationToken)
-            ?? await store.CreateExperimentAsync(projects.OwnerOf(model), model, artifactLocation: null, [], cancellationToken)
+            ?? await store.CreateExperimentAsync(
+                projects.OwnerOf(model),
+                model,
+                artifactLocation: null,
+                [],
+                cancellationToken
+            )
             ?? await store.FindExperimentAsync(model, cancellationToken);
     }
 
-    private Task<TrainingRunSnapshot?> FindRunAsync(string id, CancellationToken cancellationToken) =>
-        grains.GetGrain<ITrainingRunGrain>(id).GetAsync(cancellationToken);
+    private Task<TrainingRunSnapshot?> FindRunAsync(
+        string id,
+        CancellationToken cancellationToken
+    ) => grains.GetGrain<ITrainingRunGrain>(id).GetAsync(cancellationToken);
 
-    private async Task<WorkSnapshot?> FindSearchAsync(string id, CancellationToken cancellationToken) =>
-        await grains.GetGrain<IWorkGrain>(id).GetAsync(cancellationToken) is { Spec.Kind: SearchWork.Kind } search ? search : null;
+    private async Task<WorkSnapshot?> FindSearchAsync(
+        string id,
+        CancellationToken cancellationToken
+    ) =>
+        await grains.GetGrain<IWorkGrain>(id).GetAsync(cancellationToken)
+            is { Spec.Kind: SearchWork.Kind } search
+            ? search
+            : null;
 
     private string ModelOf(WorkSnapshot search) =>
-        kinds.First(kind => kind.Name == SearchWork.Kind).GetUses(search.Spec.Document, []).First(use => use.Kind == ResourceKind.Model).Name;
+        kinds
+            .First(kind => kind.Name == SearchWork.Kind)
+            .GetUses(search.Spec.Document, [])
+            .First(use => use.Kind == ResourceKind.Model)
+            .Name;
 
     private static TrackedRunInfo InfoOf(MirroredRun run, Experiment experiment) =>
         new()

@@ -23,7 +23,9 @@ public sealed partial class RunMirror(
     private static readonly TimeSpan ClaimDuration = TimeSpan.FromSeconds(30);
 
     private readonly Channel<bool> _wakeUp = Channel.CreateBounded<bool>(1);
-    private TaskCompletionSource _nextPass = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource _nextPass = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
 
     /// <summary>Waits briefly until the changes made so far are copied, so that a list shows a run that has just ended as finished.</summary>
     public async Task CatchUpAsync(CancellationToken cancellationToken)
@@ -32,16 +34,25 @@ public sealed partial class RunMirror(
         _wakeUp.Writer.TryWrite(true);
 
         // After the timeout, the reader gets the copies as they are.
-        await pass.WaitAsync(MaxReaderWait, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await pass.WaitAsync(MaxReaderWait, time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        await using var timer = time.CreateTimer(_ => _wakeUp.Writer.TryWrite(true), null, Period, Period);
+        await using var timer = time.CreateTimer(
+            _ => _wakeUp.Writer.TryWrite(true),
+            null,
+            Period,
+            Period
+        );
         await foreach (var _ in _wakeUp.Reader.ReadAllAsync(stoppingToken))
         {
-            var pass = Interlocked.Exchange(ref _nextPass, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            var pass = Interlocked.Exchange(
+                ref _nextPass,
+                new(TaskCreationOptions.RunContinuationsAsynchronously)
+            );
             try
             {
                 await CopyChangesAsync(stoppingToken);
@@ -64,7 +75,10 @@ public sealed partial class RunMirror(
         var changes = await queue.ListAsync(ChangesPerPass, cancellationToken);
         foreach (var change in changes)
         {
-            if (await queue.ClaimAsync(change, ClaimDuration, cancellationToken) && await TryCopyAsync(change, cancellationToken))
+            if (
+                await queue.ClaimAsync(change, ClaimDuration, cancellationToken)
+                && await TryCopyAsync(change, cancellationToken)
+            )
                 await queue.CompleteAsync(change, cancellationToken);
         }
 
@@ -85,9 +99,15 @@ public sealed partial class RunMirror(
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "Run {Run} could not be copied to its experiment; trying again in {Delay}.")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Run {Run} could not be copied to its experiment; trying again in {Delay}."
+    )]
     private partial void LogCopyFailed(Exception error, string run, TimeSpan delay);
 
-    [LoggerMessage(LogLevel.Information, "The queue of runs to copy to experiments is unavailable; trying again shortly.")]
+    [LoggerMessage(
+        LogLevel.Information,
+        "The queue of runs to copy to experiments is unavailable; trying again shortly."
+    )]
     private partial void LogQueueFailed(Exception error);
 }

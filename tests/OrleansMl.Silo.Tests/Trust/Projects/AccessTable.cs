@@ -313,6 +313,7 @@ internal static class AccessTable
         GET /api/2.0/mlflow/model-versions/search
         GET /api/2.0/mlflow/artifacts/list
         GET /get-artifact
+        POST /graphql
         GET /api/2.0/mlflow-artifacts/artifacts
         GET /api/2.0/mlflow-artifacts/artifacts/{**path}
         POST /api/2.0/mlflow/logged-models/search
@@ -323,6 +324,7 @@ internal static class AccessTable
         trainer operator admin | any | all models
         PUT /api/2.0/mlflow-artifacts/artifacts/{**path}
         DELETE /api/2.0/mlflow-artifacts/artifacts/{**path}
+        POST /api/2.0/mlflow/upload-artifact
         POST /api/2.0/mlflow-artifacts/mpu/create/{**path}
         POST /api/2.0/mlflow/logged-models
         PATCH /api/2.0/mlflow/logged-models/{id}
