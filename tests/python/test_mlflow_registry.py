@@ -272,13 +272,13 @@ def test_a_model_trained_in_the_cluster_loads_in_mlflow_and_predicts_the_same(cl
             "calls": random.integers(0, 50, 300),
         }
     )
-    rows.assign(left=np.where((rows["calls"] > 25) ^ (rows["plan"] == "plus"), "yes", "no")).to_csv(
+    rows.assign(left=np.where((rows["calls"] > 25) ^ (rows["plan"] == "plus"), "gone", "stays")).to_csv(
         "a.csv", index=False
     )
     config = {"model": "native", "dataset": "native", "model_type": "trees", "input_features": "all"}
     Path("train.yaml").write_text(json.dumps({**config, "output_features": [{"name": "left", "type": "binary"}]}))
     oml("dataset", "import", "native", "a.csv")
-    oml("train", "train.yaml")
+    oml("train", "train.yaml", "--follow")
 
     client.set_registered_model_alias("native", "champion", "1")
     client.set_model_version_tag("native", "1", "checked", "yes")
@@ -288,5 +288,5 @@ def test_a_model_trained_in_the_cluster_loads_in_mlflow_and_predicts_the_same(cl
 
     answer = send(silo, "POST", "/api/v1/models/native/invocations", rows.to_csv(index=False), content_type="text/csv")
     served = json.loads(answer.text)["predictions"]
-    assert set(served) == {"yes", "no"}
+    assert set(served) == {"gone", "stays"}
     assert mlflow.pyfunc.load_model("models:/native@champion").predict(rows).tolist() == served

@@ -27,12 +27,20 @@ class Model:
         names = [spec["name"] for spec in self.signature["outputs"]]
         outputs = {
             name: values.ravel() if values.ndim == 2 and values.shape[1] == 1 else values
-            for name, values in zip(names, self.session.run(names, feed), strict=True)
+            for name, values in zip(names, self.run(names, feed), strict=True)
         }
 
         if label := self.find_label(names):
             return self.read_labels(outputs[label])
         return outputs[names[0]] if len(names) == 1 else outputs
+
+    def run(self, names: list[str], feed: dict[str, Any]) -> Any:
+        if not self.signature.get("rowByRow"):
+            return self.session.run(names, feed)
+
+        count = len(next(iter(feed.values())))
+        rows = [self.session.run(names, {name: feed[name][i : i + 1] for name in feed}) for i in range(count)]
+        return [np.concatenate(output) for output in zip(*rows, strict=True)]
 
     def find_label(self, names: list[str]) -> str | None:
         if len(names) > 2:

@@ -36,7 +36,7 @@ internal static class RegistryWriter
         call.Service<IClusterUpgrade>()
             .RequireAsync(
                 IClusterUpgrade.Since020,
-                "Changes to model versions through MLflow's API",
+                "Registrations and deletions through MLflow's API",
                 call.Aborted
             );
 

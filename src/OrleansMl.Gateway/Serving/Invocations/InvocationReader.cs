@@ -158,9 +158,9 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         )
             return false;
 
-        var hasNames = input.Kind is not null;
+        var hasNames = input.Columns is { Count: > 0 } || input.Kind is not null;
         if (names.Index().All(column => column.Item == $"{column.Index}"))
-            return true;
+            return input.Columns?.Contains("0") != true;
 
         _ignoredNames = !hasNames && names.Count > 1;
         return !hasNames;
