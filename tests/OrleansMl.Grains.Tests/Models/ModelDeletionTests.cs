@@ -25,7 +25,9 @@ public sealed class ModelDeletionTests(SharedCluster shared) : IClassFixture<Sha
 
         Assert.Equal([1, 2, 3, 3], [first, second.Id.Version, third, repeated]);
         Assert.Equal(2, await model.ResolveAsync("", Cancel));
-        var error = await Assert.ThrowsAsync<NotFoundException>(() => model.GetVersionAsync(3, Cancel));
+        var error = await Assert.ThrowsAsync<NotFoundException>(() =>
+            model.GetVersionAsync(3, Cancel)
+        );
         Assert.Contains("'lightgbm'", error.Message, StringComparison.Ordinal);
     }
 
@@ -44,7 +46,9 @@ public sealed class ModelDeletionTests(SharedCluster shared) : IClassFixture<Sha
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Whichever_write_fails_a_repeated_deletion_releases_the_version_and_keeps_its_number_taken(bool afterTheWrite)
+    public async Task Whichever_write_fails_a_repeated_deletion_releases_the_version_and_keeps_its_number_taken(
+        bool afterTheWrite
+    )
     {
         var cluster = shared.Cluster;
         var struck = true;
@@ -54,7 +58,10 @@ public sealed class ModelDeletionTests(SharedCluster shared) : IClassFixture<Sha
             var name = $"{_model}-{n}";
             var model = cluster.Model(name);
             await model.RegisterVersionAsync(TestModels.Registration("c1"), Cancel);
-            await model.RegisterVersionAsync(TestModels.Registration("c2", 0.9, "accuracy > 0.5"), Cancel);
+            await model.RegisterVersionAsync(
+                TestModels.Registration("c2", 0.9, "accuracy > 0.5"),
+                Cancel
+            );
 
             cluster.Faults.Arm(n, afterTheWrite, only: "state ");
             var snapshot = await GrainCluster.RetryAsync(async () =>

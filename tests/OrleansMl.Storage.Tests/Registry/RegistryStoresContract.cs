@@ -7,23 +7,35 @@ using OrleansMl.Storage.Tests.Operations;
 
 namespace OrleansMl.Storage.Tests.Registry;
 
-public abstract class RegistryStoresContract(DatabaseProvider provider, PostgresServer postgres) : DatabaseTest(provider, postgres)
+public abstract class RegistryStoresContract(DatabaseProvider provider, PostgresServer postgres)
+    : DatabaseTest(provider, postgres)
 {
     [Fact]
     public async Task Exactly_the_indexed_files_are_listed_and_protected_from_garbage_collection()
     {
         var (files, run, other) = (Get<ITrackedFiles>(), FileRoot.OfRun("a"), FileRoot.OfRun("b"));
-        await files.PutAsync(run, "shop.", [File("😀/a", 1), File("😀/b/c", 2), File("😀0", 3)], Token);
+        await files.PutAsync(
+            run,
+            "shop.",
+            [File("😀/a", 1), File("😀/b/c", 2), File("😀0", 3)],
+            Token
+        );
         await files.PutAsync(other, "", [File("😀/a", 2)], Token);
         await files.PutAsync(run, "shop.", [File("😀/a", 4)], Token);
-        await Assert.ThrowsAsync<InvalidInputException>(() => files.PutAsync(run, "shop.", [File("new", 5), File("😀0/x", 5)], Token));
+        await Assert.ThrowsAsync<InvalidInputException>(() =>
+            files.PutAsync(run, "shop.", [File("new", 5), File("😀0/x", 5)], Token)
+        );
 
-        Assert.Equal([new("a", 4), new FolderEntry("b", null)], await files.ListAsync(run, "😀", Token));
+        Assert.Equal(
+            [new("a", 4), new FolderEntry("b", null)],
+            await files.ListAsync(run, "😀", Token)
+        );
         Assert.Equal([File("a", 4), File("b/c", 2)], await files.ListAllAsync(run, "😀", Token));
         await files.DeleteAsync(run, "😀", Token);
 
         Assert.Equal([new FolderEntry("😀0", 3)], await files.ListAsync(run, "", Token));
-        var unreferenced = await Get<IArtifactReferences>().FindUnreferencedAsync([Id(1), Id(2), Id(3), Id(4), Id(5)], Token);
+        var unreferenced = await Get<IArtifactReferences>()
+            .FindUnreferencedAsync([Id(1), Id(2), Id(3), Id(4), Id(5)], Token);
         Assert.True(unreferenced.SetEquals([Id(1), Id(4), Id(5)]));
     }
 
@@ -38,12 +50,26 @@ public abstract class RegistryStoresContract(DatabaseProvider provider, Postgres
         await logged.AddAsync(new("m-1", 7, "model", "", 1), Token);
 
         await Task.WhenAll(
-            Enumerable.Range(0, 8).Select(async key =>
-            {
-                await registry.UpdateAsync("a", model => model with { Tags = model.Tags.Add($"K{key}", "") }, Token);
-                await registry.UpdateVersionsAsync([new("a", 1, 1, 1)], version => version with { Tags = version.Tags.Add($"K{key}", "") }, Token);
-                await logged.UpdateAsync("m-1", model => model with { Tags = model.Tags.Add($"K{key}", "") }, Token);
-            })
+            Enumerable
+                .Range(0, 8)
+                .Select(async key =>
+                {
+                    await registry.UpdateAsync(
+                        "a",
+                        model => model with { Tags = model.Tags.Add($"K{key}", "") },
+                        Token
+                    );
+                    await registry.UpdateVersionsAsync(
+                        [new("a", 1, 1, 1)],
+                        version => version with { Tags = version.Tags.Add($"K{key}", "") },
+                        Token
+                    );
+                    await logged.UpdateAsync(
+                        "m-1",
+                        model => model with { Tags = model.Tags.Add($"K{key}", "") },
+                        Token
+                    );
+                })
         );
 
         Assert.Equal(8, (await registry.FindByNameAsync("A", Token))!.Tags.Count);
