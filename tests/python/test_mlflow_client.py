@@ -14,9 +14,9 @@ mlflow = pytest.importorskip("mlflow")
 np = pytest.importorskip("numpy")
 pytest.importorskip("sklearn")
 
-from sklearn.datasets import load_iris  # noqa: E402 - these need the checks above
-from sklearn.linear_model import LogisticRegression  # noqa: E402
-from sklearn.model_selection import GridSearchCV  # noqa: E402
+from sklearn.datasets import load_iris
+from sklearn.linear_model import LogisticRegression
+from sklearn.model_selection import GridSearchCV
 
 FEATURES, LABELS = load_iris(return_X_y=True, as_frame=True)
 
@@ -189,7 +189,7 @@ def test_evaluate_records_metrics_on_the_run_and_the_model(client):
             FEATURES.assign(label=LABELS),
             targets="label",
             model_type="classifier",
-            evaluators=["default"],
+            evaluators="default",
             evaluator_config={"log_model_explainability": False, "max_classes_for_multiclass_roc_pr": 0},
         )
 
