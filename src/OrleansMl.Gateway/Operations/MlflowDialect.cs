@@ -40,6 +40,10 @@ internal sealed class MlflowDialect
             && rest.Value is ['/', '2' or '3', '.', '0', '/', ..]
         )
             request.Path = new PathString("/api").Add(rest);
+
+        // Scripts build this address by appending to a tracking URI that may end in a slash, which MLflow's server accepts.
+        if (request.Path.Value is "//get-artifact" or "//model-versions/get-artifact")
+            request.Path = request.Path.Value[1..];
     }
 
     /// <summary>Returns an error as MLflow's clients read it. They choose what to do by its code.</summary>
