@@ -23,7 +23,7 @@ internal static class BenchCommand
         if (Parse(args, benches.Keys) is not var (names, options))
         {
             await Console.Error.WriteLineAsync(
-                $"Usage: scripts/bench {string.Join('|', benches.Keys)}|{All} [--rounds N (at least 1, {BenchOptions.LeastRounds} to count)] [--data DIR] [--reference FILE] [--more YAML]"
+                $"Usage: scripts/bench {string.Join('|', benches.Keys)}|{All} [--rounds N (at least 1, {BenchOptions.LeastRounds} to count)] [--data DIR] [--reference FILE] [--more YAML] [--scale FRACTION]"
             );
             return 2;
         }
@@ -60,6 +60,8 @@ internal static class BenchCommand
                 && n > 0
             )
                 options = options with { Rounds = n };
+            else if (key == "--scale" && double.TryParse(value, CultureInfo.InvariantCulture, out var scale) && scale is >= 0.001 and <= 1)
+                options = options with { Scale = scale };
             else if (key == "--data")
                 options = options with { Data = value };
             else if (key == "--reference")

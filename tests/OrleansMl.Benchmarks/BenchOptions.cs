@@ -11,6 +11,9 @@ internal sealed record BenchOptions(int Rounds, string Data)
     /// <summary>Keys that are added to each training's configuration.</summary>
     public string More { get; init; } = "";
 
+    /// <summary>The fraction of the full data size, for a quick check of the tracking benchmark.</summary>
+    public double Scale { get; init; } = 1;
+
     public const int LeastRounds = 5;
     public const string DefaultData = "/usr/share/datasets/fashion-mnist";
 }

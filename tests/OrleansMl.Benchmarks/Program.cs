@@ -5,6 +5,7 @@ using OrleansMl.Benchmarks.Federated;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Benchmarks.Projects;
 using OrleansMl.Benchmarks.Serving;
+using OrleansMl.Benchmarks.Tracking;
 using OrleansMl.Benchmarks.Training;
 
 return await BenchCommand.RunAsync(
@@ -22,6 +23,7 @@ return await BenchCommand.RunAsync(
         ["features"] = FeaturesBench.RunAsync,
         ["run"] = RunBench.RunAsync,
         ["control"] = ControlBench.RunAsync,
+        ["tracking"] = TrackingBench.RunAsync,
         ["flows"] = FlowsBench.RunAsync,
         ["models"] = ModelsBench.RunAsync,
         ["pipelines"] = PipelinesBench.RunAsync,

@@ -81,6 +81,8 @@ internal sealed class HttpOptions
         limits.MinResponseDataRate = Rate(MinResponseBytesPerSecond);
         limits.MaxConcurrentConnections = MaxConnections;
         limits.MaxRequestHeadersTotalSize = MaxHeaderBytes;
+        // MLflow's client sends filters and lists of run IDs in the query string.
+        limits.MaxRequestLineSize = 32 * 1024;
         limits.MaxRequestHeaderCount = MaxHeaders;
         limits.Http2.MaxStreamsPerConnection = MaxStreamsPerConnection;
     }

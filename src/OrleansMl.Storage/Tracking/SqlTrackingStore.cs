@@ -257,7 +257,7 @@ internal sealed partial class SqlTrackingStore(
     ) =>
         await database.QueryAsync(
             "list the datasets of experiments",
-            $"SELECT DISTINCT experiment, name, digest, context FROM oml_run_dataset WHERE {dialect.In("experiment", "@ids")} ORDER BY experiment, name, digest, context LIMIT @limit",
+            $"SELECT DISTINCT experiment, name, digest, context FROM oml_run_dataset WHERE {dialect.In("experiment", "@ids")} ORDER BY experiment, name, digest, context NULLS LAST LIMIT @limit",
             row => new DatasetSummary(
                 row.GetInt64(0),
                 row.GetString(1),
