@@ -60,7 +60,11 @@ internal static class BenchCommand
                 && n > 0
             )
                 options = options with { Rounds = n };
-            else if (key == "--scale" && double.TryParse(value, CultureInfo.InvariantCulture, out var scale) && scale is >= 0.001 and <= 1)
+            else if (
+                key == "--scale"
+                && double.TryParse(value, CultureInfo.InvariantCulture, out var scale)
+                && scale is >= 0.001 and <= 1
+            )
                 options = options with { Scale = scale };
             else if (key == "--data")
                 options = options with { Data = value };

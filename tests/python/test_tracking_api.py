@@ -23,10 +23,10 @@ class Api:
     def __init__(self, silo, key=None):
         self.silo, self.key = silo, key
 
-    def post(self, route, status=200, **body):
+    def post(self, route, status=200, /, **body):
         return self.check(self.silo.http("POST", API + route, body, self.key), status)
 
-    def get(self, route, status=200, **query):
+    def get(self, route, status=200, /, **query):
         return self.check(self.silo.http("GET", f"{API}{route}?{urlencode(query)}", key=self.key), status)
 
     def run(self, experiment="0"):

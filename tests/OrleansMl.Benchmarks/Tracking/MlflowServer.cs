@@ -17,14 +17,24 @@ internal sealed class MlflowServer(Process process, string folder, Uri url) : IA
     public static async Task<MlflowServer> StartAsync(CancellationToken cancellationToken)
     {
         var (folder, port) = (Directory.CreateTempSubdirectory("oml-bench-").FullName, FreePort());
-        var python = Environment.GetEnvironmentVariable("OML_PYTHON") is { Length: > 0 } path ? Path.GetFullPath(path) : "python3";
-        var command = $"exec \"$0\" -m mlflow server --backend-store-uri sqlite:///mlflow.db --host 127.0.0.1 --port {port} --workers 1 >server.log 2>&1";
-        var start = new ProcessStartInfo("/bin/sh", ["-c", command, python]) { WorkingDirectory = folder };
+        var python = Environment.GetEnvironmentVariable("OML_PYTHON") is { Length: > 0 } path
+            ? Path.GetFullPath(path)
+            : "python3";
+        var command =
+            $"exec \"$0\" -m mlflow server --backend-store-uri sqlite:///mlflow.db --host 127.0.0.1 --port {port} --workers 1 >server.log 2>&1";
+        var start = new ProcessStartInfo("/bin/sh", ["-c", command, python])
+        {
+            WorkingDirectory = folder,
+        };
         start.Environment["MLFLOW_DISABLE_TELEMETRY"] = "true";
         start.Environment["DO_NOT_TRACK"] = "1";
         start.Environment["MLFLOW_SERVER_ENABLE_JOB_EXECUTION"] = "false";
 
-        var server = new MlflowServer(Process.Start(start)!, folder, new Uri($"http://127.0.0.1:{port}"));
+        var server = new MlflowServer(
+            Process.Start(start)!,
+            folder,
+            new Uri($"http://127.0.0.1:{port}")
+        );
         try
         {
             await server.WaitAsync(cancellationToken);
@@ -64,11 +74,17 @@ internal sealed class MlflowServer(Process process, string folder, Uri url) : IA
             }
             catch (HttpRequestException)
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(500), TimeProvider.System, cancellationToken);
+                await Task.Delay(
+                    TimeSpan.FromMilliseconds(500),
+                    TimeProvider.System,
+                    cancellationToken
+                );
             }
         }
 
         var log = File.ReadLines(Path.Combine(folder, "server.log")).TakeLast(10);
-        throw new InvalidOperationException($"MLflow's server did not start. Set OML_PYTHON to a Python that has MLflow 3.10.\n{string.Join('\n', log)}");
+        throw new InvalidOperationException(
+            $"MLflow's server did not start. Set OML_PYTHON to a Python that has MLflow 3.10.\n{string.Join('\n', log)}"
+        );
     }
 }

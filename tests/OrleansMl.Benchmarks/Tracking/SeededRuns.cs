@@ -15,11 +15,16 @@ internal static class SeededRuns
         var options = new StorageOptions();
         options.Database.ConnectionString = $"Data Source={Path.Combine(dataFolder, "oml.db")}";
         options.Artifacts.Path = Path.Combine(dataFolder, "artifacts");
-        await using var services = new ServiceCollection().AddLogging().AddOrleansMlStorage(options).BuildServiceProvider();
+        await using var services = new ServiceCollection()
+            .AddLogging()
+            .AddOrleansMlStorage(options)
+            .BuildServiceProvider();
 
         var store = services.GetRequiredService<ITrackingStore>();
         foreach (var chunk in Generate(count).Chunk(2000))
-            await Task.WhenAll(chunk.Select(run => store.CreateRunAsync(run.Info, run.Batch, token)));
+            await Task.WhenAll(
+                chunk.Select(run => store.CreateRunAsync(run.Info, run.Batch, token))
+            );
     }
 
     public static async Task WriteToMlflowAsync(string database, int count, CancellationToken token)
@@ -30,7 +35,18 @@ internal static class SeededRuns
 
         foreach (var (run, batch) in Generate(count))
         {
-            await InsertAsync("runs (run_uuid, name, source_type, user_id, status, start_time, lifecycle_stage, artifact_uri, experiment_id)", run.Id, run.Name, "UNKNOWN", "", "FINISHED", run.StartTime, "active", run.ArtifactUri, 0);
+            await InsertAsync(
+                "runs (run_uuid, name, source_type, user_id, status, start_time, lifecycle_stage, artifact_uri, experiment_id)",
+                run.Id,
+                run.Name,
+                "UNKNOWN",
+                "",
+                "FINISHED",
+                run.StartTime,
+                "active",
+                run.ArtifactUri,
+                0
+            );
             foreach (var (key, value) in batch.Params)
                 await InsertAsync("params (run_uuid, key, value)", run.Id, key, value);
             foreach (var (key, value) in batch.Tags)
@@ -38,7 +54,15 @@ internal static class SeededRuns
             foreach (var metric in batch.Metrics)
             {
                 foreach (var table in (string[])["metrics", "latest_metrics"])
-                    await InsertAsync($"{table} (run_uuid, key, value, timestamp, step, is_nan)", run.Id, metric.Key, metric.Value, metric.Timestamp, metric.Step, 0);
+                    await InsertAsync(
+                        $"{table} (run_uuid, key, value, timestamp, step, is_nan)",
+                        run.Id,
+                        metric.Key,
+                        metric.Value,
+                        metric.Timestamp,
+                        metric.Step,
+                        0
+                    );
             }
         }
         await transaction.CommitAsync(token);
@@ -47,9 +71,12 @@ internal static class SeededRuns
         {
             await using var command = connection.CreateCommand();
 #pragma warning disable CA2100 // The text is this class's own; values go through parameters.
-            command.CommandText = $"INSERT INTO {target} VALUES ({string.Join(", ", values.Select((_, i) => $"@v{i}"))})";
+            command.CommandText =
+                $"INSERT INTO {target} VALUES ({string.Join(", ", values.Select((_, i) => $"@v{i}"))})";
 #pragma warning restore CA2100
-            command.Parameters.AddRange(values.Select((value, i) => new SqliteParameter($"@v{i}", value)));
+            command.Parameters.AddRange(
+                values.Select((value, i) => new SqliteParameter($"@v{i}", value))
+            );
             await command.ExecuteNonQueryAsync(token);
         }
     }
@@ -72,8 +99,23 @@ internal static class SeededRuns
             };
             var batch = new RunBatch
             {
-                Params = [.. Enumerable.Range(0, 10).Select(p => KeyValuePair.Create($"p{p}", $"{random.Next(5 * (p + 1))}"))],
-                Metrics = [.. Enumerable.Range(0, 5).Select(m => new TrackedMetric($"m{m}", random.NextDouble(), info.StartTime, 0))],
+                Params =
+                [
+                    .. Enumerable
+                        .Range(0, 10)
+                        .Select(p => KeyValuePair.Create($"p{p}", $"{random.Next(5 * (p + 1))}")),
+                ],
+                Metrics =
+                [
+                    .. Enumerable
+                        .Range(0, 5)
+                        .Select(m => new TrackedMetric(
+                            $"m{m}",
+                            random.NextDouble(),
+                            info.StartTime,
+                            0
+                        )),
+                ],
                 Tags = [new(TrackingTags.RunName, info.Name), new("mlflow.user", "bench")],
             };
             yield return (info, batch);

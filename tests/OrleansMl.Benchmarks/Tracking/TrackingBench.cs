@@ -19,12 +19,21 @@ internal static class TrackingBench
         ("one run by name", "attributes.run_name = 'run 17'", []),
     ];
 
-    public static async Task<BenchReport> RunAsync(BenchOptions options, CancellationToken cancellationToken)
+    public static async Task<BenchReport> RunAsync(
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
     {
-        var (few, many) = (Math.Max(100, (int)(2000 * options.Scale)), (int)(100_000 * options.Scale));
+        var (few, many) = (
+            Math.Max(100, (int)(2000 * options.Scale)),
+            (int)(100_000 * options.Scale)
+        );
         await using var peerServer = await MlflowServer.StartAsync(cancellationToken);
         await using var silo = await BenchSilo.StartAsync(["gateway", "serve"], cancellationToken);
-        await using var largeSilo = await BenchSilo.StartAsync(["gateway", "serve"], cancellationToken);
+        await using var largeSilo = await BenchSilo.StartAsync(
+            ["gateway", "serve"],
+            cancellationToken
+        );
         using var ours = new TrackingLoad(silo.Url, cancellationToken);
         using var large = new TrackingLoad(largeSilo.Url, cancellationToken);
         using var peer = new TrackingLoad(peerServer.Url, cancellationToken);
@@ -37,43 +46,119 @@ internal static class TrackingBench
         var brief = TimeSpan.FromSeconds(0.4 * Math.Sqrt(options.Scale));
         foreach (var (name, filter, orderBy) in Searches)
         {
-            var search = new { experiment_ids = (string[])["0"], filter, order_by = orderBy, max_results = PageSize };
+            var search = new
+            {
+                experiment_ids = (string[])["0"],
+                filter,
+                order_by = orderBy,
+                max_results = PageSize,
+            };
             if (!(await ours.FindAsync(search)).SequenceEqual(await peer.FindAsync(search)))
-                throw new InvalidOperationException($"The search '{name}' finds other runs than MLflow's.");
+                throw new InvalidOperationException(
+                    $"The search '{name}' finds other runs than MLflow's."
+                );
 
-            var times = await MeasureAsync(options, [.. new[] { ours, peer, large }.Select(load => (Func<Task<double>>)(() => load.TimeAsync("runs/search", search, brief)))]);
-            rows.Add(BenchRow.Against($"search {few:N0} runs: {name}", "ms", times[0], times[1], largerIsBetter: false, limit: 0.1));
-            rows.Add(BenchRow.Against($"  {many:N0} runs against our {few:N0}", "ms", times[2], times[0], largerIsBetter: false, limit: 3));
+            var times = await MeasureAsync(
+                options,
+                [
+                    .. new[] { ours, peer, large }.Select(load =>
+                        (Func<Task<double>>)(() => load.TimeAsync("runs/search", search, brief))
+                    ),
+                ]
+            );
+            rows.Add(
+                BenchRow.Against(
+                    $"search {few:N0} runs: {name}",
+                    "ms",
+                    times[0],
+                    times[1],
+                    largerIsBetter: false,
+                    limit: 0.1
+                )
+            );
+            rows.Add(
+                BenchRow.Against(
+                    $"  {many:N0} runs against our {few:N0}",
+                    "ms",
+                    times[2],
+                    times[0],
+                    largerIsBetter: false,
+                    limit: 3
+                )
+            );
         }
 
         foreach (var (points, clients) in new[] { (1, 1), (1, 8), (BatchSize, 1), (BatchSize, 4) })
         {
-            var rates = await MeasureAsync(options, () => ours.LogAsync(points, clients, 3 * brief), () => peer.LogAsync(points, clients, 3 * brief));
-            rows.Add(BenchRow.Against($"log {(points == 1 ? "single metrics" : $"batches of {points:N0}")}, {clients} at a time", "points/s", rates[0], rates[1], largerIsBetter: true, limit: 10));
+            var rates = await MeasureAsync(
+                options,
+                () => ours.LogAsync(points, clients, 3 * brief),
+                () => peer.LogAsync(points, clients, 3 * brief)
+            );
+            rows.Add(
+                BenchRow.Against(
+                    $"log {(points == 1 ? "single metrics" : $"batches of {points:N0}")}, {clients} at a time",
+                    "points/s",
+                    rates[0],
+                    rates[1],
+                    largerIsBetter: true,
+                    limit: 10
+                )
+            );
         }
 
         rows.Add(await RepeatBatchAsync(ours, options, brief));
-        return new BenchReport($"{BenchReport.DescribeMachine()}, MLflow {peerServer.Version} with one worker", rows);
+        return new BenchReport(
+            $"{BenchReport.DescribeMachine()}, MLflow {peerServer.Version} with one worker",
+            rows
+        );
     }
 
-    private static async Task<BenchRow> RepeatBatchAsync(TrackingLoad load, BenchOptions options, TimeSpan duration)
+    private static async Task<BenchRow> RepeatBatchAsync(
+        TrackingLoad load,
+        BenchOptions options,
+        TimeSpan duration
+    )
     {
         const int Repeated = 10;
         var batches = (int)Math.Ceiling(1_000_000 * options.Scale / BatchSize);
         var (shortRun, longRun) = (await load.CreateRunAsync(), await load.CreateRunAsync());
         for (var i = 0; i < batches; i++)
-            await load.PostAsync("runs/log-batch", TrackingLoad.Batch(longRun, i * BatchSize, BatchSize));
+            await load.PostAsync(
+                "runs/log-batch",
+                TrackingLoad.Batch(longRun, i * BatchSize, BatchSize)
+            );
 
         var times = await MeasureAsync(
             options,
-            () => load.TimeAsync("runs/log-batch", TrackingLoad.Batch(longRun, 0, Repeated), duration),
-            () => load.TimeAsync("runs/log-batch", TrackingLoad.Batch(shortRun, 0, Repeated), duration)
+            () =>
+                load.TimeAsync(
+                    "runs/log-batch",
+                    TrackingLoad.Batch(longRun, 0, Repeated),
+                    duration
+                ),
+            () =>
+                load.TimeAsync(
+                    "runs/log-batch",
+                    TrackingLoad.Batch(shortRun, 0, Repeated),
+                    duration
+                )
         );
-        return BenchRow.Against($"repeated batch: a run of {batches * BatchSize:N0} points against our run of {Repeated}", "ms", times[0], times[1], largerIsBetter: false, limit: 1.25);
+        return BenchRow.Against(
+            $"repeated batch: a run of {batches * BatchSize:N0} points against our run of {Repeated}",
+            "ms",
+            times[0],
+            times[1],
+            largerIsBetter: false,
+            limit: 1.25
+        );
     }
 
     /// <summary>Runs the sides in turn, after a warm-up round, and returns each side's values.</summary>
-    private static async Task<List<double>[]> MeasureAsync(BenchOptions options, params Func<Task<double>>[] sides)
+    private static async Task<List<double>[]> MeasureAsync(
+        BenchOptions options,
+        params Func<Task<double>>[] sides
+    )
     {
         var values = Array.ConvertAll(sides, _ => new List<double>());
         for (var round = -1; round < options.Rounds; round++)

@@ -9,7 +9,10 @@ internal sealed class TrackingLoad(Uri server, CancellationToken token) : IDispo
     private const long Start = 1_700_000_000_000;
     private const int MetricsPerStep = 5;
 
-    private static readonly string[] Keys = [.. Enumerable.Range(0, MetricsPerStep).Select(i => $"loss_{i}")];
+    private static readonly string[] Keys =
+    [
+        .. Enumerable.Range(0, MetricsPerStep).Select(i => $"loss_{i}"),
+    ];
 
     private readonly HttpClient _http = new() { BaseAddress = new Uri(server, "/api/2.0/mlflow/") };
     private string? _experiment;
@@ -18,28 +21,60 @@ internal sealed class TrackingLoad(Uri server, CancellationToken token) : IDispo
         new
         {
             run_id = run,
-            metrics = Enumerable.Range(first, count).Select(i => new { key = Keys[i % MetricsPerStep], value = 1.0 / (i + 1), timestamp = Start + i, step = i / MetricsPerStep }),
+            metrics = Enumerable
+                .Range(first, count)
+                .Select(i => new
+                {
+                    key = Keys[i % MetricsPerStep],
+                    value = 1.0 / (i + 1),
+                    timestamp = Start + i,
+                    step = i / MetricsPerStep,
+                }),
         };
 
     public async Task<byte[]> PostAsync(string route, object body)
     {
         using var content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(body));
         content.Headers.ContentType = new("application/json");
-        using var response = await _http.PostAsync(new Uri(route, UriKind.Relative), content, token);
+        using var response = await _http.PostAsync(
+            new Uri(route, UriKind.Relative),
+            content,
+            token
+        );
         return response.IsSuccessStatusCode
             ? await response.Content.ReadAsByteArrayAsync(token)
-            : throw new InvalidOperationException($"{server} {route}: {await response.Content.ReadAsStringAsync(token)}");
+            : throw new InvalidOperationException(
+                $"{server} {route}: {await response.Content.ReadAsStringAsync(token)}"
+            );
     }
 
     /// <summary>Creates a run outside the experiment that is searched.</summary>
     public async Task<string> CreateRunAsync()
     {
-        _experiment ??= JsonElement.Parse(await PostAsync("experiments/create", new { name = "logging" })).GetProperty("experiment_id").GetString();
-        return IdOf(JsonElement.Parse(await PostAsync("runs/create", new { experiment_id = _experiment, start_time = Start })).GetProperty("run"));
+        _experiment ??= JsonElement
+            .Parse(await PostAsync("experiments/create", new { name = "logging" }))
+            .GetProperty("experiment_id")
+            .GetString();
+        return IdOf(
+            JsonElement
+                .Parse(
+                    await PostAsync(
+                        "runs/create",
+                        new { experiment_id = _experiment, start_time = Start }
+                    )
+                )
+                .GetProperty("run")
+        );
     }
 
     public async Task<List<string>> FindAsync(object search) =>
-        [.. JsonElement.Parse(await PostAsync("runs/search", search)).GetProperty("runs").EnumerateArray().Select(IdOf)];
+        [
+            .. JsonElement
+                .Parse(await PostAsync("runs/search", search))
+                .GetProperty("runs")
+                .EnumerateArray()
+                .Select(IdOf),
+        ];
 
     /// <summary>Repeats a request for a while, and returns its median time in milliseconds.</summary>
     public async Task<double> TimeAsync(string route, object body, TimeSpan duration)
@@ -70,9 +105,21 @@ internal sealed class TrackingLoad(Uri server, CancellationToken token) : IDispo
             var logged = 0;
             for (; logged == 0 || watch.Elapsed < duration; logged += pointsPerRequest)
             {
-                await (pointsPerRequest == 1
-                    ? PostAsync("runs/log-metric", new { run_id = run, key = "loss", value = 1.0 / (logged + 1), timestamp = Start + logged, step = logged })
-                    : PostAsync("runs/log-batch", Batch(run, logged, pointsPerRequest)));
+                await (
+                    pointsPerRequest == 1
+                        ? PostAsync(
+                            "runs/log-metric",
+                            new
+                            {
+                                run_id = run,
+                                key = "loss",
+                                value = 1.0 / (logged + 1),
+                                timestamp = Start + logged,
+                                step = logged,
+                            }
+                        )
+                        : PostAsync("runs/log-batch", Batch(run, logged, pointsPerRequest))
+                );
             }
             return logged;
         }
@@ -80,5 +127,6 @@ internal sealed class TrackingLoad(Uri server, CancellationToken token) : IDispo
 
     public void Dispose() => _http.Dispose();
 
-    private static string IdOf(JsonElement run) => run.GetProperty("info").GetProperty("run_id").GetString()!;
+    private static string IdOf(JsonElement run) =>
+        run.GetProperty("info").GetProperty("run_id").GetString()!;
 }

@@ -47,13 +47,23 @@ public abstract partial class TrackingStoreContract
     {
         var other = (await Store.CreateExperimentAsync("default", "other", null, [], Token))!.Id;
         var random = new Random(3);
-        var runs = Enumerable.Range(0, 1500).Select(i => RandomRun(random, $"r{i}", i % 10 == 0 ? other : 0)).ToList();
+        var runs = Enumerable
+            .Range(0, 1500)
+            .Select(i => RandomRun(random, $"r{i}", i % 10 == 0 ? other : 0))
+            .ToList();
         await Task.WhenAll(runs.Select(run => Store.CreateRunAsync(run.Info, run.Batch, Token)));
         foreach (var deleted in runs[^20..])
             await Store.SetRunDeletedAsync(deleted.Info.Id, true, Token);
-        var newestFirst = runs[..^20].OrderByDescending(run => run.Info.StartTime).ThenBy(run => run.Info.Id, StringComparer.Ordinal).ToList();
+        var newestFirst = runs[..^20]
+            .OrderByDescending(run => run.Info.StartTime)
+            .ThenBy(run => run.Info.Id, StringComparer.Ordinal)
+            .ToList();
 
-        foreach (var (filter, order) in Filters.SelectMany(filter => Orders.Select(order => (filter, order))))
+        foreach (
+            var (filter, order) in Filters.SelectMany(filter =>
+                Orders.Select(order => (filter, order))
+            )
+        )
         {
             var query = new RunQuery(random.Next(3) == 0 ? [0, other] : [0])
             {
@@ -65,7 +75,10 @@ public abstract partial class TrackingStoreContract
 
             var found = await Store.SearchRunsAsync(query, Token);
 
-            var expected = newestFirst.Where(run => query.ExperimentIds.Contains(run.Info.ExperimentId)).Search(query.Filter, query.OrderBy, ValueOf).Page(query.Offset, query.Limit);
+            var expected = newestFirst
+                .Where(run => query.ExperimentIds.Contains(run.Info.ExperimentId))
+                .Search(query.Filter, query.OrderBy, ValueOf)
+                .Page(query.Offset, query.Limit);
             var search = $"{filter} by {string.Join(", ", order)} from {query.Offset}";
             Assert.Equal(
                 $"{search}: {string.Join(' ', expected.Items.Select(run => run.Info.Id))}, next {expected.NextOffset}",
@@ -74,9 +87,23 @@ public abstract partial class TrackingStoreContract
         }
     }
 
-    private static (TrackedRunInfo Info, RunBatch Batch) RandomRun(Random random, string id, long experiment)
+    private static (TrackedRunInfo Info, RunBatch Batch) RandomRun(
+        Random random,
+        string id,
+        long experiment
+    )
     {
-        double[] tied = [0, 1, 1, 1, -2, double.NaN, double.NegativeInfinity, double.PositiveInfinity];
+        double[] tied =
+        [
+            0,
+            1,
+            1,
+            1,
+            -2,
+            double.NaN,
+            double.NegativeInfinity,
+            double.PositiveInfinity,
+        ];
         string[] kinds = ["tree", "tree", "tree", "tree", "Tree", "Größe", @"a*[b]\.", ""];
         var batch = new RunBatch
         {
@@ -84,13 +111,29 @@ public abstract partial class TrackingStoreContract
             [
                 .. Maybe(0.9, new TrackedMetric("auc", random.NextDouble(), 1, 1)),
                 .. Maybe(0.9, new TrackedMetric("tied", random.GetItems(tied, 1)[0], 1, 1)),
-                .. Maybe(0.004, new TrackedMetric("rare", random.GetItems([1, 2, double.NaN], 1)[0], 1, 1)),
+                .. Maybe(
+                    0.004,
+                    new TrackedMetric("rare", random.GetItems([1, 2, double.NaN], 1)[0], 1, 1)
+                ),
             ],
             Params = Maybe(0.9, KeyValuePair.Create("kind", random.GetItems(kinds, 1)[0])),
             Tags = Maybe(0.5, KeyValuePair.Create("long", $"{LongText}{random.Next(3)}")),
-            Datasets = Maybe(0.3, new DatasetInput("d", "1", "", "") { Tags = [new(TrackingTags.DatasetContext, "train")] }),
+            Datasets = Maybe(
+                0.3,
+                new DatasetInput("d", "1", "", "")
+                {
+                    Tags = [new(TrackingTags.DatasetContext, "train")],
+                }
+            ),
         };
-        return (Info(id, experiment) with { StartTime = random.Next(100), EndTime = random.Next(6) is > 0 and var end ? end : null }, batch);
+        return (
+            Info(id, experiment) with
+            {
+                StartTime = random.Next(100),
+                EndTime = random.Next(6) is > 0 and var end ? end : null,
+            },
+            batch
+        );
 
         T[] Maybe<T>(double probability, T item) => random.NextDouble() < probability ? [item] : [];
     }
@@ -98,9 +141,15 @@ public abstract partial class TrackingStoreContract
     private static object? ValueOf((TrackedRunInfo Info, RunBatch Batch) run, SearchField field) =>
         field switch
         {
-            { Kind: FieldKind.Metric } => run.Batch.Metrics.FirstOrDefault(metric => metric.Key == field.Key)?.Value,
-            { Kind: FieldKind.Param } => run.Batch.Params.FirstOrDefault(pair => pair.Key == field.Key).Value,
-            { Kind: FieldKind.Tag } => run.Batch.Tags.FirstOrDefault(pair => pair.Key == field.Key).Value,
+            { Kind: FieldKind.Metric } => run
+                .Batch.Metrics.FirstOrDefault(metric => metric.Key == field.Key)
+                ?.Value,
+            { Kind: FieldKind.Param } => run
+                .Batch.Params.FirstOrDefault(pair => pair.Key == field.Key)
+                .Value,
+            { Kind: FieldKind.Tag } => run
+                .Batch.Tags.FirstOrDefault(pair => pair.Key == field.Key)
+                .Value,
             { Kind: FieldKind.Dataset } => run.Batch.Datasets.Count > 0 ? "train" : null,
             { Key: "start_time" } => run.Info.StartTime,
             { Key: "end_time" } => run.Info.EndTime,
