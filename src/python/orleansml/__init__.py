@@ -47,6 +47,7 @@ train = _default.train
 auto = _default.auto
 evaluate = _default.evaluate
 get_run = _default.get_run
+deploy = _default.deploy
 predict = _default.predict
 get_model = _default.get_model
 list_models = _default.list_models
@@ -86,6 +87,7 @@ __all__ = [
     "append_dataset",
     "auto",
     "delete_alias",
+    "deploy",
     "evaluate",
     "export_dataset",
     "get_aliases",

@@ -1,12 +1,12 @@
 """The client."""
 
 from ._transport import Transport
+from .calls.deployment import DeploymentCalls
 from .calls.features import FeatureCalls
-from .calls.models import ModelCalls
 from .calls.training import TrainingCalls
 
 
-class Client(FeatureCalls, ModelCalls, TrainingCalls):
+class Client(DeploymentCalls, FeatureCalls, TrainingCalls):
     """A connection to a cluster. It is thread-safe and needs no closing.
 
     `url` and `key` default to the environment variables OML_URL and OML_API_KEY, which are read at each call.

@@ -10,7 +10,8 @@ from ._transport import Json, Transport
 class ModelVersion(Displayed):
     """An immutable version in the model registry."""
 
-    def __init__(self, transport: Transport, raw: Json) -> None:
+    def __init__(self, transport: Transport, raw: Json, check: str | None = None) -> None:
+        self._check = check
         self._transport = transport
         self.raw = raw
         """The version as the HTTP API returned it."""
@@ -55,4 +56,4 @@ class ModelVersion(Displayed):
         return [self.signature, self.metrics]
 
     def _remarks(self) -> list[str]:
-        return _metrics.remarks(self.raw)
+        return [*filter(None, [self._check]), *_metrics.remarks(self.raw)]

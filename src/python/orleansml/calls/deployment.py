@@ -1,0 +1,133 @@
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Any
+
+import numpy as np
+import pandas as pd
+
+from .. import _instances
+from .._bodies import given, multipart
+from .._transport import Json, api, new_id
+from .._warnings import warn
+from ..dataset import Dataset
+from ..errors import ConversionError, DeploymentWarning, InvalidInputError, PredictionMismatchError
+from ..model_version import ModelVersion
+from .datasets import dataset_id
+from .models import ModelCalls
+
+if TYPE_CHECKING:
+    from ..conversion.converter import Converted
+
+
+class DeploymentCalls(ModelCalls):
+    def deploy(
+        self,
+        model: Any,
+        name: str,
+        sample: Any,
+        *,
+        target: str | None = None,
+        classes: Sequence[Any] | None = None,
+        dataset: Dataset | str | None = None,
+        alias: str | None = None,
+        tolerance: float = 1e-5,
+    ) -> ModelVersion:
+        """Registers a fitted scikit-learn, LightGBM, XGBoost, CatBoost or PyTorch model as the next version of `name`.
+
+        `sample` holds rows as the model's own predict or forward takes them, and defines the inputs. The cluster
+        scores up to 2,000 of them first. If its predictions differ from the model's, PredictionMismatchError is raised
+        and nothing is registered: labels must be equal, and numbers within `tolerance` times the largest one.
+
+        `target` names the output after the ground-truth column, for evaluation and monitoring. `classes` names the
+        classes in index order, and makes a PyTorch module a classifier. `dataset` is the training data, the reference
+        for drift detection and explanations. `alias`, such as "champion", is pointed at the new version.
+        """
+        if not 0 <= tolerance < 1:
+            raise InvalidInputError(f"tolerance: expected a number from 0 to less than 1, got {tolerance}.")
+        converted = _convert(model, _limit(sample), target or "prediction", classes)
+
+        fields = given(labels=converted.labels or None, sample={"instances": _instances.of(converted.inputs)})
+        body = multipart(fields, {"model.onnx": converted.onnx})
+        options = given(
+            task=converted.task,
+            source=converted.source,
+            missing=_missing_option(converted),
+            target=target,
+            dataset=None if dataset is None else dataset_id(dataset),
+        )
+
+        checked = self._transport.send("POST", api("models", name, "import", "check"), body, **options)
+        summary = _require_same_predictions(converted, checked["predictions"], tolerance)
+
+        registered = self._transport.send("POST", api("models", name, "import"), body, commandId=new_id(), **options)
+        version = ModelVersion(self._transport, registered, summary)
+        if alias is not None:
+            self.set_alias(version, alias, reason="deployed from Python")
+        elif (champion := self.get_aliases(name).get("champion", version.version)) != version.version:
+            warn(
+                f"{version.id} is registered, but requests without a version still go to the champion, "
+                f"{name}@{champion}. To switch, call promote({version.id!r}) or set_alias({version.id!r}).",
+                DeploymentWarning,
+            )
+        return version
+
+
+def _limit(sample: Any) -> Any:
+    """Returns as many rows as one request takes, spread evenly over the sample."""
+    if isinstance(sample, pd.DataFrame):
+        arrays = {str(i): sample.iloc[:, i].to_numpy() for i in range(sample.shape[1])}
+        rows, limit = len(sample), _instances.rows_per_request(arrays)
+    elif hasattr(sample, "tocsr"):
+        sample = sample.tocsr()
+        rows, limit = sample.shape[0], _instances.rows_per_request(_instances.arrays_of(sample[:1]))
+    else:
+        arrays = _instances.arrays_of(sample)
+        rows, limit = _instances.count_rows(arrays), _instances.rows_per_request(arrays)
+
+    if rows <= limit:
+        return sample
+    return _take(sample, np.linspace(0, rows - 1, limit).astype(int).tolist())
+
+
+def _take(sample: Any, positions: list[int]) -> Any:
+    if isinstance(sample, Mapping):
+        return {name: _take(values, positions) for name, values in sample.items()}
+    if isinstance(sample, list | tuple):
+        return [sample[position] for position in positions]
+    return getattr(sample, "iloc", sample)[positions]
+
+
+def _convert(model: Any, sample: Any, target: str, classes: Sequence[Any] | None) -> "Converted":
+    try:
+        from ..conversion.converter import convert
+
+        return convert(model, sample, target, classes)
+    except ModuleNotFoundError as error:
+        extra = "torch" if error.name == "onnxscript" else "deploy"
+        raise ConversionError(
+            f"deploy needs the package {error.name}. Install it, or install orleansml with the extra [{extra}]."
+        ) from error
+
+
+def _missing_option(converted: "Converted") -> list[str]:
+    """Hundreds of names would not fit into a URL."""
+    candidates = [name for name, values in converted.inputs.items() if values.dtype != bool]
+    return ["all"] if converted.missing == candidates else converted.missing
+
+
+def _require_same_predictions(converted: "Converted", served: Sequence[Json], tolerance: float) -> str:
+    from ..conversion.comparison import Comparison
+
+    comparison = Comparison(converted, served, tolerance)
+    if comparison.differences:
+        advice = "If the differences are only rounding errors, pass a larger tolerance."
+        lines = ["Nothing was registered, because the cluster's predictions differ from the model's."]
+        raise PredictionMismatchError("\n".join([*lines, *comparison.differences, advice]))
+
+    if comparison.ties:
+        warn(
+            f"{comparison.ties} row(s) of the sample get another label, because two classes are equally likely.",
+            DeploymentWarning,
+        )
+    return (
+        f"Matches the original on {len(served):,} rows; the largest difference is {comparison.largest_difference:.1g}."
+    )
