@@ -28,6 +28,37 @@ os.environ.update(
 sys.path.insert(0, PACKAGE)
 
 
+def _missing_package(error):
+    """Outside the complete environment, a test that needs a missing package is skipped instead of failing."""
+    while error is not None and os.environ.get("OML_PYTHON_IS_PARTIAL"):
+        if isinstance(error, ModuleNotFoundError) and not (error.name or "").startswith("orleansml"):
+            return error.name
+        error = error.__cause__
+    return None
+
+
+class _Module(pytest.Module):
+    def collect(self):
+        try:
+            return super().collect()
+        except self.CollectError as error:
+            if package := _missing_package(error):
+                pytest.skip(f"{package} is not installed", allow_module_level=True)
+            raise
+
+
+def pytest_pycollect_makemodule(module_path, parent):
+    return _Module.from_parent(parent, path=module_path)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item, call):
+    report = (yield).get_result()
+    if call.excinfo is not None and (package := _missing_package(call.excinfo.value)):
+        report.outcome = "skipped"
+        report.longrepr = (str(item.path), item.location[1] + 1, f"{package} is not installed")
+
+
 @pytest.fixture(scope="session")
 def silo(tmp_path_factory):
     """The shared silo: see `Silo` for `url`, `key`, `oml`, `http`, `project_key` and `environment`."""

@@ -9,7 +9,6 @@ import pandas as pd
 
 from ._transport import Json
 
-_TRUE_WORDS = {"true", "t", "yes", "y", "on", "1", "ja", "oui", "si", "sí"}
 _BOOLEANS = {"false": False, "true": True}
 
 
@@ -18,7 +17,7 @@ class PredictionFrame:
 
     def __init__(self, signature: Json | None, training_data: Json | None) -> None:
         self._outputs: dict[str, Json] = {output["name"]: output for output in (signature or {}).get("outputs", [])}
-        self._training_data = training_data or {"schema": [], "statistics": []}
+        self._kinds = {column["name"]: column["kind"] for column in (training_data or {}).get("schema", [])}
         self._values: dict[str, list[Any]] = defaultdict(list)
         self._probabilities: dict[str, list[float]] = defaultdict(list)
         self._labels: list[str] = []
@@ -69,33 +68,19 @@ class PredictionFrame:
 
     def _decode(self, output: str, labels: list[Any]) -> list[Any]:
         """Returns the labels as the target column had them. Training turns them into strings or booleans."""
-        column = self._outputs.get(output, {}).get("column") or output
-        kind = next((c["kind"] for c in self._training_data["schema"] if c["name"] == column), None)
+        kind = self._kinds.get(self._outputs.get(output, {}).get("column") or output)
 
         parsers: dict[str | None, Callable[[Any], Any]] = {
             "integer": int,
             "number": float,
             "date": pd.Timestamp,
             "boolean": _BOOLEANS.__getitem__,
-            "text": self._words(column).__getitem__,
         }
         try:
             decoded = {label: parsers[kind](label) for label in set(labels)}
         except (KeyError, ValueError, TypeError):
             return labels
         return [decoded[label] for label in labels]
-
-    def _words(self, column: str) -> dict[bool, str]:
-        """Returns the two words of a text column that was trained as a binary target."""
-        words = {
-            value["value"]
-            for split in self._training_data["statistics"]
-            for statistics in split["columns"]
-            if statistics["column"] == column
-            for value in statistics.get("values") or []
-        }
-        by_truth = {word.lower() in _TRUE_WORDS: word for word in words}
-        return by_truth if len(words) == len(by_truth) == 2 else {}
 
 
 def _is_label(value: object) -> bool:

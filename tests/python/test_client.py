@@ -1,0 +1,271 @@
+"""The Python client against a silo: DataFrames, training, predictions, features and errors."""
+
+import datetime
+import json
+import os
+import signal
+import threading
+import uuid
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+import numpy as np
+import pandas as pd
+import pytest
+from silos import ROOT
+
+import orleansml
+from orleansml import _predictions
+
+pytestmark = pytest.mark.filterwarnings("error::orleansml.OrleansMlWarning")
+
+
+@pytest.fixture(scope="module")
+def client(silo):
+    return orleansml.Client(silo.url, silo.project_key("py", "operator"))
+
+
+def unique(name):
+    return f"py.{name}-{uuid.uuid4().hex[:6]}"
+
+
+@pytest.fixture(scope="module")
+def parcels():
+    return pd.read_csv(ROOT / "examples/parcels.csv", parse_dates=["ordered"])
+
+
+def train(client, frame, target, kind, **keys):
+    name = unique(target)
+    dataset = client.import_dataset(name, frame)
+    keys = {"input_features": "all", "model_type": "trees", "trees": {"num_iterations": 20}} | keys
+    return client.train(model=name, dataset=dataset, output_features=[{"name": target, "type": kind}], **keys)
+
+
+@pytest.fixture(scope="module")
+def run(client, parcels):
+    return train(client, parcels, "late", "category")
+
+
+def test_a_dataframe_comes_back_with_its_values(client):
+    frame = pd.DataFrame(
+        {
+            "count": pd.array([2**60 + 1, None, -3], "Int64"),
+            "flag": pd.array([True, None, False], "boolean"),
+            "price": [0.1, np.nan, 1e300],
+            "code": ["007", "NA", ""],
+            "city": pd.Categorical(["Oslo", None, "=1+1"]),
+            "size": pd.Categorical([3, 1, 3]),
+            "seen": pd.to_datetime(["2025-03-31 14:05:30.000001", None, "1900-01-01 00:00:00.0"]).as_unit("us"),
+        },
+        index=pd.Index([30, 10, 20], name="id"),
+    )
+    name = unique("types")
+
+    client.import_dataset(name, frame[:2])
+    appended = client.append_dataset(name, frame[2:])
+
+    expected = frame.reset_index().astype({"size": "int64"}).assign(city=["Oslo", None, "=1+1"])
+    pd.testing.assert_frame_equal(client.export_dataset(name), expected)
+    assert (appended.version, client.list_datasets().loc[name, "rows"]) == (2, 3)
+
+
+def test_every_lossy_conversion_is_reported(client):
+    frame = pd.DataFrame(
+        {
+            "local": pd.to_datetime(["2025-07-01 12:00"]).tz_localize("Europe/Oslo"),
+            "fine": pd.to_datetime(["2025-01-01 00:00:00.000000001"]),
+            "took": [datetime.timedelta(minutes=1)],
+            "ratio": [np.inf],
+            "grade": pd.Categorical(["b"], ["b", "a"], ordered=True),
+            7: [1],
+        },
+        index=["first"],
+    )
+
+    with pytest.warns(orleansml.DataWarning) as caught:
+        stored = client.import_dataset(unique("lossy"), frame).to_pandas()
+
+    said = "\n".join(str(warning.message) for warning in caught)
+    assert all(text in said for text in ["Europe/Oslo", "nanoseconds", "seconds.", "infinite", "order", "'7'", "index"])
+    assert {warning.filename for warning in caught} == {__file__}
+    assert stored.loc[0, ["local", "took", "7"]].tolist() == [pd.Timestamp("2025-07-01 10:00"), 60, 1]
+
+
+@pytest.mark.parametrize(
+    ("frame", "message"),
+    [
+        (pd.DataFrame({"mixed": [1, "a"]}), "'mixed' holds values of type int, str"),
+        (pd.DataFrame({"tags": [["a"], ["b"]]}), "'tags' holds values of type list"),
+        (pd.DataFrame({"ragged": [[1], [1, 2]]}), "equally long"),
+        (pd.DataFrame([[1, 2]], columns=[1, "1"]), "'1' is repeated"),
+    ],
+)
+def test_a_column_that_cannot_be_stored_is_rejected_by_name(client, frame, message):
+    with pytest.raises(orleansml.InvalidInputError, match=message):
+        client.import_dataset(unique("bad"), frame)
+
+
+def test_predictions_keep_the_index_and_reproduce_the_test_score(client, run, monkeypatch):
+    rows = client.export_dataset(run.raw["spec"]["dataset"], "test")
+    rows = rows.set_axis([f"r{i % 7}" for i in range(len(rows))]).assign(unused=[{"a": 1}] * len(rows))
+    monkeypatch.setattr(_predictions, "CHUNK_ROWS", 20)
+
+    predicted = client.predict(run, rows[rows.columns[::-1]])
+
+    assert list(predicted.columns) == ["prediction", "probability_no", "probability_yes"]
+    assert predicted.index.equals(rows.index)
+    likelihood = np.where(rows["late"] == "yes", predicted["probability_yes"], predicted["probability_no"])
+    assert -np.log(likelihood).mean() == pytest.approx(run.metrics.loc["log_loss", "test"], abs=1e-5)
+    assert (predicted["prediction"] == rows["late"]).mean() == pytest.approx(run.metrics.loc["accuracy", "test"])
+
+    evaluation = client.evaluate(run, rows.drop(columns="unused").reset_index(drop=True), slices={"by": "express"})
+    assert evaluation.metrics.loc["roc_auc", run.model] == pytest.approx(run.metrics.loc["roc_auc", "test"])
+    assert len(evaluation.slices) == 3
+
+
+@pytest.mark.parametrize(("labels", "kind"), [([0, 1], "binary"), ([5, 20], "category"), (["01", "1"], "category")])
+def test_labels_have_the_type_of_the_target_column(client, parcels, labels, kind):
+    frame = parcels.assign(late=np.array(labels)[(parcels["late"] == "yes").astype(int)])
+
+    predicted = client.predict(train(client, frame, "late", kind), frame)
+
+    assert predicted["prediction"].dtype == frame["late"].dtype
+    assert (predicted["prediction"] == frame["late"]).mean() > 0.8
+    assert set(predicted.columns[1:]) == {f"probability_{label}" for label in labels}
+
+
+def test_doubtful_rows_cause_warnings_and_unreadable_rows_errors(client, run, parcels):
+    rows = parcels[:3].set_axis(["a", "b", "c"])
+
+    with pytest.warns(orleansml.DataWarning, match="never saw 'Zed'"):
+        client.predict(run, rows.assign(carrier="Zed"))
+
+    unreadable = rows.assign(weight_kg=["1", "heavy", "2"])
+    with pytest.raises(orleansml.InvalidInputError, match="Row b .*heavy"):
+        client.predict(run, unreadable)
+    with pytest.warns(orleansml.DataWarning, match="1 row"):
+        assert client.predict(run, unreadable, errors="coerce")["prediction"].isna().tolist() == [False, True, False]
+
+
+def test_a_key_that_may_only_predict_gets_the_same_probabilities(silo, client, run, parcels):
+    predictor = orleansml.Client(silo.url, silo.project_key("py", "predictor"))
+
+    assert predictor.predict(run.model, parcels).iloc[:, 2].equals(client.predict(run, parcels).iloc[:, 2])
+    with pytest.raises(orleansml.PermissionDeniedError):
+        predictor.import_dataset(unique("denied"), parcels)
+
+
+def test_leakage_is_a_python_warning_and_blocks_a_promotion(client, parcels):
+    with pytest.warns(orleansml.TrainingWarning, match="refund"):
+        leaky = train(client, parcels.assign(refund=(parcels["late"] == "yes") * 9.5), "late", "category")
+    name = client.get_model(leaky).name
+
+    with pytest.warns(orleansml.DeploymentWarning, match="not promoted"):
+        assert not client.promote(leaky, when="warnings == 0").promoted
+    assert client.promote(leaky, condition="any").promoted
+
+    client.set_alias(leaky, "staging")
+    client.delete_alias(name, "champion")
+    assert client.list_versions(name).loc[1, "aliases"] == ["staging"]
+
+
+def test_a_training_set_has_only_values_that_were_available(client):
+    history, view = unique("rates"), unique("view")
+    days = pd.to_datetime(["2025-01-01", "2025-02-01"])
+    client.import_dataset(history, pd.DataFrame({"shop": [7, 7], "day": days, "rate": [0.2, 0.9]}))
+    client.save_feature_view(view, {"dataset": history, "keys": ["shop"], "time": "day"})
+    orders = pd.DataFrame({"shop": 7, "at": pd.date_range("2024-12-15", periods=30, freq="3D"), "sold": range(30)})
+
+    joined = client.training_set(unique("joined"), orders, view, time="at").to_pandas()
+
+    expected = pd.merge_asof(orders, pd.DataFrame({"at": days, "rate": [0.2, 0.9]}), on="at")
+    np.testing.assert_array_equal(joined.sort_values("sold")["rate"], expected["rate"])
+
+    keys = pd.DataFrame({"shop": [8, 7]}, index=["x", "y"])
+    pd.testing.assert_frame_equal(
+        client.read_features(view, keys, at="2025-01-15"), pd.DataFrame({"rate": [np.nan, 0.2]}, index=keys.index)
+    )
+
+
+def test_ctrl_c_cancels_a_search_and_a_timeout_does_not(client, run, capsys):
+    search = client.auto(run.raw["spec"]["dataset"], "late", model=unique("auto"), budget="1h", wait=False)
+    with pytest.raises(TimeoutError):
+        search.wait(timeout=0, progress=True)
+    assert not search.refresh().raw["cancelRequested"]
+    assert search.id in capsys.readouterr().err
+
+    previous = signal.signal(signal.SIGINT, signal.default_int_handler)
+    try:
+        with pytest.raises(KeyboardInterrupt):
+            threading.Timer(0.3, os.kill, [os.getpid(), signal.SIGINT]).start()
+            search.wait()
+    finally:
+        signal.signal(signal.SIGINT, previous)
+
+    with pytest.raises(orleansml.TaskFailedError, match="cancelled"):
+        client.get_task(search.id).wait(timeout=300)
+
+
+def test_errors_have_a_type_and_the_message_of_the_server(silo, client):
+    with pytest.raises(orleansml.NotFoundError, match="py.absent"):
+        client.get_model("py.absent")
+    with pytest.raises(orleansml.InvalidInputError, match="model_tipe"):
+        client.train(model="py.m", dataset="py.d", model_tipe="trees")
+    with pytest.raises(orleansml.AuthenticationError, match="OML_API_KEY"):
+        orleansml.Client(silo.url, "wrong").list_models()
+
+
+def test_html_shows_names_as_text(client):
+    dataset = client.import_dataset(unique("html"), pd.DataFrame({"<script>x</script>": range(30)}))
+
+    assert "&lt;script&gt;" in dataset._repr_html_()
+    assert "<script>" not in dataset._repr_html_()
+
+
+@pytest.fixture
+def proxy():
+    """Starts a server that handles each POST with a function, and returns its address."""
+    servers = []
+
+    def start(handle):
+        servers.append(ThreadingHTTPServer(("127.0.0.1", 0), type("H", (BaseHTTPRequestHandler,), {"do_POST": handle})))
+        threading.Thread(target=servers[-1].serve_forever, daemon=True).start()
+        return f"http://127.0.0.1:{servers[-1].server_port}"
+
+    yield start
+    for server in servers:
+        server.shutdown()
+        server.server_close()
+
+
+def test_an_append_whose_response_is_lost_happens_once(silo, client, proxy):
+    from urllib.request import Request, urlopen
+
+    responses = []
+
+    def forward_and_lose_first_response(request):
+        body = request.rfile.read(int(request.headers["Content-Length"]))
+        with urlopen(Request(silo.url + request.path, body, dict(request.headers))) as response:
+            responses.append(response.read())
+        if len(responses) > 1:
+            request.send_response(201)
+            request.end_headers()
+            request.wfile.write(responses[-1])
+
+    name, frame = unique("once"), pd.DataFrame({"x": range(50)})
+    client.import_dataset(name, frame)
+
+    orleansml.Client(proxy(forward_and_lose_first_response), silo.key).append_dataset(name, frame + 50)
+
+    assert [json.loads(response)["id"] for response in responses] == [f"{name}@2"] * 2
+    assert client.get_dataset(name).rows == 100
+
+
+def test_a_redirect_is_not_followed_with_the_key(silo, proxy):
+    def redirect(request):
+        request.rfile.read(int(request.headers["Content-Length"]))
+        request.send_response(302)
+        request.send_header("Location", f"{silo.url}/api/v1/status")
+        request.end_headers()
+
+    with pytest.raises(orleansml.OrleansMlError, match="302"):
+        orleansml.Client(proxy(redirect), silo.key).submit("features", {})
