@@ -7,6 +7,7 @@ import signal
 import threading
 import uuid
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.request import Request, urlopen
 
 import numpy as np
 import pandas as pd
@@ -205,6 +206,25 @@ def test_ctrl_c_cancels_a_search_and_a_timeout_does_not(client, run, capsys):
         client.get_task(search.id).wait(timeout=300)
 
 
+def test_runs_are_compared_by_their_metrics_and_differing_parameters(silo, client):
+    experiment, api = unique("compared"), "/api/2.0/mlflow"
+    _, created = silo.http("POST", f"{api}/experiments/create", {"name": experiment})
+    for depth, rmse in [("2", 3.5), ("4", 1.5), ("8", "Infinity")]:
+        _, started = silo.http("POST", f"{api}/runs/create", created)
+        batch = {
+            "run_id": started["run"]["info"]["run_id"],
+            "params": [{"key": "depth", "value": depth}, {"key": "seed", "value": "1"}],
+            "metrics": [{"key": "rmse", "value": rmse, "timestamp": 1}],
+        }
+        assert silo.http("POST", f"{api}/runs/log-batch", batch)[0] == 200
+
+    runs = client.compare_runs(experiment, order_by="metrics.rmse ASC")
+
+    assert runs.iloc[:, 4:].to_dict("list") == {"metrics.rmse": [1.5, 3.5, np.inf], "params.depth": ["4", "2", "8"]}
+    with pytest.warns(orleansml.OrleansMlWarning, match="More than 2 runs"):
+        client.compare_runs(experiment, limit=2)
+
+
 def test_errors_have_a_type_and_the_message_of_the_server(silo, client):
     with pytest.raises(orleansml.NotFoundError, match="py.absent"):
         client.get_model("py.absent")
@@ -238,8 +258,6 @@ def proxy():
 
 
 def test_an_append_whose_response_is_lost_happens_once(silo, client, proxy):
-    from urllib.request import Request, urlopen
-
     responses = []
 
     def forward_and_lose_first_response(request):

@@ -2,6 +2,7 @@
 
 import uuid
 
+import catboost
 import lightgbm
 import numpy as np
 import pandas as pd
@@ -15,6 +16,7 @@ from sklearn.feature_extraction.text import TfidfVectorizer
 from sklearn.feature_selection import SelectKBest
 from sklearn.impute import SimpleImputer
 from sklearn.linear_model import LogisticRegression, Ridge
+from sklearn.metrics import roc_auc_score
 from sklearn.model_selection import GridSearchCV, TunedThresholdClassifierCV
 from sklearn.pipeline import make_pipeline
 from sklearn.preprocessing import FunctionTransformer, OneHotEncoder, OrdinalEncoder, StandardScaler, TargetEncoder
@@ -109,7 +111,7 @@ MODELS = {
     "histogram categories": (HistGradientBoostingClassifier(max_iter=5), GRADE),
     "lightgbm categories": (lightgbm.LGBMClassifier(**LIGHTGBM), GRADE),
     "lightgbm forest": (
-        lightgbm.LGBMRegressor("rf", objective="poisson", subsample=0.7, subsample_freq=1, **LIGHTGBM),
+        lightgbm.LGBMRegressor(boosting_type="rf", objective="poisson", subsample=0.7, subsample_freq=1, **LIGHTGBM),
         SPEND,
     ),
     "xgboost categories": (xgboost.XGBClassifier(**XGBOOST), CHURNED.astype(int)),
@@ -171,9 +173,22 @@ def test_native_boosters_are_served_with_the_given_class_names(client, name):
         np.testing.assert_allclose(client.predict(name, CATEGORICAL)["probability_leaves"], expected, atol=1e-5)
 
 
-def test_a_deployed_model_is_evaluated_and_promoted_like_a_trained_one(client, name):
-    from sklearn.metrics import roc_auc_score
+@pytest.mark.parametrize(("target", "policy"), [(CHURNED, "SymmetricTree"), (GRADE, "Depthwise")], ids=["two", "three"])
+def test_catboost_is_served_if_the_sample_has_all_its_categories(client, name, target, policy):
+    frame = FRAME.fillna({"city": "none"})
+    options = {"depth": 4, "grow_policy": policy, "verbose": 0, "thread_count": 1, "allow_writing_files": False}
+    model = catboost.CatBoostClassifier(200, cat_features=["city", "plan", "member", "note"], **options)
+    model.fit(frame[:400], target[:400])
 
+    predicted = client.deploy(model, name, frame[:400]).predict(frame[400:])
+
+    assert set(frame["note"][400:]) - set(frame["note"][:400])
+    np.testing.assert_allclose(numbers_of(predicted), model.predict_proba(frame[400:]), atol=1e-5)
+    with pytest.raises(orleansml.ConversionError, match="lacks categories .*'city'"):
+        client.deploy(model, name, frame[frame["city"] != "Oslo"])
+
+
+def test_a_deployed_model_is_evaluated_and_promoted_like_a_trained_one(client, name):
     weak, strong = (make_pipeline(prepared(), LogisticRegression(C=c)).fit(FRAME, CHURNED) for c in (1e-4, 1))
     client.deploy(weak, name, FRAME, target="churned", alias="champion")
     with pytest.warns(orleansml.DeploymentWarning, match="still go to the champion"):

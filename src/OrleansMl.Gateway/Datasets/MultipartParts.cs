@@ -31,10 +31,20 @@ internal static class MultipartParts
 
     /// <summary>Reads a part into memory.</summary>
     /// <exception cref="RequestException">It is larger than a body may be.</exception>
-    public static async Task<byte[]> ReadSmallAsync(
+    public static Task<byte[]> ReadSmallAsync(
         MultipartSection section,
         string name,
         GatewayOptions limits,
+        CancellationToken cancellationToken
+    ) => ReadAsync(section, name, limits.MaxBodyBytes, nameof(limits.MaxBodyBytes), cancellationToken);
+
+    /// <summary>Reads a part into memory, up to the limit that an option sets.</summary>
+    /// <exception cref="RequestException">It is larger.</exception>
+    public static async Task<byte[]> ReadAsync(
+        MultipartSection section,
+        string name,
+        long limit,
+        string option,
         CancellationToken cancellationToken
     )
     {
@@ -43,12 +53,8 @@ internal static class MultipartParts
         int read;
         while ((read = await section.Body.ReadAsync(piece, cancellationToken)) > 0)
         {
-            if (buffer.Length + read > limits.MaxBodyBytes)
-                throw RequestException.TooLarge(
-                    $"The field '{name}'",
-                    limits.MaxBodyBytes,
-                    nameof(limits.MaxBodyBytes)
-                );
+            if (buffer.Length + read > limit)
+                throw RequestException.TooLarge($"The field '{name}'", limit, option);
             await buffer.WriteAsync(piece.AsMemory(0, read), cancellationToken);
         }
         return buffer.ToArray();

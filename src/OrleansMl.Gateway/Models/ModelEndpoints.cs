@@ -5,6 +5,7 @@ using Microsoft.OpenApi;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
@@ -107,6 +108,15 @@ internal static class ModelEndpoints
             )
             .Accepts<Stream>(OnnxType, "multipart/form-data", "*/*")
             .Produces<ModelVersionSnapshot>(StatusCodes.Status201Created);
+        models
+            .MapPost("/{model}/import/check", CheckImportAsync)
+            .Needs(Permission.Operate, ModelScope.Route)
+            .NotAudited()
+            .WithSummary(
+                "Score the sample of an import without registering the model; takes the import's parts and options"
+            )
+            .Accepts<Stream>("multipart/form-data", "*/*")
+            .Produces<PredictionResponse>();
         models
             .MapMethods("/{model}/versions/{reference}/onnx", ["GET", "HEAD"], DownloadOnnxAsync)
             .WithSummary("Download a version's ONNX file")
@@ -298,6 +308,30 @@ internal static class ModelEndpoints
         modelRoutes.Invalidate(model);
         context.Response.Headers.Location = $"/api/v1/models/{model}/versions/{version.Id.Version}";
         return JsonResults.Of(version, StatusCodes.Status201Created);
+    }
+
+    private static async Task<IResult> CheckImportAsync(
+        string model,
+        HttpContext context,
+        ModelImports imports,
+        ImportSlots slots,
+        Spool spool
+    )
+    {
+        QueryReading.Name(model, "model");
+        var import = await ModelImportQuery.ReadAsync(model, context);
+        using var slot = await slots.TakeAsync(context.RequestAborted);
+        using var folder = spool.CreateFolder();
+        var upload = await ModelUploads.ReadAsync(context, import.Source, spool, folder, context.Options);
+
+        var predictions = await imports.CheckAsync(
+            model,
+            upload,
+            folder.NextFile(),
+            ModelImportQuery.Complete(import, upload, context.Request),
+            context.RequestAborted
+        );
+        return Results.Bytes(predictions, "application/json");
     }
 
     private static async Task<IResult> DownloadOnnxAsync(

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Json;
 using Orleans;
 using OrleansMl.Contracts;
@@ -81,6 +82,52 @@ internal sealed class ModelImports(
             .RegisterVersionAsync(registration, cancellationToken);
     }
 
+    /// <summary>Scores the upload's sample as a registered version would, and stores nothing.</summary>
+    /// <returns>The JSON of a prediction response, whose version is 0.</returns>
+    public async Task<ReadOnlyMemory<byte>> CheckAsync(
+        string model,
+        ModelUpload upload,
+        string target,
+        ModelImportOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var sample =
+            upload.Sample
+            ?? throw RequestException.Invalid(
+                "Expected a multipart part named 'sample' with the rows to score, such as {\"instances\": […]}."
+            );
+        var isUpgraded = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
+
+        return await Task.Factory.StartNew(
+            Score,
+            cancellationToken,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
+
+        ReadOnlyMemory<byte> Score()
+        {
+            var read = engine.Read(upload.Files, target);
+            var signature = SignatureOf(read, options, isUpgraded);
+            using var session = engine.Load(read.Path, signature);
+            var response = new InferenceResponse
+            {
+                Model = model,
+                Version = 0,
+                Outputs = RunSample(model, session, sample).Outputs,
+            };
+
+            var json = new ArrayBufferWriter<byte>();
+            PredictionWriter.Write(json, response, signature, []);
+            return json.WrittenMemory;
+        }
+    }
+
+    // Silos of release 0.2.0 serve only the signature that the file declares.
+    private static ModelSignature SignatureOf(ForeignModel read, ModelImportOptions options, bool isUpgraded) =>
+        ImportedSignature.Of((isUpgraded ? read.Measured : null) ?? read.Signature, options);
+
     private async Task<ArtifactId> StoreAsync(string path, CancellationToken cancellationToken)
     {
         await using var file = File.OpenRead(path);
@@ -96,11 +143,9 @@ internal sealed class ModelImports(
     )
     {
         var read = engine.Read(upload.Files, target);
-        // Silos of release 0.2.0 serve only the signature that the file declares.
-        var measured = isUpgraded ? read.Measured : null;
-        var signature = ImportedSignature.Of(measured ?? read.Signature, options);
+        var signature = SignatureOf(read, options, isUpgraded);
         using var session = engine.Load(read.Path, signature);
-        var sample = upload.Sample is { } json ? RunSample(model, session, json) : null;
+        var sample = upload.Sample is { } json ? RunSample(model, session, json).Inputs : null;
         List<string> notes = [.. read.Notes];
         if (!isUpgraded && read.Measured is { RowByRow: true } or { ClassLabels.Count: > 0 })
             notes.Add(
@@ -129,7 +174,7 @@ internal sealed class ModelImports(
         );
     }
 
-    private static IReadOnlyList<InferenceTensor> RunSample(
+    private static (IReadOnlyList<InferenceTensor> Inputs, IReadOnlyList<InferenceTensor> Outputs) RunSample(
         string model,
         IInferenceSession session,
         byte[] json
@@ -143,8 +188,7 @@ internal sealed class ModelImports(
                 session.Signature,
                 new InferenceRequest { Inputs = inputs }
             );
-            session.Run(checkedInputs, []);
-            return checkedInputs;
+            return (checkedInputs, session.Run(checkedInputs, []));
         }
         catch (Exception error) when (error is InvalidInputException or JsonException)
         {

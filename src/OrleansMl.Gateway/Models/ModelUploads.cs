@@ -62,7 +62,11 @@ internal static class ModelUploads
         )
         {
             var part = MultipartParts.Unquote(disposition?.Name.Value ?? "");
-            if (part is LabelsPart or ColumnsPart or SamplePart)
+            if (part is SamplePart)
+            {
+                sample = await MultipartParts.ReadAsync(section, part, limits.MaxInferenceBytes, nameof(limits.MaxInferenceBytes), context.RequestAborted);
+            }
+            else if (part is LabelsPart or ColumnsPart)
             {
                 var text = await MultipartParts.ReadSmallAsync(
                     section,
@@ -72,10 +76,8 @@ internal static class ModelUploads
                 );
                 if (part == LabelsPart)
                     labels = ClassLabelText.Read(text);
-                else if (part == ColumnsPart)
-                    columns = ClassLabelText.Read(text, part);
                 else
-                    sample = text;
+                    columns = ClassLabelText.Read(text, part);
             }
             else if (disposition is not null && disposition.IsFileDisposition())
             {

@@ -47,6 +47,7 @@ train = _default.train
 auto = _default.auto
 evaluate = _default.evaluate
 get_run = _default.get_run
+compare_runs = _default.compare_runs
 deploy = _default.deploy
 predict = _default.predict
 get_model = _default.get_model
@@ -86,6 +87,7 @@ __all__ = [
     "UnavailableError",
     "append_dataset",
     "auto",
+    "compare_runs",
     "delete_alias",
     "deploy",
     "evaluate",

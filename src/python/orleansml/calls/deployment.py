@@ -1,8 +1,5 @@
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
-
-import numpy as np
-import pandas as pd
 
 from .. import _instances
 from .._bodies import given, multipart
@@ -43,7 +40,7 @@ class DeploymentCalls(ModelCalls):
         """
         if not 0 <= tolerance < 1:
             raise InvalidInputError(f"tolerance: expected a number from 0 to less than 1, got {tolerance}.")
-        converted = _convert(model, _limit(sample), target or "prediction", classes)
+        converted = _convert(model, sample, target or "prediction", classes)
 
         fields = given(labels=converted.labels or None, sample={"instances": _instances.of(converted.inputs)})
         body = multipart(fields, {"model.onnx": converted.onnx})
@@ -71,31 +68,6 @@ class DeploymentCalls(ModelCalls):
         return version
 
 
-def _limit(sample: Any) -> Any:
-    """Returns as many rows as one request takes, spread evenly over the sample."""
-    if isinstance(sample, pd.DataFrame):
-        arrays = {str(i): sample.iloc[:, i].to_numpy() for i in range(sample.shape[1])}
-        rows, limit = len(sample), _instances.rows_per_request(arrays)
-    elif hasattr(sample, "tocsr"):
-        sample = sample.tocsr()
-        rows, limit = sample.shape[0], _instances.rows_per_request(_instances.arrays_of(sample[:1]))
-    else:
-        arrays = _instances.arrays_of(sample)
-        rows, limit = _instances.count_rows(arrays), _instances.rows_per_request(arrays)
-
-    if rows <= limit:
-        return sample
-    return _take(sample, np.linspace(0, rows - 1, limit).astype(int).tolist())
-
-
-def _take(sample: Any, positions: list[int]) -> Any:
-    if isinstance(sample, Mapping):
-        return {name: _take(values, positions) for name, values in sample.items()}
-    if isinstance(sample, list | tuple):
-        return [sample[position] for position in positions]
-    return getattr(sample, "iloc", sample)[positions]
-
-
 def _convert(model: Any, sample: Any, target: str, classes: Sequence[Any] | None) -> "Converted":
     try:
         from ..conversion.converter import convert
@@ -111,7 +83,7 @@ def _convert(model: Any, sample: Any, target: str, classes: Sequence[Any] | None
 def _missing_option(converted: "Converted") -> list[str]:
     """Hundreds of names would not fit into a URL."""
     candidates = [name for name, values in converted.inputs.items() if values.dtype != bool]
-    return ["all"] if converted.missing == candidates else converted.missing
+    return ["all"] if candidates and set(converted.missing) == set(candidates) else converted.missing
 
 
 def _require_same_predictions(converted: "Converted", served: Sequence[Json], tolerance: float) -> str:

@@ -164,7 +164,9 @@ def _accepting_missing(model: Any, sample: Sample, inputs: list[str]) -> list[st
             return False
         return not pd.isna(np.asarray(prediction)).any()
 
-    candidates = [name for name in inputs if sample.arrays[name].dtype != bool]
-    if accepts(candidates):
-        return candidates
-    return [name for name in candidates if pd.isna(sample.arrays[name]).any() or accepts([name])]
+    # The cluster treats an empty string as missing, and the graph itself handles or rejects it.
+    texts = [name for name in inputs if sample.arrays[name].dtype.kind in "OU"]
+    numbers = [name for name in inputs if sample.arrays[name].dtype.kind in "fiu"]
+    if not numbers or accepts(numbers):
+        return texts + numbers
+    return texts + [name for name in numbers if pd.isna(sample.arrays[name]).any() or accepts([name])]

@@ -77,11 +77,7 @@ class Graph:
         for declared, tensor in zip(graph.input, inputs, strict=True):
             self._nodes.append(helper.make_node("Identity", [tensor], [declared.name]))
 
-        for node in graph.node:
-            # A ZipMap turns a classifier's tensor of probabilities into dictionaries.
-            is_zip_map = node.op_type == "ZipMap"
-            self._nodes.append(helper.make_node("Identity", node.input, node.output) if is_zip_map else node)
-
+        self._nodes.extend(graph.node)
         self._constants.extend(graph.initializer)
         self._functions.extend(model.functions)
         for opset in model.opset_import:

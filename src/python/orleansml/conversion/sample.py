@@ -1,6 +1,7 @@
 """The sample rows, which define a model's inputs."""
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 import numpy as np
@@ -23,13 +24,14 @@ class Sample:
         """The rows as the served model receives them, by input name."""
 
         if isinstance(rows, pd.DataFrame):
-            self.original: Any = _select(rows, trained_on)
+            self._all_rows = _select(rows, trained_on)
+            self.original: Any = _limit(self._all_rows)
             """The rows as the original model receives them."""
             self._columns = _frames.columns_of(self.original.reset_index(drop=True))
             self.arrays = {name: _served_values(values) for name, values in self._columns.items()}
         else:
-            self.original, self._columns = rows, {}
-            self.arrays = _named_arrays(rows)
+            self.original, self._columns = _limit(rows), {}
+            self.arrays = _named_arrays(self.original)
 
         if not self.arrays or _instances.count_rows(self.arrays) == 0:
             raise InvalidInputError("The sample is empty. Pass some rows of the model's inputs, such as X_test.")
@@ -37,7 +39,8 @@ class Sample:
     def declare(self, graph: Graph) -> Table:
         """Adds the inputs to the graph, and returns them as a table."""
         if self._columns:
-            return Table(graph, [self._declare_column(graph, name) for name in self._columns])
+            blocks = (self._declare_column(graph, name) for name in self._columns)
+            return Table(graph, [replace(block, source=self._all_rows.iloc[:, i]) for i, block in enumerate(blocks)])
 
         (name, values), *others = self.arrays.items()
         if values.ndim == 1 and _kind(values) == "string":
@@ -53,10 +56,9 @@ class Sample:
         return Table(graph, [Block(tensor, dtype, values.shape[1])], hasattr(self.original, "toarray"))
 
     def with_missing(self, names: Sequence[str]) -> Any:
-        """Returns the first row in the original's form, with missing values in these inputs."""
+        """Returns the first row in the original's form, with missing values in these numeric inputs."""
         if not self._columns:
-            row = next(iter(self.arrays.values()))[:1]
-            return np.full(row.shape, np.nan, object if _kind(row) == "string" else float)
+            return np.full(next(iter(self.arrays.values()))[:1].shape, np.nan)
 
         row = self.original.iloc[:1].copy()
         for position, name in enumerate(self._columns):
@@ -114,3 +116,28 @@ def _select(frame: pd.DataFrame, trained_on: Sequence[Any] | None) -> pd.DataFra
     if absent := [str(name) for name in trained_on if str(name) not in names]:
         raise InvalidInputError(f"The sample lacks the column(s) {absent}, which the model was trained on.")
     return frame[[names[str(name)] for name in trained_on]]
+
+
+def _limit(sample: Any) -> Any:
+    """Returns as many rows as one request takes, spread evenly over the sample."""
+    if isinstance(sample, pd.DataFrame):
+        arrays = {f"{name} {i}": sample.iloc[:, i].to_numpy() for i, name in enumerate(sample.columns)}
+        rows, limit = len(sample), _instances.rows_per_request(arrays)
+    elif hasattr(sample, "tocsr"):
+        sample = sample.tocsr()
+        rows, limit = sample.shape[0], _instances.rows_per_request(_instances.arrays_of(sample[:1]))
+    else:
+        arrays = _instances.arrays_of(sample)
+        rows, limit = _instances.count_rows(arrays), _instances.rows_per_request(arrays)
+
+    if rows <= limit:
+        return sample
+    return _take(sample, np.linspace(0, rows - 1, limit).astype(int).tolist())
+
+
+def _take(sample: Any, positions: list[int]) -> Any:
+    if isinstance(sample, Mapping):
+        return {name: _take(values, positions) for name, values in sample.items()}
+    if isinstance(sample, list | tuple):
+        return [sample[position] for position in positions]
+    return getattr(sample, "iloc", sample)[positions]

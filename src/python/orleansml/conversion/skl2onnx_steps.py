@@ -8,7 +8,6 @@ import onnxruntime
 from skl2onnx import convert_sklearn
 from skl2onnx.common.data_types import DoubleTensorType, FloatTensorType
 from skl2onnx.common.exceptions import MissingConverter, MissingShapeCalculator
-from sklearn.base import is_classifier
 
 from ..errors import ConversionError
 from .graph import DOUBLE, FLOAT, OPSETS
@@ -53,11 +52,13 @@ def convert(estimator: Any, table: Table) -> list[Tensor]:
 def _export(estimator: Any, dtype: int, width: int) -> onnx.ModelProto:
     tensor_type = DoubleTensorType if dtype == DOUBLE else FloatTensorType
     model: onnx.ModelProto = convert_sklearn(
-        estimator,
-        initial_types=[("X", tensor_type([None, width]))],
-        target_opset=dict(OPSETS),
-        options={id(estimator): {"zipmap": False}} if is_classifier(estimator) else None,
+        estimator, initial_types=[("X", tensor_type([None, width]))], target_opset=dict(OPSETS)
     )
+
+    # Probabilities must stay a tensor, and not every classifier accepts skl2onnx's option for that.
+    for node in model.graph.node:
+        if node.op_type == "ZipMap":
+            node.CopyFrom(onnx.helper.make_node("Identity", list(node.input), list(node.output)))
     return model
 
 

@@ -26,6 +26,8 @@ class Block:
     """The categories, if the sample's column has the dtype category."""
     fill: str | None = None
     """What an imputer puts in the place of missing text. The next step applies it."""
+    source: Any = None
+    """The sample's whole column, as long as no step has computed other values from it."""
 
 
 @dataclass(frozen=True)

@@ -1,9 +1,11 @@
 """PyTorch modules, through `torch.onnx.export`."""
 
+import contextlib
 import copy
 import inspect
 import io
-from collections.abc import Mapping, Sequence
+import logging
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 import numpy as np
@@ -83,11 +85,25 @@ def _export(module: Any, tensors: list[Any]) -> onnx.ModelProto:
 
     batch = torch.export.Dim("batch")
     shapes = tuple({0: batch} for _ in example)
-    program = torch.onnx.export(
-        module, example, dynamo=True, dynamic_shapes=shapes, opset_version=OPSETS[""], verbose=False
-    )
+    with _quiet():
+        program = torch.onnx.export(
+            module, example, dynamo=True, dynamic_shapes=shapes, opset_version=OPSETS[""], verbose=False
+        )
     exported: onnx.ModelProto = program.model_proto
     return exported
+
+
+@contextlib.contextmanager
+def _quiet() -> Iterator[None]:
+    """The exporter reports its optimizations, and optional packages that it did not find."""
+    logger = logging.getLogger("torch.onnx")
+    level = logger.level
+    logger.setLevel(logging.ERROR)
+    try:
+        with contextlib.redirect_stdout(io.StringIO()):
+            yield
+    finally:
+        logger.setLevel(level)
 
 
 def _as_classifier(graph: Graph, tensor: str, scores: Any, classes: Sequence[Any]) -> tuple[Outputs[str], Outputs[Any]]:

@@ -242,6 +242,7 @@ internal static class AccessTable
         DELETE /api/v1/features/{view}
         IFeatureViewGrain.DeleteAsync
         POST /api/v1/models/{model}/import
+        POST /api/v1/models/{model}/import/check
         PUT /api/v1/models/{model}/aliases/{alias}
         DELETE /api/v1/models/{model}/aliases/{alias}
         IModelGrain.MoveAliasAsync
