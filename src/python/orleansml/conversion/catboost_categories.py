@@ -123,7 +123,7 @@ class Categories:
             number = self._numbers[element["float_feature_index"]].tensor
             return graph.cast(graph.op("Greater", number, graph.constant(element["border"], FLOAT)), INT64)
 
-        hashes = self._hashes[element["cat_feature_index"]]
+        hashes = self.hashes(element["cat_feature_index"])
         if element["combination_element"] == "cat_feature_value":
             return hashes
         return graph.cast(graph.op("Equal", hashes, graph.constant(signed(element["value"]), INT64)), INT64)
@@ -171,4 +171,4 @@ def _categories_of(column: Block) -> list[Any]:
     values = list(column.source.dropna().unique() if column.categories is None else column.categories)
     if column.dtype == STRING:
         return list(dict.fromkeys([*values, column.fill or ""]))
-    return [value if isinstance(value, bool | np.bool_) else int(value) for value in values]
+    return [int(value) for value in values]

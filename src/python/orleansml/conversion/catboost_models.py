@@ -84,10 +84,10 @@ def _describe_symmetric(tree: Any, conditions: list[_Condition], outputs: int, n
     splits = tree["splits"] or []
     if depth == len(splits):
         return dict(enumerate(tree["leaf_values"][leaf * outputs : (leaf + 1) * outputs]))
-    return conditions[splits[depth]["split_index"]].split((depth + 1, leaf), (depth + 1, leaf | 1 << depth))
+    return conditions[int(splits[depth]["split_index"])].split((depth + 1, leaf), (depth + 1, leaf | 1 << depth))
 
 
 def _describe_nested(conditions: list[_Condition], node: Any) -> Split | Leaf:
     if "split" in node:
-        return conditions[node["split"]["split_index"]].split(node["left"], node["right"])
+        return conditions[int(node["split"]["split_index"])].split(node["left"], node["right"])
     return dict(enumerate(node["value"] if isinstance(node["value"], list) else [node["value"]]))
