@@ -36,7 +36,14 @@ internal static class MultipartParts
         string name,
         GatewayOptions limits,
         CancellationToken cancellationToken
-    ) => ReadAsync(section, name, limits.MaxBodyBytes, nameof(limits.MaxBodyBytes), cancellationToken);
+    ) =>
+        ReadAsync(
+            section,
+            name,
+            limits.MaxBodyBytes,
+            nameof(limits.MaxBodyBytes),
+            cancellationToken
+        );
 
     /// <summary>Reads a part into memory, up to the limit that an option sets.</summary>
     /// <exception cref="RequestException">It is larger.</exception>

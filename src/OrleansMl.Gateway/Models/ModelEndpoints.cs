@@ -5,8 +5,8 @@ using Microsoft.OpenApi;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Operations;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
@@ -322,7 +322,13 @@ internal static class ModelEndpoints
         var import = await ModelImportQuery.ReadAsync(model, context);
         using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
-        var upload = await ModelUploads.ReadAsync(context, import.Source, spool, folder, context.Options);
+        var upload = await ModelUploads.ReadAsync(
+            context,
+            import.Source,
+            spool,
+            folder,
+            context.Options
+        );
 
         var predictions = await imports.CheckAsync(
             model,

@@ -125,8 +125,11 @@ internal sealed class ModelImports(
     }
 
     // Silos of release 0.2.0 serve only the signature that the file declares.
-    private static ModelSignature SignatureOf(ForeignModel read, ModelImportOptions options, bool isUpgraded) =>
-        ImportedSignature.Of((isUpgraded ? read.Measured : null) ?? read.Signature, options);
+    private static ModelSignature SignatureOf(
+        ForeignModel read,
+        ModelImportOptions options,
+        bool isUpgraded
+    ) => ImportedSignature.Of((isUpgraded ? read.Measured : null) ?? read.Signature, options);
 
     private async Task<ArtifactId> StoreAsync(string path, CancellationToken cancellationToken)
     {
@@ -174,11 +177,10 @@ internal sealed class ModelImports(
         );
     }
 
-    private static (IReadOnlyList<InferenceTensor> Inputs, IReadOnlyList<InferenceTensor> Outputs) RunSample(
-        string model,
-        IInferenceSession session,
-        byte[] json
-    )
+    private static (
+        IReadOnlyList<InferenceTensor> Inputs,
+        IReadOnlyList<InferenceTensor> Outputs
+    ) RunSample(string model, IInferenceSession session, byte[] json)
     {
         try
         {

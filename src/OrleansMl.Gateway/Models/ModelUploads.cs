@@ -64,7 +64,13 @@ internal static class ModelUploads
             var part = MultipartParts.Unquote(disposition?.Name.Value ?? "");
             if (part is SamplePart)
             {
-                sample = await MultipartParts.ReadAsync(section, part, limits.MaxInferenceBytes, nameof(limits.MaxInferenceBytes), context.RequestAborted);
+                sample = await MultipartParts.ReadAsync(
+                    section,
+                    part,
+                    limits.MaxInferenceBytes,
+                    nameof(limits.MaxInferenceBytes),
+                    context.RequestAborted
+                );
             }
             else if (part is LabelsPart or ColumnsPart)
             {
