@@ -67,6 +67,7 @@ def test_a_dataframe_comes_back_with_its_values(client):
     expected = frame.reset_index().astype({"size": "int64"}).assign(city=["Oslo", None, "=1+1"])
     pd.testing.assert_frame_equal(client.export_dataset(name), expected)
     assert (appended.version, client.list_datasets().loc[name, "rows"]) == (2, 3)
+    assert client.append_dataset(name, frame[:1].assign(price=None, code=np.nan)).columns.loc["price", "missing"] == 2
 
 
 def test_every_lossy_conversion_is_reported(client):
@@ -132,6 +133,20 @@ def test_labels_have_the_type_of_the_target_column(client, parcels, labels, kind
     assert predicted["prediction"].dtype == frame["late"].dtype
     assert (predicted["prediction"] == frame["late"]).mean() > 0.8
     assert set(predicted.columns[1:]) == {f"probability_{label}" for label in labels}
+
+
+def test_a_column_of_vectors_is_stored_and_scored(client):
+    vectors = np.random.default_rng(0).random((200, 3), np.float32)
+    frame = pd.DataFrame({"embedding": list(vectors), "shift": np.arange(200) % 2})
+    frame["y"] = vectors[:, 0] * 5 + frame["shift"]
+    name = unique("vectors")
+    dataset = client.import_dataset(name, frame)
+
+    run = client.train(
+        model=name, dataset=dataset, input_features="all", output_features=[{"name": "y", "type": "number"}]
+    )
+
+    assert np.corrcoef(client.predict(run, frame)["prediction"], frame["y"])[0, 1] > 0.9
 
 
 def test_doubtful_rows_cause_warnings_and_unreadable_rows_errors(client, run, parcels):
@@ -221,8 +236,7 @@ def test_runs_are_compared_by_their_metrics_and_differing_parameters(silo, clien
     runs = client.compare_runs(experiment, order_by="metrics.rmse ASC")
 
     assert runs.iloc[:, 4:].to_dict("list") == {"metrics.rmse": [1.5, 3.5, np.inf], "params.depth": ["4", "2", "8"]}
-    with pytest.warns(orleansml.OrleansMlWarning, match="More than 2 runs"):
-        client.compare_runs(experiment, limit=2)
+    assert client.compare_runs(experiment, filter="metrics.rmse < 2", all_params=True)["params.seed"].tolist() == ["1"]
 
 
 def test_errors_have_a_type_and_the_message_of_the_server(silo, client):

@@ -2,6 +2,7 @@
 
 import io
 from collections import Counter
+from collections.abc import Mapping
 from typing import Any
 
 import numpy as np
@@ -13,13 +14,26 @@ import pyarrow.parquet as pq
 from ._warnings import warn
 from .errors import DataWarning, InvalidInputError
 
+_TYPES = {
+    "number": pa.float64(),
+    "integer": pa.int64(),
+    "boolean": pa.bool_(),
+    "date": pa.timestamp("us"),
+    "text": pa.string(),
+}
 _NULLABLE: dict[Any, Any] = {pa.int64(): pd.Int64Dtype(), pa.bool_(): pd.BooleanDtype()}
 
 
-def to_dataset(frame: pd.DataFrame) -> bytes:
-    """Returns the Parquet file for an import, and warns of everything that an export would not give back."""
+def to_dataset(frame: pd.DataFrame, kinds: Mapping[str, str]) -> bytes:
+    """Returns the Parquet file for an import, and warns of everything that an export would not give back.
+
+    A column without any value has no reliable dtype, so it gets its kind from `kinds`.
+    """
     changes: list[str] = []
-    table = pa.table({name: _to_arrow(name, values, changes) for name, values in columns_of(frame).items()})
+    columns = {name: _to_arrow(name, values, changes) for name, values in columns_of(frame).items()}
+    for name, column in columns.items():
+        if column.null_count == len(column) and kinds.get(name) in _TYPES:
+            columns[name] = pa.nulls(len(column), _TYPES[kinds[name]])
 
     if renamed := [name for name in frame.columns if not isinstance(name, str)]:
         changes.append(f"Column names are stored as strings: {renamed[0]!r} is {_name_of(renamed[0])!r}.")
@@ -29,7 +43,7 @@ def to_dataset(frame: pd.DataFrame) -> bytes:
 
     for change in dict.fromkeys(changes):
         warn(change, DataWarning)
-    return to_parquet(table)
+    return to_parquet(pa.table(columns))
 
 
 def to_scoring_table(frame: pd.DataFrame) -> tuple[Any, list[str]]:

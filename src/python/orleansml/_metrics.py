@@ -20,7 +20,7 @@ def metrics_table(evaluations: Sequence[Json]) -> pd.DataFrame:
     columns["ci_low"] = {metric: interval["low"] for metric, interval in intervals.items()}
     columns["ci_high"] = {metric: interval["high"] for metric, interval in intervals.items()}
     columns["baseline"] = last.get("baseline") or {}
-    return pd.DataFrame({name: values for name, values in columns.items() if values}, dtype=float)
+    return pd.DataFrame({name: values for name, values in columns.items() if values}, dtype=float).dropna(how="all")
 
 
 def warning_texts(result: Json) -> list[str]:

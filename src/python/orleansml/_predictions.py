@@ -38,10 +38,12 @@ def predict(transport: Transport, name: str, reference: str | None, rows: Rows, 
     path = api("models", name) if reference is None else api("models", name, "versions", reference)
 
     builder = PredictionFrame(version and version["signature"], _training_data(transport, version))
-    if isinstance(rows, pd.DataFrame):
-        scored = _score_frame(transport, path, rows, CHUNK_ROWS if version else len(rows))
-    else:
+    if not isinstance(rows, pd.DataFrame):
         scored = _score_arrays(transport, path, _instances.arrays_of(rows))
+    elif version and (arrays := _arrays_with_vectors(rows, version)):
+        scored = _score_arrays(transport, path, arrays)
+    else:
+        scored = _score_frame(transport, path, rows, CHUNK_ROWS if version else len(rows))
 
     index = rows.index if isinstance(rows, pd.DataFrame | pd.Series) else None
     frame = _collect(scored, builder, index, errors)
@@ -65,6 +67,28 @@ def _training_data(transport: Transport, version: Json | None) -> Json | None:
         return _references.find_dataset(transport, version["lineage"]["dataset"])
     except (PermissionDeniedError, NotFoundError):
         return None
+
+
+def _arrays_with_vectors(frame: pd.DataFrame, version: Json) -> _instances.Arrays | None:
+    """Returns the model's columns if one of them holds vectors, which the route for tables does not read."""
+    inputs = version["signature"]["inputs"]
+    wanted = {tensor.get("column") or tensor["name"] for tensor in inputs}
+    wanted |= {key for tensor in inputs for key in (tensor.get("feature") or {}).get("keys", [])}
+    if any(tensor.get("feature") for tensor in inputs):
+        wanted.add((version["lineage"].get("data") or {}).get("time"))
+
+    columns = {
+        name: values.to_numpy(object) for name, values in _frames.columns_of(frame[:1]).items() if name in wanted
+    }
+    vectors = [name for name, first in columns.items() if len(first) and np.ndim(first[0]) > 0]
+    if not vectors:
+        return None
+
+    arrays = {name: values.to_numpy(object) for name, values in _frames.columns_of(frame).items() if name in wanted}
+    try:
+        return arrays | {name: np.stack(list(arrays[name])) for name in vectors}
+    except ValueError:
+        raise InvalidInputError(f"Expected vectors of one length in every row of {vectors}.") from None
 
 
 def _score_frame(transport: Transport, path: str, frame: pd.DataFrame, chunk_rows: int) -> Iterator[Json]:

@@ -9,6 +9,8 @@ from ._warnings import warn
 from .errors import DataWarning, DeploymentWarning
 from .task import Task
 
+_ABBREVIATIONS = {"meanAbsoluteError": "mae", "rootMeanSquareError": "rmse"}
+
 
 class Evaluation(Task):
     """A version's scores on labeled rows, compared with a baseline and with another version."""
@@ -24,7 +26,7 @@ class Evaluation(Task):
             prefix = f"{score['output']}." if len(slices) > 1 else ""
             for key in ("metrics", "against", "baseline"):
                 for metric, value in (score.get(key) or {}).items():
-                    columns.setdefault(names.get(key) or key, {})[prefix + _snake_case(metric)] = value
+                    columns.setdefault(names.get(key) or key, {})[prefix + _metric_name(metric)] = value
         return pd.DataFrame(columns, dtype=float)
 
     @property
@@ -96,7 +98,7 @@ class Promotion(Evaluation):
 
 def _slice_row(score: Json) -> Json:
     row = {"output": score.get("output"), "slice": score["slice"], "rows": score["rows"]}
-    row |= {_snake_case(metric): value for metric, value in score["metrics"].items()}
+    row |= {_metric_name(metric): value for metric, value in score["metrics"].items()}
     if score.get("noise") is None:
         return row
 
@@ -106,6 +108,6 @@ def _slice_row(score: Json) -> Json:
     return row | {"loss_reduction": score["gain"], "margin": score["noise"], "verdict": verdict}
 
 
-def _snake_case(metric: str) -> str:
-    """Comparisons say rocAuc where training says roc_auc."""
-    return re.sub("[A-Z]", lambda capital: f"_{capital[0].lower()}", metric)
+def _metric_name(metric: str) -> str:
+    """Returns the name that training uses: comparisons say rocAuc for its roc_auc."""
+    return _ABBREVIATIONS.get(metric) or re.sub("[A-Z]", lambda capital: f"_{capital[0].lower()}", metric)

@@ -29,7 +29,7 @@ class Search(Task):
 
         validation = {
             "split": "validation",
-            "examples": state["rows"] if state["folds"] > 1 and not state.get("isValidatedByTime") else None,
+            "examples": None,
             "metrics": state["scores"],
             "confidenceIntervals": state.get("confidenceIntervals"),
             "baseline": state.get("baseline"),

@@ -41,11 +41,12 @@ class DatasetCalls(TaskCalls):
         splits = given(time=time, group=group, stratifyBy=stratify, validation=validation, test=test, seed=seed)
         if split_by is not None:
             splits |= {"kind": "given", "column": split_by}
-        return self._upload(name, data, given(splits=splits or None, columnKinds=kinds))
+        return self._upload(name, data, given(splits=splits or None, columnKinds=kinds), kinds or {})
 
     def append_dataset(self, name: str, data: Table) -> Dataset:
         """Creates the dataset's next version from its rows and these, which must have the same columns."""
-        return self._upload(name, data, {"append": True})
+        kinds = {column["name"]: column["kind"] for column in self.get_dataset(name).raw["schema"]}
+        return self._upload(name, data, {"append": True}, kinds)
 
     def get_dataset(self, dataset: str) -> Dataset:
         """Returns `name@version`, or the newest version of `name`."""
@@ -63,10 +64,10 @@ class DatasetCalls(TaskCalls):
         ]
         return pd.DataFrame(rows, columns=["name", "version", "rows", "columns", "updated"]).set_index("name")
 
-    def _upload(self, name: str, data: Table, options: Json) -> Dataset:
+    def _upload(self, name: str, data: Table, options: Json, kinds: Mapping[str, str]) -> Dataset:
         files: dict[str, bytes | Path]
         if isinstance(data, pd.DataFrame):
-            files = {"DataFrame.parquet": _frames.to_dataset(data)}
+            files = {"DataFrame.parquet": _frames.to_dataset(data, kinds)}
         elif isinstance(data, str | os.PathLike):
             files = {Path(data).name: Path(data)}
         else:

@@ -7,6 +7,8 @@ from .._transport import Json, Transport, api
 from .._warnings import warn
 from ..errors import OrleansMlWarning
 
+_DEFAULT_LIMIT = 1000
+
 
 class ExperimentCalls:
     _transport: Transport
@@ -18,7 +20,7 @@ class ExperimentCalls:
         runs: Sequence[str] | None = None,
         filter: str | None = None,
         order_by: str | Sequence[str] | None = None,
-        limit: int = 1000,
+        limit: int | None = None,
         all_params: bool = False,
     ) -> pd.DataFrame:
         """Returns a row per run, whether MLflow logged it or the cluster trained it. The index holds the runs' IDs.
@@ -28,12 +30,14 @@ class ExperimentCalls:
         is set. `order_by` is a key such as "metrics.rmse ASC"; by default, the newest run comes first.
         """
         query = {"experiment": listed(experiment), "run": listed(runs), "orderBy": listed(order_by)}
-        table = self._transport.get(api("experiments", "runs"), filter=filter, limit=None if runs else limit, **query)
+        table = self._transport.get(
+            api("experiments", "runs"), filter=filter, limit=None if runs else limit or _DEFAULT_LIMIT, **query
+        )
 
         for note in table.get("notes", []):
             warn(note, OrleansMlWarning)
-        if table.get("next") is not None:
-            warn(f"More than {limit:,} runs match. Pass a filter or a higher limit.", OrleansMlWarning)
+        if limit is None and table.get("next") is not None:
+            warn(f"Only the first {_DEFAULT_LIMIT:,} runs are shown. Pass a filter or a limit.", OrleansMlWarning)
         return _to_frame(table, all_params)
 
 
