@@ -37,8 +37,8 @@ def to_dataset(frame: pd.DataFrame, kinds: Mapping[str, str]) -> bytes:
 
     if renamed := [name for name in frame.columns if not isinstance(name, str)]:
         changes.append(f"Column names are stored as strings: {renamed[0]!r} is {_name_of(renamed[0])!r}.")
-    for level, name in enumerate(frame.index.names):
-        if name is None and not pd.api.types.is_integer_dtype(frame.index.get_level_values(level)):
+    for level, level_name in enumerate(frame.index.names):
+        if level_name is None and not pd.api.types.is_integer_dtype(frame.index.get_level_values(level)):
             changes.append("The unnamed index is not stored. To keep it, name it: frame.rename_axis('id').")
 
     for change in dict.fromkeys(changes):
