@@ -73,4 +73,8 @@ public sealed record TensorSignature
     /// <summary>For an imported model's input of shape [N, k]: the k table columns that fill it, in order. Null if they were not given at import.</summary>
     [Id(30)]
     public IReadOnlyList<string>? Columns { get; init; }
+
+    /// <summary>For an imported input of shape [N, k] that allows missing values: the positions, from 0, of the columns that do not. Null if all do.</summary>
+    [Id(31)]
+    public IReadOnlyList<int>? RequiredColumns { get; init; }
 }

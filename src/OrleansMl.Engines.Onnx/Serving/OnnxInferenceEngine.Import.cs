@@ -70,7 +70,10 @@ internal sealed partial class OnnxInferenceEngine
 
         signature = GraphTask.Describe(signature, graph, file);
         if (runs.Count > 0)
+        {
             signature = MeasuredSignature.WithTrueShapes(signature, session, runs[0]);
+            signature = MeasuredSignature.WithRequiredColumns(signature, session, runs[0]);
+        }
         return MeasuredSignature.WithAnyRows(MeasuredSignature.WithProbabilities(signature, runs));
     }
 

@@ -27,6 +27,7 @@ internal static class ImportedSignature
                         ? input with
                         {
                             AllowsMissing = true,
+                            RequiredColumns = null,
                         }
                         : input
                 ),

@@ -158,6 +158,10 @@ internal sealed class ModelImports(
             notes.Add(
                 $"The model could not be test-run because it rejected synthetic inputs: {refusal.TrimEnd('.')}. To verify that it runs, provide a sample request with the next import."
             );
+        if (signature is { LabelOutput: not null, ProbabilitiesOutput: null, Outputs: [_, var scores] })
+            notes.Add(
+                $"The output '{scores.Name}' holds scores that are not probabilities, so predictions have a label but no probability."
+            );
         if (options.Labels.Count > 0 && !signature.ClassLabels.SequenceEqual(options.Labels))
             notes.Add(
                 "Some class labels are used for more than one class; the class index was appended to those labels."

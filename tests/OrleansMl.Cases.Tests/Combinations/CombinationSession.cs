@@ -76,6 +76,15 @@ internal sealed class CombinationSession(CasesSilo silo)
             return;
         }
 
+        if (kind.Converted is { } file)
+        {
+            await RunAsync(
+                "model", "import", kind.Model, CasesSilo.File($"converters/{file}"),
+                "--columns", string.Join(',', kind.Columns), "--target", kind.Targets[0].Column, "--dataset", "mix@1"
+            );
+            return;
+        }
+
         var trained = await TrainAsync(kind.Configuration($"{kind.Model}-source"));
         var onnx = silo.Scratch($"{kind.Model}.onnx");
         await RunAsync("model", "export", $"{trained.Version}", onnx);

@@ -57,6 +57,16 @@ public sealed class CombinationTests(CasesSilo silo)
         {
             IsImported = true,
         },
+        new("converted-classifier", ["km", "вес"], [Late with { ConvertedTensor = "output_probability" }], Numbers)
+        {
+            IsImported = true,
+            Converted = "late.onnx",
+        },
+        new("converted-batch-of-one", ["km", "вес"], [Fare with { ConvertedTensor = "variable" }], Numbers)
+        {
+            IsImported = true,
+            Converted = "fare-batch-of-one.onnx",
+        },
     ];
 
     // A consumer that needs a run takes the model's training configuration or results, which an imported file does not have.
@@ -89,6 +99,8 @@ public sealed class CombinationTests(CasesSilo silo)
         ["ensemble × rows: new"] = "model_type: ensemble",
         ["imported × explanations"] = "watch.reference",
         ["imported × rows: new"] = "was imported",
+        ["converted-classifier × rows: new"] = "was imported",
+        ["converted-batch-of-one × rows: new"] = "was imported",
     };
 
     private readonly CombinationSession _session = new(silo);
@@ -199,7 +211,12 @@ public sealed class CombinationTests(CasesSilo silo)
             expected.SelectMany(values => values),
             outcome.Predictions?.SelectMany(values => values)
         );
-        AssertClose("mean predictions", expected.Select(values => values.Average()), outcome.Means);
+        // Of several probabilities, monitoring follows the largest.
+        AssertClose(
+            "mean predictions",
+            kind.Targets.Zip(expected, (target, values) => values.Average(p => target.HasTwoProbabilities ? Math.Max(p, 1 - p) : p)),
+            outcome.Means
+        );
         AssertClose(
             "metrics",
             kind.Targets.Zip(

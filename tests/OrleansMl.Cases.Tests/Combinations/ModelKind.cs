@@ -7,8 +7,11 @@ namespace OrleansMl.Cases.Tests.Combinations;
 /// <param name="Settings">The keys of its configuration other than model, dataset and outputs.</param>
 internal sealed record ModelKind(string Name, string[] Columns, Target[] Targets, string Settings)
 {
-    /// <summary>Whether the trained file is exported and then imported, so that the version has no run or configuration.</summary>
+    /// <summary>Whether the version is imported, so that it has no run or configuration: a <see cref="Converted"/> file, or else the export of a trained one.</summary>
     public bool IsImported { get; init; }
+
+    /// <summary>A file that a converter wrote, whose one input takes all of <see cref="Columns"/>.</summary>
+    public string? Converted { get; init; }
 
     /// <summary>Whether its inputs come from feature views.</summary>
     public bool HasFeatures => Settings.Contains(" features:", StringComparison.Ordinal);

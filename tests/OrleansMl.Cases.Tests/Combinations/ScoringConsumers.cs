@@ -62,14 +62,7 @@ internal static class ScoringConsumers
         {
             Predictions =
             [
-                .. kind
-                    .Targets.Select(target => Array.IndexOf(lines[0], $"predicted_{target.Tensor}"))
-                    .Select(place =>
-                        lines
-                            .Skip(1)
-                            .Select(cells => JsonSerializer.Deserialize<double>(cells[place]))
-                            .ToArray()
-                    ),
+                .. kind.Targets.Select(target => lines.Skip(1).Select(cells => ReadCsv(target, lines[0], cells)).ToArray()),
             ],
             Features = () => FeaturesOf(run.Json),
         };
@@ -125,7 +118,7 @@ internal static class ScoringConsumers
     // Without a dataset it scores the training's own rows, which for a model with features are already joined.
     public static async Task<Outcome> PromoteTaskAsync(CombinationSession session, ModelKind kind)
     {
-        var dataset = kind.IsImported ? ", dataset: mix@1" : "";
+        var dataset = kind is { IsImported: true, Converted: null } ? ", dataset: mix@1" : "";
         var result = await SubmitAsync(
             session,
             "promote",
@@ -240,6 +233,18 @@ internal static class ScoringConsumers
         };
     }
 
+    private static double ReadCsv(Target target, string[] header, string[] cells)
+    {
+        var value = JsonSerializer.Deserialize<double>(Cell(target.IsBinary ? $"{target.Name}_probability" : target.Name));
+        // The file has the probability of the predicted class.
+        return target.HasTwoProbabilities && Cell(target.Name) == "0" ? 1 - value : value;
+
+        string Cell(string name) => cells[Array.IndexOf(header, $"predicted_{name}")];
+    }
+
+    private static double Last(JsonElement value) =>
+        (value.ValueKind == JsonValueKind.Array ? value.EnumerateArray().Last() : value).GetDouble();
+
     private static FeatureJoinSummary? FeaturesOf(JsonElement owner) =>
         owner.TryGetProperty("features", out var features)
             ? Read<FeatureJoinSummary>(features)
@@ -251,7 +256,7 @@ internal static class ScoringConsumers
     ) =>
         [
             .. kind.Targets.Select(target =>
-                rows.Select(row => row[target.Tensor].GetDouble()).ToArray()
+                rows.Select(row => Last(row[target.Tensor])).ToArray()
             ),
         ];
 }

@@ -8,7 +8,13 @@ namespace OrleansMl.Cases.Tests.Combinations;
 internal sealed record Target(string Name, string Column, bool IsBinary, string Loss = "")
 {
     /// <summary>The tensor that is compared: the probability, or the predicted number.</summary>
-    public string Tensor => IsBinary ? $"{Name}_probability" : Name;
+    public string Tensor => ConvertedTensor ?? (IsBinary ? $"{Name}_probability" : Name);
+
+    /// <summary>The name of that tensor in a converter's file. It holds a list whose last element is compared.</summary>
+    public string? ConvertedTensor { get; init; }
+
+    /// <summary>Whether the model gives a probability for each of the classes 0 and 1.</summary>
+    public bool HasTwoProbabilities => IsBinary && ConvertedTensor is not null;
 
     /// <summary>The metric that is compared.</summary>
     public string Metric => IsBinary ? "log_loss" : "mae";

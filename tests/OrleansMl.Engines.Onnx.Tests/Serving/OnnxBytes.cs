@@ -10,6 +10,7 @@ internal static class OnnxBytes
     public const int Int64 = 7;
     public const int Text = 8;
     public const int Bool = 9;
+    public const int Double = 11;
     public const int BFloat16 = 16;
     public const int Float8 = 17;
 
@@ -19,6 +20,10 @@ internal static class OnnxBytes
             .. Message(8, [.. Message(1, []), .. Number(2, opset)]),
             .. Message(7, graph),
         ];
+
+    /// <summary>A model that also imports the operators of ai.onnx.ml.</summary>
+    public static byte[] MlModel(byte[] graph) =>
+        [.. Model(graph), .. Message(8, [.. Message(1, "ai.onnx.ml"u8), .. Number(2, 1)])];
 
     public static byte[] Graph(params byte[][] parts) =>
         [.. Message(2, "tests"u8), .. parts.SelectMany(p => p)];
@@ -37,6 +42,28 @@ internal static class OnnxBytes
                 .. Message(2, Message(4, Message(1, Message(1, Number(1, type))))),
             ]
         );
+
+    /// <summary>The output of a ZipMap: a dictionary of scores for each row.</summary>
+    public static byte[] DictionariesOutput(string name, int keyType, int valueType)
+    {
+        var map = Message(5, [.. Number(1, keyType), .. Message(2, Message(1, Number(1, valueType)))]);
+        return Message(12, [.. Message(1, Encoding.UTF8.GetBytes(name)), .. Message(2, Message(4, Message(1, map)))]);
+    }
+
+    /// <summary>Pass it with a node's attributes to select an operator of ai.onnx.ml.</summary>
+    public static byte[] MlDomain => Message(7, "ai.onnx.ml"u8);
+
+    public static byte[] IntegersAttribute(string name, params long[] values) =>
+        Attribute(name, 7, values.SelectMany(value => Number(8, value)));
+
+    public static byte[] FloatsAttribute(string name, params float[] values) =>
+        Attribute(name, 6, Message(7, Raw(values)));
+
+    public static byte[] StringAttribute(string name, string value) =>
+        Attribute(name, 3, Message(4, Encoding.UTF8.GetBytes(value)));
+
+    public static byte[] StringsAttribute(string name, params string[] values) =>
+        Attribute(name, 8, values.SelectMany(value => Message(9, Encoding.UTF8.GetBytes(value))));
 
     public static byte[] Node(
         string op,
@@ -107,6 +134,9 @@ internal static class OnnxBytes
         Buffer.BlockCopy(values, 0, raw, 0, raw.Length);
         return raw;
     }
+
+    private static byte[] Attribute(string name, int type, IEnumerable<byte> value) =>
+        Message(5, [.. Message(1, Encoding.UTF8.GetBytes(name)), .. value, .. Number(20, type)]);
 
     private static byte[] Tensor(string name, int type, object[] shape) =>
         [

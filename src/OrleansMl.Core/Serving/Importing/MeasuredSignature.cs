@@ -9,6 +9,7 @@ namespace OrleansMl.Core.Serving.Importing;
 public static class MeasuredSignature
 {
     private const int TestRows = 3;
+    private const int MaxTestedColumns = 2_000;
     private const double SumTolerance = 1e-3;
     private const string RowsDimension = "batch";
 
@@ -115,6 +116,36 @@ public static class MeasuredSignature
         );
         return signature with { ProbabilitiesOutput = found.FirstOrDefault()?.Name };
     }
+
+    /// <summary>Finds the columns in which a missing value makes the prediction NaN, because the model imputes only the others.</summary>
+    public static ModelSignature WithRequiredColumns(ModelSignature signature, IInferenceSession session, ModelProbe oneRow)
+    {
+        ArgumentNullException.ThrowIfNull(signature);
+        ArgumentNullException.ThrowIfNull(oneRow);
+        return HasNaN(oneRow) ? signature : signature with { Inputs = [.. signature.Inputs.Select(Measure)] };
+
+        TensorSignature Measure(TensorSignature input, int index)
+        {
+            if (input is not { AllowsMissing: true, Optional: false, Shape: [_, > 1 and <= MaxTestedColumns and var width] })
+                return input;
+
+            List<int> required = [.. Enumerable.Range(0, (int)width).Where(column => IsRequired(index, column))];
+            return required.Count == 0 ? input : input with { RequiredColumns = required };
+        }
+
+        bool IsRequired(int input, int column)
+        {
+            var inputs = oneRow.Inputs.ToArray();
+            var (datatype, data) = (inputs[input].Datatype, inputs[input].Data.ToArray());
+            var size = TensorDatatypes.SizeOf(datatype)!.Value;
+            TensorValues.Write(datatype, data.AsSpan(column * size, size), double.NaN, 0);
+            inputs[input] = inputs[input] with { Data = data };
+            return ModelProbe.TryRun(session, inputs) is { } run && HasNaN(run);
+        }
+    }
+
+    private static bool HasNaN(ModelProbe run) =>
+        run.Outputs.Any(output => output.Datatype is "FP32" or "FP64" && Array.Exists(TensorValues.Numbers(output), double.IsNaN));
 
     private static bool HasBatchOfOne(ModelSignature signature) =>
         signature.Inputs.Count > 0

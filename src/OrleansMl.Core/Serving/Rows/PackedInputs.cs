@@ -110,13 +110,16 @@ public static class PackedInputs
     }
 
     private static IEnumerable<TensorSignature> ColumnsOf(TensorSignature input) =>
-        input.Columns?.Select(column =>
-            input with
-            {
-                Name = column,
-                Shape = [-1, 1],
-                Columns = null,
-            }
+        input.Columns?.Select(
+            (column, i) =>
+                input with
+                {
+                    Name = column,
+                    Shape = [-1, 1],
+                    AllowsMissing = input.AllowsMissing && input.RequiredColumns?.Contains(i) != true,
+                    Columns = null,
+                    RequiredColumns = null,
+                }
         ) ?? [input];
 
     private static int LengthOfFirst(ReadOnlySpan<byte> elements, int size) =>
