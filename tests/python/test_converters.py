@@ -126,7 +126,7 @@ def test_a_double_imputer_is_rejected_with_a_line_of_python_that_works(silo, nam
 
     assert status == 400
     names = {"to_onnx": to_onnx, "model": case.model, "X": case.sample}
-    exec(re.search(r"onx = .*", error["error"])[0], names)
+    exec(re.search(r"onx = .*", error["error"])[0], names)  # noqa: S102 - running the advice is the test
     assert upload(silo, name, {"model.onnx": names["onx"].SerializeToString()})[0] == 201
     assert_like_original(score(silo, name, case.rows), case)
 
