@@ -51,22 +51,14 @@ internal sealed class GraphOutline
             Categories = FindCategories(),
         };
 
-    /// <summary>Follows a tensor back through the nodes that <paramref name="skips"/> accepts, and returns the names on the way, the earliest last.</summary>
-    public List<string> Trace(string tensor, Func<GraphNode, bool> skips)
-    {
-        List<string> names = [tensor];
-        // The bound ends the cycle of a malformed graph.
-        while (
-            names.Count <= _nodes.Count
-            && ProducerOf(names[^1]) is { Inputs.Count: > 0 } node
-            && skips(node)
-        )
-            names.Add(node.Inputs[0]);
-        return names;
-    }
-
     /// <summary>Returns the tensor whose values another one holds, in whatever shape or type.</summary>
-    public string SourceOf(string tensor) => Trace(tensor, node => node.KeepsValues)[^1];
+    public string SourceOf(string tensor)
+    {
+        // The bound ends the cycle of a malformed graph.
+        for (var steps = 0; steps < _nodes.Count && ProducerOf(tensor) is { KeepsValues: true } node; steps++)
+            tensor = node.Inputs[0];
+        return tensor;
+    }
 
     /// <summary>Returns the node that computes a tensor; null for an input or a constant.</summary>
     public GraphNode? ProducerOf(string tensor) => _producers.GetValueOrDefault(tensor);

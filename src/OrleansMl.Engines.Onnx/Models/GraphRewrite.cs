@@ -109,7 +109,7 @@ internal sealed class GraphRewrite
     private bool IsDictionary(ReadOnlySpan<byte> value)
     {
         var name = ProtoFields.FindText(value, OnnxFields.ValueName);
-        return ZipMaps.Any(zipMap => zipMap.Tensors.Contains(name));
+        return ZipMaps.Any(zipMap => zipMap.Name == name);
     }
 
     private byte[]? RewriteNode(GraphNode node, ReadOnlySpan<byte> content, bool keepZipMaps)

@@ -42,8 +42,7 @@ public sealed partial class OnnxInferenceEngineTests
             MlModel(
                 Graph(
                     Node("Softmax", ["x"], ["p"]),
-                    Node("ZipMap", ["p"], ["zipped"], MlDomain, IntegersAttribute("classlabels_int64s", 7, -1)),
-                    Node("Identity", ["zipped"], ["scores"]),
+                    Node("ZipMap", ["p"], ["scores"], MlDomain, IntegersAttribute("classlabels_int64s", 7, -1)),
                     Input("x", OnnxBytes.Double, "", 2),
                     DictionariesOutput("scores", OnnxBytes.Int64, OnnxBytes.Double)
                 )
