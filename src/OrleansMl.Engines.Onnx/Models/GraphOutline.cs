@@ -55,7 +55,11 @@ internal sealed class GraphOutline
     public string SourceOf(string tensor)
     {
         // The bound ends the cycle of a malformed graph.
-        for (var steps = 0; steps < _nodes.Count && ProducerOf(tensor) is { KeepsValues: true } node; steps++)
+        for (
+            var steps = 0;
+            steps < _nodes.Count && ProducerOf(tensor) is { KeepsValues: true } node;
+            steps++
+        )
             tensor = node.Inputs[0];
         return tensor;
     }

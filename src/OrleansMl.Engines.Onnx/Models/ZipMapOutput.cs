@@ -10,7 +10,10 @@ internal sealed record ZipMapOutput(string Name, GraphNode Node)
         List<ZipMapOutput> found = [];
         foreach (var output in graph.Outputs)
         {
-            if (graph.ProducerOf(output) is { Type: "ZipMap", Inputs.Count: 1, Classes.Count: > 0 } node)
+            if (
+                graph.ProducerOf(output) is
+                { Type: "ZipMap", Inputs.Count: 1, Classes.Count: > 0 } node
+            )
                 found.Add(new ZipMapOutput(output, node));
         }
         return found;

@@ -158,7 +158,10 @@ internal sealed class ModelImports(
             notes.Add(
                 $"The model could not be test-run because it rejected synthetic inputs: {refusal.TrimEnd('.')}. To verify that it runs, provide a sample request with the next import."
             );
-        if (signature is { LabelOutput: not null, ProbabilitiesOutput: null, Outputs: [_, var scores] })
+        if (
+            signature is
+            { LabelOutput: not null, ProbabilitiesOutput: null, Outputs: [_, var scores] }
+        )
             notes.Add(
                 $"The output '{scores.Name}' holds scores that are not probabilities, so predictions have a label but no probability."
             );

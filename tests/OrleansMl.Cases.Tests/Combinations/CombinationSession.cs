@@ -79,8 +79,16 @@ internal sealed class CombinationSession(CasesSilo silo)
         if (kind.Converted is { } file)
         {
             await RunAsync(
-                "model", "import", kind.Model, CasesSilo.File($"converters/{file}"),
-                "--columns", string.Join(',', kind.Columns), "--target", kind.Targets[0].Column, "--dataset", "mix@1"
+                "model",
+                "import",
+                kind.Model,
+                CasesSilo.File($"converters/{file}"),
+                "--columns",
+                string.Join(',', kind.Columns),
+                "--target",
+                kind.Targets[0].Column,
+                "--dataset",
+                "mix@1"
             );
             return;
         }

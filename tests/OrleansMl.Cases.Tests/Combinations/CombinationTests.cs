@@ -57,12 +57,22 @@ public sealed class CombinationTests(CasesSilo silo)
         {
             IsImported = true,
         },
-        new("converted-classifier", ["km", "вес"], [Late with { ConvertedTensor = "output_probability" }], Numbers)
+        new(
+            "converted-classifier",
+            ["km", "вес"],
+            [Late with { ConvertedTensor = "output_probability" }],
+            Numbers
+        )
         {
             IsImported = true,
             Converted = "late.onnx",
         },
-        new("converted-batch-of-one", ["km", "вес"], [Fare with { ConvertedTensor = "variable" }], Numbers)
+        new(
+            "converted-batch-of-one",
+            ["km", "вес"],
+            [Fare with { ConvertedTensor = "variable" }],
+            Numbers
+        )
         {
             IsImported = true,
             Converted = "fare-batch-of-one.onnx",
@@ -214,7 +224,11 @@ public sealed class CombinationTests(CasesSilo silo)
         // Of several probabilities, monitoring follows the largest.
         AssertClose(
             "mean predictions",
-            kind.Targets.Zip(expected, (target, values) => values.Average(p => target.HasTwoProbabilities ? Math.Max(p, 1 - p) : p)),
+            kind.Targets.Zip(
+                expected,
+                (target, values) =>
+                    values.Average(p => target.HasTwoProbabilities ? Math.Max(p, 1 - p) : p)
+            ),
             outcome.Means
         );
         AssertClose(

@@ -62,7 +62,9 @@ internal static class ScoringConsumers
         {
             Predictions =
             [
-                .. kind.Targets.Select(target => lines.Skip(1).Select(cells => ReadCsv(target, lines[0], cells)).ToArray()),
+                .. kind.Targets.Select(target =>
+                    lines.Skip(1).Select(cells => ReadCsv(target, lines[0], cells)).ToArray()
+                ),
             ],
             Features = () => FeaturesOf(run.Json),
         };
@@ -235,7 +237,9 @@ internal static class ScoringConsumers
 
     private static double ReadCsv(Target target, string[] header, string[] cells)
     {
-        var value = JsonSerializer.Deserialize<double>(Cell(target.IsBinary ? $"{target.Name}_probability" : target.Name));
+        var value = JsonSerializer.Deserialize<double>(
+            Cell(target.IsBinary ? $"{target.Name}_probability" : target.Name)
+        );
         // The file has the probability of the predicted class.
         return target.HasTwoProbabilities && Cell(target.Name) == "0" ? 1 - value : value;
 
@@ -243,7 +247,9 @@ internal static class ScoringConsumers
     }
 
     private static double Last(JsonElement value) =>
-        (value.ValueKind == JsonValueKind.Array ? value.EnumerateArray().Last() : value).GetDouble();
+        (
+            value.ValueKind == JsonValueKind.Array ? value.EnumerateArray().Last() : value
+        ).GetDouble();
 
     private static FeatureJoinSummary? FeaturesOf(JsonElement owner) =>
         owner.TryGetProperty("features", out var features)
@@ -253,10 +259,5 @@ internal static class ScoringConsumers
     private static List<double[]> ValuesOf(
         ModelKind kind,
         IEnumerable<IReadOnlyDictionary<string, JsonElement>> rows
-    ) =>
-        [
-            .. kind.Targets.Select(target =>
-                rows.Select(row => Last(row[target.Tensor])).ToArray()
-            ),
-        ];
+    ) => [.. kind.Targets.Select(target => rows.Select(row => Last(row[target.Tensor])).ToArray())];
 }

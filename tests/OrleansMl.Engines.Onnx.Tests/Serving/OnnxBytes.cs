@@ -46,8 +46,17 @@ internal static class OnnxBytes
     /// <summary>The output of a ZipMap: a dictionary of scores for each row.</summary>
     public static byte[] DictionariesOutput(string name, int keyType, int valueType)
     {
-        var map = Message(5, [.. Number(1, keyType), .. Message(2, Message(1, Number(1, valueType)))]);
-        return Message(12, [.. Message(1, Encoding.UTF8.GetBytes(name)), .. Message(2, Message(4, Message(1, map)))]);
+        var map = Message(
+            5,
+            [.. Number(1, keyType), .. Message(2, Message(1, Number(1, valueType)))]
+        );
+        return Message(
+            12,
+            [
+                .. Message(1, Encoding.UTF8.GetBytes(name)),
+                .. Message(2, Message(4, Message(1, map))),
+            ]
+        );
     }
 
     /// <summary>Pass it with a node's attributes to select an operator of ai.onnx.ml.</summary>

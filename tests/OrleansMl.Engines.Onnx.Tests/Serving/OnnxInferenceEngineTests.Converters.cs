@@ -19,10 +19,20 @@ public sealed partial class OnnxInferenceEngineTests
         var outputs = session.Run([Floats("x", [2, 2], MathF.Log(3), 0, 0, MathF.Log(4))], []);
 
         Assert.Equal(["spam", "ham"], session.Signature.ClassLabels);
-        Assert.Equal(("label", "scores"), (session.Signature.LabelOutput, session.Signature.ProbabilitiesOutput));
-        Assert.Equal([0.75, 0.25, 0.2, 0.8], TensorValues.Numbers(outputs[1]).Select(p => Math.Round(p, 5)));
+        Assert.Equal(
+            ("label", "scores"),
+            (session.Signature.LabelOutput, session.Signature.ProbabilitiesOutput)
+        );
+        Assert.Equal(
+            [0.75, 0.25, 0.2, 0.8],
+            TensorValues.Numbers(outputs[1]).Select(p => Math.Round(p, 5))
+        );
         Assert.Equal(LinearClassifier("SOFTMAX"), File.ReadAllBytes(read.OriginalPath!));
-        Assert.Contains("same outputs as the original for", read.Notes[^1], StringComparison.Ordinal);
+        Assert.Contains(
+            "same outputs as the original for",
+            read.Notes[^1],
+            StringComparison.Ordinal
+        );
         // The file declares one label for any number of rows, as LightGBM's converter does.
         Assert.Null(BatchSafetyCheck.Run(session, read.Facts));
     }
@@ -42,7 +52,13 @@ public sealed partial class OnnxInferenceEngineTests
             MlModel(
                 Graph(
                     Node("Softmax", ["x"], ["p"]),
-                    Node("ZipMap", ["p"], ["scores"], MlDomain, IntegersAttribute("classlabels_int64s", 7, -1)),
+                    Node(
+                        "ZipMap",
+                        ["p"],
+                        ["scores"],
+                        MlDomain,
+                        IntegersAttribute("classlabels_int64s", 7, -1)
+                    ),
                     Input("x", OnnxBytes.Double, "", 2),
                     DictionariesOutput("scores", OnnxBytes.Int64, OnnxBytes.Double)
                 )
@@ -74,7 +90,13 @@ public sealed partial class OnnxInferenceEngineTests
             )
         );
         using var session = Engine().Load(read.Path, read.Measured!);
-        var text = new InferenceTensor { Name = "text", Datatype = "BYTES", Shape = [1], Data = TensorValues.OfTexts("ÉTÉ Да") };
+        var text = new InferenceTensor
+        {
+            Name = "text",
+            Datatype = "BYTES",
+            Shape = [1],
+            Data = TensorValues.OfTexts("ÉTÉ Да"),
+        };
 
         Assert.Equal(TensorValues.OfTexts("été да"), session.Run([text], [])[0].Data.ToArray());
     }
@@ -97,7 +119,10 @@ public sealed partial class OnnxInferenceEngineTests
         var output = session.Run([Floats("x", [3, 2], 1, 2, 3, 4, 5, 6)], [])[0];
 
         Assert.Equal([3, 2], output.Shape);
-        Assert.Equal([1, 2, 3, 4, 5, 6], MemoryMarshal.Cast<byte, float>(output.Data.Span).ToArray());
+        Assert.Equal(
+            [1, 2, 3, 4, 5, 6],
+            MemoryMarshal.Cast<byte, float>(output.Data.Span).ToArray()
+        );
         Assert.Equal([0, 2], session.Run([Floats("x", [0, 2])], [])[0].Shape);
         Assert.Null(read.OriginalPath);
     }
@@ -115,7 +140,11 @@ public sealed partial class OnnxInferenceEngineTests
             )
         );
 
-        Assert.Contains("depends on the other requests", BatchSafetyCheck.Run(session), StringComparison.Ordinal);
+        Assert.Contains(
+            "depends on the other requests",
+            BatchSafetyCheck.Run(session),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -131,7 +160,11 @@ public sealed partial class OnnxInferenceEngineTests
 
         var error = Assert.Throws<InvalidInputException>(() => Import(model));
 
-        Assert.Contains("to_onnx(model, X[:1].astype(\"float32\"))", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "to_onnx(model, X[:1].astype(\"float32\"))",
+            error.Message,
+            StringComparison.Ordinal
+        );
     }
 
     private static byte[] LinearClassifier(string transform)
@@ -158,5 +191,9 @@ public sealed partial class OnnxInferenceEngineTests
     }
 
     private ForeignModel Import(byte[] model) =>
-        Engine().Read([new ModelSourceFile("model.onnx", Save(model))], Path.Combine(_folder, "target"));
+        Engine()
+            .Read(
+                [new ModelSourceFile("model.onnx", Save(model))],
+                Path.Combine(_folder, "target")
+            );
 }

@@ -118,18 +118,37 @@ public static class MeasuredSignature
     }
 
     /// <summary>Finds the columns in which a missing value makes the prediction NaN, because the model imputes only the others.</summary>
-    public static ModelSignature WithRequiredColumns(ModelSignature signature, IInferenceSession session, ModelProbe oneRow)
+    public static ModelSignature WithRequiredColumns(
+        ModelSignature signature,
+        IInferenceSession session,
+        ModelProbe oneRow
+    )
     {
         ArgumentNullException.ThrowIfNull(signature);
         ArgumentNullException.ThrowIfNull(oneRow);
-        return HasNaN(oneRow) ? signature : signature with { Inputs = [.. signature.Inputs.Select(Measure)] };
+        return HasNaN(oneRow)
+            ? signature
+            : signature with
+            {
+                Inputs = [.. signature.Inputs.Select(Measure)],
+            };
 
         TensorSignature Measure(TensorSignature input, int index)
         {
-            if (input is not { AllowsMissing: true, Optional: false, Shape: [_, > 1 and <= MaxTestedColumns and var width] })
+            if (
+                input
+                is not {
+                    AllowsMissing: true,
+                    Optional: false,
+                    Shape: [_, > 1 and <= MaxTestedColumns and var width]
+                }
+            )
                 return input;
 
-            List<int> required = [.. Enumerable.Range(0, (int)width).Where(column => IsRequired(index, column))];
+            List<int> required =
+            [
+                .. Enumerable.Range(0, (int)width).Where(column => IsRequired(index, column)),
+            ];
             return required.Count == 0 ? input : input with { RequiredColumns = required };
         }
 
@@ -145,7 +164,10 @@ public static class MeasuredSignature
     }
 
     private static bool HasNaN(ModelProbe run) =>
-        run.Outputs.Any(output => output.Datatype is "FP32" or "FP64" && Array.Exists(TensorValues.Numbers(output), double.IsNaN));
+        run.Outputs.Any(output =>
+            output.Datatype is "FP32" or "FP64"
+            && Array.Exists(TensorValues.Numbers(output), double.IsNaN)
+        );
 
     private static bool HasBatchOfOne(ModelSignature signature) =>
         signature.Inputs.Count > 0

@@ -116,11 +116,13 @@ public static class PackedInputs
                 {
                     Name = column,
                     Shape = [-1, 1],
-                    AllowsMissing = input.AllowsMissing && input.RequiredColumns?.Contains(i) != true,
+                    AllowsMissing =
+                        input.AllowsMissing && input.RequiredColumns?.Contains(i) != true,
                     Columns = null,
                     RequiredColumns = null,
                 }
-        ) ?? [input];
+        )
+        ?? [input];
 
     private static int LengthOfFirst(ReadOnlySpan<byte> elements, int size) =>
         size > 0 ? size : sizeof(uint) + (int)BinaryPrimitives.ReadUInt32LittleEndian(elements);

@@ -28,8 +28,7 @@ public sealed class TableInputs
             // Dates can only be class labels, which are text.
             var column = source.ReadFor(
                 // An imported classifier's output may hold scores or class numbers where the table has class names.
-                output is { Dimensions: not null }
-                && inputs.Signature.ClassLabels.Count > 0
+                PredictsImportedClass(output, inputs.Signature)
                     ? output with
                     {
                         Datatype = TensorDatatypes.Bytes,
@@ -126,6 +125,12 @@ public sealed class TableInputs
         ArgumentNullException.ThrowIfNull(column);
         return new(column.Name, column.Kind);
     }
+
+    private static bool PredictsImportedClass(TensorSignature output, ModelSignature signature) =>
+        output.Name == signature.LabelOutput
+        || (
+            output is { Dimensions: not null, Column: not null } && signature.ClassLabels.Count > 0
+        );
 
     private static string Expected(ColumnKind kind) =>
         kind switch
