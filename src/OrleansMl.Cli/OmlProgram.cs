@@ -83,6 +83,7 @@ internal sealed class OmlProgram(CliEnvironment environment)
                     AutoCommand.Build(),
                     TrainCommand.Build(),
                     SearchCommand.Build(),
+                    NotebookCommand.Build(),
                     ScriptCommand.Build(),
                     RunsCommand.Build(),
                     ExperimentCommand.Build(),

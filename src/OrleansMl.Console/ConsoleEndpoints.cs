@@ -11,6 +11,7 @@ using OrleansMl.Console.Home;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Lineage;
 using OrleansMl.Console.Models;
+using OrleansMl.Console.Notebooks;
 using OrleansMl.Console.Operations;
 using OrleansMl.Console.Projects;
 using OrleansMl.Console.Search;
@@ -49,6 +50,7 @@ public static class ConsoleEndpoints
         ModelPages.Map(pages);
         FederatedPages.Map(pages);
         WorkPages.Map(pages);
+        NotebookPages.Map(pages);
         FlowPages.Map(pages);
         SearchPages.Map(pages);
         LineagePages.Map(pages);

@@ -12,6 +12,7 @@ using OrleansMl.Console.Flows;
 using OrleansMl.Console.Home;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Models;
+using OrleansMl.Console.Notebooks;
 using OrleansMl.Console.Operations;
 using OrleansMl.Console.Training;
 using OrleansMl.Console.Trust;
@@ -50,6 +51,7 @@ public static class ConsoleServiceCollectionExtensions
         services.AddSingleton<ActivityReader>();
         services.AddSingleton<FederatedReader>();
         services.AddSingleton<WorkReader>();
+        services.AddSingleton<NotebookReader>();
         services.AddSingleton<FlowReader>();
         services.AddRazorComponents().AddInteractiveServerComponents();
         services

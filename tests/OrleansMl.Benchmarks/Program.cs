@@ -1,4 +1,5 @@
 using OrleansMl.Benchmarks;
+using OrleansMl.Benchmarks.Code;
 using OrleansMl.Benchmarks.Datasets;
 using OrleansMl.Benchmarks.Features;
 using OrleansMl.Benchmarks.Federated;
@@ -25,6 +26,7 @@ return await BenchCommand.RunAsync(
         ["control"] = ControlBench.RunAsync,
         ["tracking"] = TrackingBench.RunAsync,
         ["flows"] = FlowsBench.RunAsync,
+        ["notebooks"] = NotebooksBench.RunAsync,
         ["models"] = ModelsBench.RunAsync,
         ["pipelines"] = PipelinesBench.RunAsync,
         ["serving"] = ServingBench.RunAsync,

@@ -77,7 +77,9 @@ internal sealed class CodeRunArguments(Command command)
             Environment = session.Get(_environment),
             Accelerator = session.Get(_accelerator),
             Labels = ReadPairs(session.Get(_labels) ?? [], "--label"),
-            Timeout = session.Get(_timeout) is { } timeout ? ReadDuration(timeout) : null,
+            Timeout = session.Get(_timeout) is { } timeout
+                ? ReadDuration(timeout, _timeout.Name)
+                : null,
             Memory = session.Get(_memory),
             Retries = session.Get(_retries),
             WorkId = session.Get(_id),
@@ -85,11 +87,11 @@ internal sealed class CodeRunArguments(Command command)
             KeepFor = session.Get(_keep) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
         };
 
-    private static TimeSpan ReadDuration(string text) =>
+    public static TimeSpan ReadDuration(string text, string option) =>
         TimeSpan.FromSeconds(
             DurationText.SecondsOf(text)
                 ?? throw new InvalidInputException(
-                    $"--timeout: expected a duration such as 90s, 15m, 12h or 7d, got '{text}'."
+                    $"{option}: expected a duration such as 90s, 15m, 12h or 7d, got '{text}'."
                 )
         );
 

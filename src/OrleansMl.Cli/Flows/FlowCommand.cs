@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Text.Json;
+using OrleansMl.Cli.Code;
 using OrleansMl.Cli.Training;
 using OrleansMl.Cli.Work;
 using OrleansMl.Client;
@@ -76,7 +77,7 @@ internal static class FlowCommand
             async session =>
                 await session.Client.Flows.SetAsync(
                     session.Get(name),
-                    await TextFiles.ReadAsync(session, session.Get(file)),
+                    await CodePinning.ReadAsync(session, session.Client, session.Get(file)),
                     session.Get(expected),
                     session.Stopping
                 ),
@@ -92,7 +93,7 @@ internal static class FlowCommand
         return command.Shows(
             async session =>
                 await session.Client.Flows.CheckAsync(
-                    await TextFiles.ReadAsync(session, session.Get(file)),
+                    await CodePinning.ReadAsync(session, client: null, session.Get(file)),
                     session.Stopping
                 ),
             FlowText.Check

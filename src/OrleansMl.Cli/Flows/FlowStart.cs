@@ -1,3 +1,4 @@
+using OrleansMl.Cli.Code;
 using OrleansMl.Client;
 using OrleansMl.Contracts;
 
@@ -21,7 +22,7 @@ internal static class FlowStart
             );
         var flow = await client.Flows.SetAsync(
             name,
-            await TextFiles.ReadAsync(session, file),
+            await CodePinning.ReadAsync(session, client, file),
             cancellationToken: session.Stopping
         );
         if (!session.Json)

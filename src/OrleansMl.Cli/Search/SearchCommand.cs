@@ -1,7 +1,11 @@
 using System.CommandLine;
+using OrleansMl.Cli.Code;
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Code;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Code;
+using OrleansMl.Core.Code.Search;
 using OrleansMl.Core.Search;
 
 namespace OrleansMl.Cli.Search;
@@ -63,7 +67,7 @@ internal static class SearchCommand
             session =>
                 session
                     .Client.Work.ListAsync(cancellationToken: session.Stopping)
-                    .Where(work => work.Kind == Kind),
+                    .Where(work => work.Kind is Kind or CodeSearchState.Kind),
             ("search", w => w.Id),
             ("phase", w => WorkText.Phase(w.Phase)),
             ("progress", w => WorkText.Progress(w.Progress)),
@@ -90,9 +94,10 @@ internal static class SearchCommand
         command.Examples("oml search start examples/search.yaml");
         return command.Runs(async session =>
         {
+            var document = await CodePinning.ReadAsync(session, session.Client, session.Get(file));
             var work = await session.Client.Work.SubmitAsync(
-                Kind,
-                await TextFiles.ReadAsync(session, session.Get(file)),
+                CodePaths.Find(document).RunsCode ? CodeSearchState.Kind : Kind,
+                document,
                 session.Get(id),
                 again: true,
                 cancellationToken: session.Stopping
@@ -107,7 +112,7 @@ internal static class SearchCommand
     private static Command Best()
     {
         var (command, id) = (
-            new Command("best", "Write the configuration that a search chose."),
+            new Command("best", "Write the configuration or parameters that a search chose."),
             default(Argument<string>)
         );
         id = command.Argument<string>("SEARCH", "The search's id.");
@@ -115,7 +120,9 @@ internal static class SearchCommand
         return command.Runs(async session =>
         {
             var work = await session.Client.Work.GetAsync(session.Get(id), session.Stopping);
-            var found = Leaderboard.Of(work)?.State.Configuration;
+            var found = CodeLeaderboard.Read(work) is { } code
+                ? code.Parameters?.ToJsonString()
+                : Leaderboard.Of(work)?.State.Configuration;
             if (string.IsNullOrEmpty(found))
                 throw new ConflictException(
                     $"search {work.Id} has not chosen a configuration yet. Check its progress with: oml search show {work.Id}"

@@ -1,6 +1,7 @@
 using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Code.Search;
 using OrleansMl.Core.Search;
 
 namespace OrleansMl.Cli.Search;
@@ -13,6 +14,8 @@ internal static class SearchText
     /// <summary>One line on how far it is.</summary>
     public static string Line(WorkSnapshot work)
     {
+        if (CodeLeaderboard.Read(work) is { } code)
+            return CodeSearchText.Line(code);
         if (Leaderboard.Of(work) is not { State: var state } board)
             return $"search {work.Id}: {work.Phase.ToString().ToLowerInvariant()}";
         var metric = state.Metrics[0];
@@ -35,6 +38,8 @@ internal static class SearchText
         session.Line(
             $"search {work.Id}: {work.Phase.ToString().ToLowerInvariant()}{(work.Error is null ? "" : $": {work.Error}")}"
         );
+        if (CodeLeaderboard.Read(work) is { } code)
+            CodeSearchText.Show(session, code);
         if (Leaderboard.Of(work) is not { State: var state } board)
             return;
 

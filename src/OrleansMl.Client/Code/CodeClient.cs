@@ -58,6 +58,14 @@ public sealed class CodeClient : ICodeClient
         CancellationToken cancellationToken = default
     ) => SubmitAsync("script", path, options ?? new ScriptOptions(), cancellationToken);
 
+    /// <summary>Uploads a Jupyter notebook, or a folder with one, and submits a task that runs it. The task's file <see cref="NotebookTasks.ExecutedFile"/> holds the executed notebook.</summary>
+    /// <exception cref="OrleansMlException">The caller may not run code, the notebook or an option is invalid, or no response.</exception>
+    public Task<WorkSnapshot> SubmitNotebookAsync(
+        string path,
+        NotebookOptions? options = null,
+        CancellationToken cancellationToken = default
+    ) => SubmitAsync(NotebookTasks.Kind, path, options ?? new NotebookOptions(), cancellationToken);
+
     /// <summary>Reads the output that a script or notebook has written so far, over all its attempts.</summary>
     /// <exception cref="OrleansMlException">No such task, or no response.</exception>
     public IAsyncEnumerable<TaskLogPage> ReadLogsAsync(

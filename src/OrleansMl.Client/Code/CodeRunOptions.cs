@@ -72,7 +72,7 @@ public record CodeRunOptions
     }
 
     // A duration has at most six digits.
-    private static string Format(TimeSpan limit) =>
+    private protected static string Format(TimeSpan limit) =>
         limit.TotalSeconds < 999_999
             ? $"{Math.Ceiling(limit.TotalSeconds):0}s"
             : $"{Math.Ceiling(limit.TotalMinutes):0}m";

@@ -16,6 +16,13 @@ public interface ICodeClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="CodeClient.SubmitNotebookAsync"/>
+    Task<WorkSnapshot> SubmitNotebookAsync(
+        string path,
+        NotebookOptions? options = null,
+        CancellationToken cancellationToken = default
+    );
+
     /// <inheritdoc cref="CodeClient.ReadLogsAsync"/>
     IAsyncEnumerable<TaskLogPage> ReadLogsAsync(
         string work,

@@ -14,12 +14,15 @@ internal static class Page
     /// <summary>Renders the page whole, with its headers, and sends it. What goes wrong is thrown before anything is sent.</summary>
     public static Task WriteAsync<TPage>(
         HttpContext context,
-        Dictionary<string, object?>? parameters = null
+        Dictionary<string, object?>? parameters = null,
+        bool hasEmbeddedImages = false
     )
         where TPage : IComponent
     {
         var headers = context.Response.Headers;
-        headers.ContentSecurityPolicy = Policy;
+        headers.ContentSecurityPolicy = hasEmbeddedImages
+            ? Policy.Replace("img-src 'self'", "img-src 'self' data:", StringComparison.Ordinal)
+            : Policy;
         headers.XContentTypeOptions = "nosniff";
         headers["Referrer-Policy"] = "same-origin";
         headers["Cross-Origin-Opener-Policy"] = "same-origin";

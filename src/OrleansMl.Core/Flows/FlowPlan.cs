@@ -13,6 +13,9 @@ public sealed partial class FlowPlan
     /// <summary>The name under which steps reference parameters. It is not reserved: released flows may have a step of this name, which wins.</summary>
     internal const string Parameters = "parameters";
 
+    /// <summary>The name of the day on which a run was due. Like <see cref="Parameters"/>, it yields to a step of this name.</summary>
+    internal const string Date = "date";
+
     /// <summary>Reserved names, which no step may have.</summary>
     private static readonly string[] Given =
     [
@@ -84,7 +87,7 @@ public sealed partial class FlowPlan
         var plan = new FlowPlan(document, steps)
         {
             HasNewSpellings =
-                reading.Spellings.Overlaps([Parameters, "timeout"])
+                reading.Spellings.Overlaps([Parameters, "timeout", "cache"])
                 || steps.Exists(step => UsesNewSpelling(step, document)),
         };
         if (plan.FindCircle() is not { } circle)
@@ -114,8 +117,9 @@ public sealed partial class FlowPlan
             .. step.ForEach?.Names ?? [],
             .. planned.Condition?.Names ?? [],
         ];
-        return !flow.Steps.ContainsKey(Parameters)
-            && names.Any(name => name.Split('.')[0] is Parameters);
+        return names
+            .Select(name => name.Split('.')[0])
+            .Any(first => first is Parameters or Date && !flow.Steps.ContainsKey(first));
     }
 
     private static PlannedStep Plan(
@@ -150,11 +154,11 @@ public sealed partial class FlowPlan
             {
                 if (steps.ContainsKey(first))
                     needs.Add(first);
-                else if (key == "after" || !(first is Parameters || Given.Contains(first)))
+                else if (key == "after" || !(first is Parameters or Date || Given.Contains(first)))
                     reading.ReportKey(
                         path,
                         key,
-                        $"unknown step '{first}'{NearestName.Hint(first, [.. steps.Keys, .. key == "after" ? [] : Given.Prepend(Parameters)])}"
+                        $"unknown step '{first}'{NearestName.Hint(first, [.. steps.Keys, .. key == "after" ? [] : Given.Prepend(Parameters).Append(Date)])}"
                     );
             }
         }

@@ -56,6 +56,12 @@ public sealed record StepDocument
     [Range(0, 100)]
     public int Retries { get; init; }
 
+    /// <summary>Whether an earlier result may be reused.</summary>
+    [Key(
+        "Reuse the result of an earlier step with the same arguments and inputs. Set it to false for code that reads data from outside the cluster or has side effects."
+    )]
+    public bool Cache { get; init; } = true;
+
     /// <summary>The timeout for each attempt.</summary>
     [Key("Timeout for each attempt.", Alias = "within", Unset = "no timeout")]
     [Form(typeof(DurationRule))]

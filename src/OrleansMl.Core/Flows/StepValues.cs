@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Documents;
@@ -29,6 +30,15 @@ public sealed class StepValues
             ["cause"] = JsonSerializer.SerializeToElement(run.Cause),
             ["due"] = JsonSerializer.SerializeToElement(run.Due),
         };
+        if (!plan.Document.Steps.ContainsKey(FlowPlan.Date))
+            values[FlowPlan.Date] = JsonSerializer.SerializeToElement(
+                TimeZoneInfo
+                    .ConvertTimeBySystemTimeZoneId(
+                        run.Due,
+                        plan.Document.Schedule?.TimeZone ?? "UTC"
+                    )
+                    .ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)
+            );
         if (run.Cause.StartsWith(Data, StringComparison.Ordinal))
             values["dataset"] = JsonSerializer.SerializeToElement(run.Cause[Data.Length..]);
         // For another cause, as by hand, it is the newest version.

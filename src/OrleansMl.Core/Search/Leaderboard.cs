@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Code;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Training.Metrics;
@@ -70,7 +71,8 @@ public sealed class Leaderboard
     public static Leaderboard? Of(WorkSnapshot work)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return (work.Result ?? work.Checkpoint) is { } json
+        return
+            work.Spec.Kind != CodeSearchState.Kind && (work.Result ?? work.Checkpoint) is { } json
             ? new Leaderboard(JsonSerializer.Deserialize<SearchState>(json, ContractsJson.Options)!)
             : null;
     }

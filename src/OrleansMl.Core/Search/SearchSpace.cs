@@ -62,7 +62,11 @@ public sealed class SearchSpace
 
     /// <summary>The configuration with one value for each key.</summary>
     /// <param name="values">By path; what is left out has the middle of its range, and other paths override fixed keys.</param>
-    internal string Write(IReadOnlyDictionary<string, string> values)
+    internal string Write(IReadOnlyDictionary<string, string> values) =>
+        DocumentWriter.Write(Fill(values));
+
+    /// <inheritdoc cref="Write"/>
+    internal MappingNode Fill(IReadOnlyDictionary<string, string> values)
     {
         DocumentNode root = _root;
         foreach (var dimension in Dimensions)
@@ -77,7 +81,7 @@ public sealed class SearchSpace
                 .Order(StringComparer.Ordinal)
         )
             root = DocumentWriter.Put(root, path, Value(values[path]));
-        return DocumentWriter.Write((MappingNode)root);
+        return (MappingNode)root;
     }
 
     private static DocumentLimits Limits { get; } = new();

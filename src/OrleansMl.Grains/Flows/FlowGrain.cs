@@ -92,7 +92,7 @@ internal sealed class FlowGrain(
         if (plan.HasNewSpellings)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
-                "The flow keys 'parameters', 'timeout', 'body' and 'warm_start'",
+                "The flow keys 'parameters', 'timeout', 'body', 'warm_start', 'cache' and ${date}",
                 cancellationToken
             );
 

@@ -160,9 +160,10 @@ public sealed class FlowSteps(
             Kind = kind,
             Document = call.Document,
             SubmittedBy = call.By,
+            Again = !call.MayReuse,
         };
         // What was done before needs no work of its own, which would have to be written down; what was begun goes on, whatever names mean since.
-        var found = call.IsFirst
+        var found = call is { IsFirst: true, MayReuse: true }
             ? await GrainRetry.CallAsync(() => FindAsync(call.Id, spec, stop), time, stop)
             : null;
         var done =

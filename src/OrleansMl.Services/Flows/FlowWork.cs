@@ -221,6 +221,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                     {
                         Id = id,
                         Document = due.Step.Document.With?.Write(due.Values.Find) ?? "{}",
+                        MayReuse = due.Step.Document.Cache,
                     };
                     var result = await steps.RunAsync(
                         due.Step.Document.Do,

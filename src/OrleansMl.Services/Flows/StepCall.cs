@@ -9,6 +9,9 @@ public sealed record StepCall(string Id, string Document, string By)
     /// <summary>Whether it is certain that no earlier attempt at the run has begun it.</summary>
     public bool IsFirst { get; init; }
 
+    /// <summary>Whether the result of an identical earlier step may be used.</summary>
+    public bool MayReuse { get; init; } = true;
+
     /// <summary>Whether a step of its flow decides which version answers.</summary>
     public bool IsJudged { get; init; }
 }

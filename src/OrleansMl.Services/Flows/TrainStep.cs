@@ -46,7 +46,7 @@ public sealed class TrainStep(
                     call.Id,
                     call.By,
                     priority: 0,
-                    reuse: true,
+                    reuse: call.MayReuse,
                     _ => { },
                     stop
                 ),

@@ -1,8 +1,12 @@
 using System.Net;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Code;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Code;
 using OrleansMl.Services.Code.Groups;
+using OrleansMl.Services.Code.Notebooks;
+using OrleansMl.Services.Code.Search;
 using OrleansMl.Services.Work;
 using OrleansMl.Silo.Operations;
 using OrleansMl.Silo.Trust;
@@ -12,6 +16,9 @@ namespace OrleansMl.Silo.Code;
 /// <summary>Registers the task types that run users' code.</summary>
 internal static class CodeServiceCollectionExtensions
 {
+    // A search only waits for its trials.
+    private const int ConcurrentSearches = 16;
+
     public static IServiceCollection AddOrleansMlCode(
         this IServiceCollection services,
         SiloConfiguration configuration,
@@ -31,6 +38,17 @@ internal static class CodeServiceCollectionExtensions
         services.AddSingleton<GuestWorkers>();
 
         services.AddCodeWork<ScriptWork>(ScriptDocument.Kind);
+        services.AddCodeWork<NotebookWork>(NotebookTasks.Kind);
+        services.AddWork<CodeSearchWork>(
+            CodeSearchState.Kind,
+            options =>
+            {
+                options.RunsCode = true;
+                options.WaitsForComputeSlots = true;
+                options.Slots = _ => ConcurrentSearches;
+                options.MaxIdLength = ResourceName.MaxLength - ".t1000".Length;
+            }
+        );
         return services;
     }
 

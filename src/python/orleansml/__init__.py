@@ -5,6 +5,7 @@ The functions of this module are the methods of a `Client` that reads OML_URL an
 
 from ._version import VERSION
 from .client import Client
+from .code_task import CodeTask
 from .dataset import Dataset
 from .errors import (
     AuthenticationError,
@@ -57,12 +58,16 @@ get_aliases = _default.get_aliases
 set_alias = _default.set_alias
 delete_alias = _default.delete_alias
 promote = _default.promote
+run_script = _default.run_script
+run_notebook = _default.run_notebook
+upload_code = _default.upload_code
 submit = _default.submit
 get_task = _default.get_task
 
 __all__ = [
     "AuthenticationError",
     "Client",
+    "CodeTask",
     "ConflictError",
     "ConversionError",
     "DataWarning",
@@ -105,9 +110,12 @@ __all__ = [
     "predict",
     "promote",
     "read_features",
+    "run_notebook",
+    "run_script",
     "save_feature_view",
     "set_alias",
     "submit",
     "train",
     "training_set",
+    "upload_code",
 ]

@@ -1,10 +1,17 @@
 from .._bodies import Document, document_body
 from .._transport import Json, Transport, api, new_id
+from ..code_task import CodeTask
 from ..evaluation import Evaluation, Promotion
 from ..search import Search
 from ..task import Task
 
-_HANDLES: dict[str, type[Task]] = {"search": Search, "evaluate": Evaluation, "promote": Promotion}
+_HANDLES: dict[str, type[Task]] = {
+    "search": Search,
+    "evaluate": Evaluation,
+    "promote": Promotion,
+    "script": CodeTask,
+    "notebook": CodeTask,
+}
 
 
 class TaskCalls:

@@ -1,0 +1,31 @@
+using System.Text.Json.Nodes;
+
+namespace OrleansMl.Contracts.Code;
+
+/// <summary>The progress and result of a hyperparameter search over a script's or notebook's parameters.</summary>
+public sealed record CodeSearchState
+{
+    /// <summary>The task kind of such a search.</summary>
+    public const string Kind = "code-search";
+
+    /// <summary>The metric to optimize.</summary>
+    public required string Metric { get; init; }
+
+    /// <summary>Whether higher values are better.</summary>
+    public required bool Maximize { get; init; }
+
+    /// <summary>The trials, ordered by number.</summary>
+    public IReadOnlyList<CodeTrial> Trials { get; init; } = [];
+
+    /// <summary>The best completed trial so far.</summary>
+    public CodeTrial? Best { get; init; }
+
+    /// <summary>All parameters of the best trial, including the fixed ones.</summary>
+    public JsonObject? Parameters { get; init; }
+
+    /// <summary>The seconds spent on the search.</summary>
+    public double Seconds { get; init; }
+
+    /// <summary>Notes about the search.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+}

@@ -1,0 +1,20 @@
+namespace OrleansMl.Contracts.Code;
+
+/// <summary>The state of a trial in a search over a script's or notebook's parameters.</summary>
+public enum CodeTrialPhase
+{
+    /// <summary>The trial is queued or running.</summary>
+    Running,
+
+    /// <summary>The trial ran to its end and reported the metric.</summary>
+    Completed,
+
+    /// <summary>The trial was stopped early because it was worse than most completed trials.</summary>
+    Pruned,
+
+    /// <summary>The trial's code failed, or did not report a finite value of the metric.</summary>
+    Failed,
+
+    /// <summary>The search's time budget ended before the trial did.</summary>
+    Unfinished,
+}
