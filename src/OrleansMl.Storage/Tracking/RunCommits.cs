@@ -25,6 +25,7 @@ internal sealed class RunCommits(
     /// <summary>Completes when the write is durable. Cancelling stops the wait, not the write.</summary>
     public Task WriteAsync(RunWrite write, CancellationToken cancellationToken)
     {
+        bool isFirst;
         lock (_gate)
         {
             if (_queuedRows >= options.MaxQueuedRows)
@@ -34,14 +35,28 @@ internal sealed class RunCommits(
 
             _queue.Enqueue(write);
             _queuedRows += write.Rows;
-            if (!_isWriting)
-                _isWriting = ThreadPool.UnsafeQueueUserWorkItem(
+            (isFirst, _isWriting) = (!_isWriting, true);
+        }
+
+        if (isFirst)
+            _ = LeadAsync();
+        return write.Done.Task.WaitAsync(cancellationToken);
+    }
+
+    // A writer that finds no other commits on its own thread, which saves two hand-overs. Those who arrive meanwhile must not delay its response.
+    private async Task LeadAsync()
+    {
+        await CommitAsync(TakeGroup());
+        lock (_gate)
+        {
+            _isWriting = _queue.Count > 0;
+            if (_isWriting)
+                ThreadPool.UnsafeQueueUserWorkItem(
                     static self => _ = self.DrainAsync(),
                     this,
                     preferLocal: false
                 );
         }
-        return write.Done.Task.WaitAsync(cancellationToken);
     }
 
     private async Task DrainAsync()

@@ -49,11 +49,15 @@ internal sealed class RunSearch(
     )
     {
         var walked = order is [{ Field.Kind: not FieldKind.Attribute } first, ..] ? first : null;
-        foreach (var clause in filter.Where(clause => clause.Field != walked?.Field))
-        {
-            if (await FindFewAsync(experiment, clause, count) is { } candidates)
-                return await SortAmongAsync(candidates, filter, order, count);
-        }
+        if (
+            await FindCandidatesAsync(
+                experiment,
+                [.. filter.Where(each => each.Field != walked?.Field)],
+                count
+            )
+            is var (clause, candidates)
+        )
+            return await SortAmongAsync(candidates, filter.Except([clause]), order, count);
 
         // For the default order, this statement walks the index of start times.
         return (walked is null ? null : await WalkAsync(experiment, filter, order, count))
@@ -65,45 +69,53 @@ internal sealed class RunSearch(
             );
     }
 
-    /// <summary>Returns the runs that match a clause, if an index finds them and they are few; otherwise null.</summary>
-    private async Task<List<long>?> FindFewAsync(long experiment, SearchClause clause, int count)
+    /// <summary>Returns the most selective indexed clause with its matches; null if all match too many runs to sort.</summary>
+    private async Task<(SearchClause Clause, List<long> Runs)?> FindCandidatesAsync(
+        long experiment,
+        SearchClause[] clauses,
+        int count
+    )
     {
-        var sql = new RunSql(dialect);
-        if (
-            clause is
+        // Sorting m matches costs m lookups, and a walk over N runs costs count * N / m. The two are equal here for N = 50,000.
+        var fewest = (long)Math.Sqrt(50_000.0 * count);
+        (SearchClause Clause, string Text, RunSql Sql)? best = null;
+        foreach (var clause in clauses)
+        {
+            var sql = new RunSql(dialect);
+            if (SelectMatches(experiment, clause, sql) is not { } text)
+                continue;
+
+            var matches = (
+                await NumbersAsync($"SELECT count(*) FROM ({text} LIMIT {fewest}) AS matches", sql)
+            )[0];
+            if (matches < fewest)
+                (fewest, best) = (matches, (clause, text, sql));
+            if (fewest <= count)
+                break;
+        }
+        return best is { } chosen
+            ? (chosen.Clause, await NumbersAsync(chosen.Text, chosen.Sql))
+            : null;
+    }
+
+    /// <summary>Returns a query for the runs that match a clause; null if no index finds them.</summary>
+    private static string? SelectMatches(long experiment, SearchClause clause, RunSql sql) =>
+        clause switch
+        {
+            // The addition keeps the planner off the experiment's index.
             {
                 Field: { Kind: FieldKind.Attribute, Key: "run_id" },
                 Operator: SearchOperator.Equal or SearchOperator.In
+            } =>
+                $"SELECT r.seq FROM oml_tracked_run r WHERE {sql.Condition(clause)} AND r.experiment + 0 = {sql.Bind(experiment)}",
+            {
+                Field.Kind: FieldKind.Metric,
+                Operator: not (SearchOperator.NotEqual or SearchOperator.IsNull)
             }
-        )
-        {
-            var ids = clause.Operator == SearchOperator.In ? clause.List : [clause.Text];
-            return await NumbersAsync(
-                $"SELECT seq FROM oml_tracked_run WHERE {sql.In("id", ids)} AND experiment + 0 = {sql.Bind(experiment)}",
-                sql
-            );
-        }
-
-        if (
-            clause
-            is not (
-                {
-                    Field.Kind: FieldKind.Metric,
-                    Operator: not (SearchOperator.NotEqual or SearchOperator.IsNull)
-                }
-                or { Field.Kind: FieldKind.Param or FieldKind.Tag, Operator: SearchOperator.Equal }
-            )
-        )
-            return null;
-
-        // Sorting m matches costs m lookups, and a walk over N runs costs count * N / m. The two are equal here for N = 50,000.
-        var few = (int)Math.Sqrt(50_000.0 * count);
-        var matches =
-            $"SELECT v.run FROM {RunSql.TableOf(clause.Field)} v WHERE v.experiment = {sql.Bind(experiment)} AND {sql.IsField(clause.Field)} AND {sql.Indexed(clause)}";
-        return await NumbersAsync($"{matches} LIMIT 1 OFFSET {few}", sql) is []
-            ? await NumbersAsync(matches, sql)
-            : null;
-    }
+            or { Field.Kind: FieldKind.Param or FieldKind.Tag, Operator: SearchOperator.Equal } =>
+                $"SELECT i.run FROM {RunSql.TableOf(clause.Field)} i WHERE i.experiment = {sql.Bind(experiment)} AND {sql.IsField(clause.Field, "i")} AND {sql.Indexed(clause)}",
+            _ => null,
+        };
 
     /// <summary>Finds runs in the order of the index of the first sort key. Returns null if the page ends among values too long for that index.</summary>
     private async Task<List<long>?> WalkAsync(
@@ -169,25 +181,30 @@ internal sealed class RunSearch(
         int count
     )
     {
-        var sql = new RunSql(dialect);
+        var sql = new RunSql(dialect, "i.run");
         var value = RunSql.IndexedValue(key.Field);
-        var own = filter.Where(clause => clause.Field == key.Field).ToList();
-        var bounds = own.ConvertAll(sql.Indexed);
+        List<string> conditions =
+        [
+            $"i.experiment = {sql.Bind(experiment)}",
+            sql.IsField(key.Field, "i"),
+        ];
         if (key.Field.Kind == FieldKind.Metric)
-            bounds.Add($"v.value < {MetricValue.NaN}");
+            conditions.Add($"i.value < {MetricValue.NaN}");
 
-        var text = $"""
-            SELECT v.run, {value} FROM {RunSql.TableOf(key.Field)} v
-            WHERE v.experiment = {sql.Bind(experiment)} AND {string.Join(
-                " AND ",
-                bounds.Prepend(sql.IsField(key.Field))
-            )}
-              AND (SELECT {sql.Where(
-                view,
-                filter.Except(own)
-            )} FROM oml_tracked_run r WHERE r.seq = v.run)
-            ORDER BY {value} {(key.IsAscending ? "ASC" : "DESC")} LIMIT {count}
-            """;
+        // The run's own row is read last, for the runs that the other clauses leave.
+        var byIsAttribute = filter.ToLookup(clause => clause.Field.Kind == FieldKind.Attribute);
+        conditions.AddRange(
+            byIsAttribute[false]
+                .Select(clause =>
+                    clause.Field == key.Field ? sql.Indexed(clause) : sql.Condition(clause)
+                )
+        );
+        conditions.Add(
+            $"(SELECT {sql.Where(view, byIsAttribute[true])} FROM oml_tracked_run r WHERE r.seq = i.run)"
+        );
+
+        var text =
+            $"SELECT i.run, {value} FROM {RunSql.TableOf(key.Field)} i WHERE {string.Join(" AND ", conditions)} ORDER BY {value} {(key.IsAscending ? "ASC" : "DESC")} LIMIT {count}";
         return connection.QueryAsync(
             text,
             row => (row.GetInt64(0), row.GetValue(1)),

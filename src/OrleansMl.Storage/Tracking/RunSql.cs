@@ -7,7 +7,9 @@ namespace OrleansMl.Storage.Tracking;
 /// Builds one search statement over the runs <c>r</c>, and collects its parameters. Metrics, parameters and tags are read by scalar
 /// subqueries, which neither database turns into joins, so the statement alone decides which index drives it.
 /// </summary>
-internal sealed class RunSql(TrackingDialect dialect)
+/// <param name="dialect">The database's SQL.</param>
+/// <param name="run">The expression for the run's sequence number.</param>
+internal sealed class RunSql(TrackingDialect dialect, string run = "r.seq")
 {
     /// <summary>The number of characters of a parameter or tag that the search index holds.</summary>
     public const int IndexedLength = 200;
@@ -20,9 +22,9 @@ internal sealed class RunSql(TrackingDialect dialect)
     public static string TableOf(SearchField field) =>
         field.Kind == FieldKind.Metric ? "oml_run_metric" : "oml_run_value";
 
-    /// <summary>Returns the expression by which the search index sorts the rows <c>v</c> of a field.</summary>
+    /// <summary>Returns the expression by which the search index sorts the rows <c>i</c> of a field.</summary>
     public static string IndexedValue(SearchField field) =>
-        field.Kind == FieldKind.Metric ? "v.value" : $"substr(v.value, 1, {IndexedLength})";
+        field.Kind == FieldKind.Metric ? "i.value" : $"substr(i.value, 1, {IndexedLength})";
 
     public string Bind(object value)
     {
@@ -34,19 +36,20 @@ internal sealed class RunSql(TrackingDialect dialect)
     public string In<T>(string column, IEnumerable<T> values) =>
         dialect.In(column, Bind(dialect.List(values)));
 
-    /// <summary>Returns the condition that selects a field's rows <c>v</c> in its table.</summary>
-    public string IsField(SearchField field) =>
+    /// <summary>Returns the condition that selects a field's rows in its table.</summary>
+    public string IsField(SearchField field, string table) =>
         field.Kind switch
         {
-            FieldKind.Metric => $"v.key = {Bind(field.Key)}",
-            FieldKind.Param => $"v.kind = {RunRows.ParamKind} AND v.key = {Bind(field.Key)}",
-            _ => $"v.kind = {RunRows.TagKind} AND v.key = {Bind(field.Key)}",
+            FieldKind.Metric => $"{table}.key = {Bind(field.Key)}",
+            FieldKind.Param =>
+                $"{table}.kind = {RunRows.ParamKind} AND {table}.key = {Bind(field.Key)}",
+            _ => $"{table}.kind = {RunRows.TagKind} AND {table}.key = {Bind(field.Key)}",
         };
 
-    /// <summary>Returns a clause as a condition on its field's rows <c>v</c> that the search index can serve.</summary>
+    /// <summary>Returns a clause as a condition on its field's rows <c>i</c> that the search index can serve.</summary>
     public string Indexed(SearchClause clause)
     {
-        var exact = Compare("v.value", clause);
+        var exact = Compare("i.value", clause);
         return clause is { Field.Kind: not FieldKind.Metric, Operator: SearchOperator.Equal }
             ? $"{IndexedValue(clause.Field)} = {Bind(string.Concat(clause.Text.EnumerateRunes().Take(IndexedLength)))} AND {exact}"
             : exact;
@@ -63,6 +66,17 @@ internal sealed class RunSql(TrackingDialect dialect)
         };
         return string.Join(" AND ", clauses.Select(Condition).Prepend(lifecycle));
     }
+
+    public string Condition(SearchClause clause) =>
+        clause switch
+        {
+            { Field.Kind: FieldKind.Attribute } => Compare(Column(clause.Field), clause),
+            { Field.Kind: FieldKind.Dataset } =>
+                $"(SELECT 1 FROM oml_run_dataset v WHERE v.run = {run} AND {Compare(DatasetColumn(clause.Field), clause)} LIMIT 1) IS NOT NULL",
+            { Operator: SearchOperator.IsNull } => $"{Lookup(clause.Field, "1")} IS NULL",
+            { Operator: SearchOperator.IsNotNull } => $"{Lookup(clause.Field, "1")} IS NOT NULL",
+            _ => Lookup(clause.Field, Compare("v.value", clause)),
+        };
 
     public string OrderBy(IEnumerable<SortKey> keys)
     {
@@ -94,18 +108,7 @@ internal sealed class RunSql(TrackingDialect dialect)
             );
 
     private string Lookup(SearchField field, string expression) =>
-        $"(SELECT {expression} FROM {TableOf(field)} v WHERE v.run = r.seq AND {IsField(field)})";
-
-    private string Condition(SearchClause clause) =>
-        clause switch
-        {
-            { Field.Kind: FieldKind.Attribute } => Compare(Column(clause.Field), clause),
-            { Field.Kind: FieldKind.Dataset } =>
-                $"(SELECT 1 FROM oml_run_dataset v WHERE v.run = r.seq AND {Compare(DatasetColumn(clause.Field), clause)} LIMIT 1) IS NOT NULL",
-            { Operator: SearchOperator.IsNull } => $"{Lookup(clause.Field, "1")} IS NULL",
-            { Operator: SearchOperator.IsNotNull } => $"{Lookup(clause.Field, "1")} IS NOT NULL",
-            _ => Lookup(clause.Field, Compare("v.value", clause)),
-        };
+        $"(SELECT {expression} FROM {TableOf(field)} v WHERE v.run = {run} AND {IsField(field, "v")})";
 
     private string Term(SortKey key)
     {

@@ -36,11 +36,15 @@ internal sealed class RunTransaction(
     }
 
     // Silos lock in the same order, so they do not deadlock.
-    private async Task LockAsync(IEnumerable<string> ids)
+    private async Task LockAsync(IEnumerable<string> runIds)
     {
+        var ids = runIds.Distinct().ToList();
+        var (condition, value) = ids is [var only]
+            ? ("id = @ids", only)
+            : (dialect.In("id", "@ids"), dialect.List(ids));
         var runs = await connection.QueryAsync(
             database.LockRow(
-                $"SELECT seq, id, experiment, deleted_at FROM oml_tracked_run WHERE {dialect.In("id", "@ids")} ORDER BY id"
+                $"SELECT seq, id, experiment, deleted_at FROM oml_tracked_run WHERE {condition} ORDER BY id"
             ),
             row => new LockedRun(
                 row.GetInt64(0),
@@ -49,7 +53,7 @@ internal sealed class RunTransaction(
                 !row.IsDBNull(3)
             ),
             token,
-            ("ids", dialect.List(ids.Distinct()))
+            ("ids", value)
         );
         foreach (var run in runs)
             _runs[run.Id] = run;

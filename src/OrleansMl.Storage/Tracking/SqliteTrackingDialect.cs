@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Text.Json;
 using Microsoft.Data.Sqlite;
+using OrleansMl.Storage.Operations;
 using SQLitePCL;
 
 namespace OrleansMl.Storage.Tracking;
@@ -32,13 +33,15 @@ internal sealed class SqliteTrackingDialect : TrackingDialect
             )
         );
 
-    public override Task<DbTransaction> BeginReadAsync(
+    public override async Task<DbTransaction> BeginReadAsync(
         DbConnection connection,
         CancellationToken cancellationToken
-    ) =>
-        Task.FromResult<DbTransaction>(
-            ((SqliteConnection)connection).BeginTransaction(deferred: true)
-        );
+    )
+    {
+        // 16 MiB instead of 2, which a search's lookups would turn over. The cache grows only as pages are read.
+        await connection.RunAsync("PRAGMA cache_size = -16384", cancellationToken);
+        return ((SqliteConnection)connection).BeginTransaction(deferred: true);
+    }
 
     // Binds by position, below ADO.NET, whose lookup of each parameter by name costs more than the insert.
     public override Task InsertAsync(

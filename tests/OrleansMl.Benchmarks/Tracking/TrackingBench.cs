@@ -44,6 +44,18 @@ internal static class TrackingBench
 
         List<BenchRow> rows = [];
         var brief = TimeSpan.FromSeconds(0.4 * Math.Sqrt(options.Scale));
+
+        // The JIT optimizes the silo's code only after it has run for a while.
+        foreach (var load in new[] { ours, large })
+        {
+            await load.LogAsync(1, 1, 8 * brief);
+            await load.TimeAsync(
+                "runs/search",
+                new { experiment_ids = (string[])["0"], max_results = PageSize },
+                8 * brief
+            );
+        }
+
         foreach (var (name, filter, orderBy) in Searches)
         {
             var search = new
