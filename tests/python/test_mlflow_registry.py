@@ -276,7 +276,7 @@ def test_a_model_trained_in_the_cluster_loads_in_mlflow_and_predicts_the_same(cl
         "a.csv", index=False
     )
     config = {"model": "native", "dataset": "native", "model_type": "trees", "input_features": "all"}
-    Path("train.yaml").write_text(json.dumps({**config, "output_features": [{"name": "left", "type": "binary"}]}))
+    Path("train.yaml").write_text(json.dumps({**config, "output_features": [{"name": "left", "type": "category"}]}))
     oml("dataset", "import", "native", "a.csv")
     oml("train", "train.yaml", "--follow")
 
