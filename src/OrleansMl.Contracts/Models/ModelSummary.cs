@@ -6,7 +6,7 @@ public sealed record ModelSummary
     /// <summary>The model's name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The latest version.</summary>
+    /// <summary>The latest version that can be served; 0 if there is none.</summary>
     public required int LatestVersion { get; init; }
 
     /// <summary>The version of each alias.</summary>

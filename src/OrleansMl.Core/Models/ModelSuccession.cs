@@ -47,10 +47,20 @@ public sealed record ModelSuccession(
         ArgumentNullException.ThrowIfNull(model);
         ArgumentNullException.ThrowIfNull(next);
         ArgumentNullException.ThrowIfNull(signatures);
-        if (model.LatestVersion == 0)
-            return new(promotion, null, false, []);
         var version = model.NextVersion();
         List<string> notes = [];
+        var unserved = model.Aliases.GetValueOrDefault(PromotionPolicy.ChampionAlias);
+        var hasUnservedChampion = unserved > 0 && !model.IsServable(unserved);
+        if (
+            hasUnservedChampion
+            && promotion is not { Promoted: true, Alias: PromotionPolicy.ChampionAlias }
+        )
+            notes.Add(
+                $"Requests without a version fail, because the champion is version {unserved}, which cannot be served. To serve them, run: oml model alias {model.Name} champion {version}"
+            );
+        if (model.LatestVersion == 0)
+            return new(promotion, null, false, notes);
+
         if (
             promotion is { Promoted: true }
             && Holder(model, promotion.Alias) is { } holder
@@ -65,6 +75,9 @@ public sealed record ModelSuccession(
             };
             notes.Add(Stays(promotion.Alias, holder, kept));
         }
+
+        if (hasUnservedChampion)
+            return new(promotion, null, false, notes);
 
         var served = Served(model);
         var hasChampion = model.Aliases.ContainsKey(PromotionPolicy.ChampionAlias);

@@ -1,13 +1,19 @@
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Registry;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Gateway.Projects;
 
 /// <summary>Finds the resources that a change to a project would affect.</summary>
-internal sealed class ProjectContents(ICatalog catalog, IEventLog events, ITrackingStore tracking)
+internal sealed class ProjectContents(
+    ICatalog catalog,
+    IEventLog events,
+    ITrackingStore tracking,
+    IRegistryStore registry
+)
 {
     private static readonly (string Rows, ResourceKind Kind)[] Catalogued =
     [
@@ -34,6 +40,13 @@ internal sealed class ProjectContents(ICatalog catalog, IEventLog events, ITrack
             var query = new CatalogQuery(rows, [], prefix, Limit: 1);
             if (await catalog.ListAsync(query, cancellationToken) is [var entry])
                 return $"{kind.Noun()} '{entry.Key}'";
+        }
+
+        // A model without versions is not in the catalogue, and an MLflow name can have a prefix that its model's name lacks.
+        foreach (var model in await registry.ListAsync(cancellationToken))
+        {
+            if (model.Name.StartsWith(prefix, StringComparison.Ordinal))
+                return $"registered model '{model.Name}'";
         }
 
         foreach (

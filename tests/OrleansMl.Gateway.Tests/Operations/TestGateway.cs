@@ -20,6 +20,7 @@ using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Registry;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Residency;
@@ -139,6 +140,9 @@ public sealed class TestGateway : IAsyncDisposable
         services.AddSingleton(cluster.Storage.GetRequiredService<IConsumerGroups>());
         services.AddSingleton(cluster.Storage.GetRequiredService<EventSignals>());
         services.AddSingleton(cluster.Storage.GetRequiredService<ITrackingStore>());
+        services.AddSingleton(cluster.Storage.GetRequiredService<IRegistryStore>());
+        services.AddSingleton(cluster.Storage.GetRequiredService<ILoggedModelStore>());
+        services.AddSingleton(cluster.Storage.GetRequiredService<ITrackedFiles>());
         services.AddSingleton(cluster.Storage.GetRequiredService<ITrackingRetention>());
         services.AddSingleton<FaultPlan>();
         Port<ICatalog, MemoryCatalog>(services);

@@ -38,9 +38,14 @@ public sealed class ModelDeletionTests(SharedCluster shared) : IClassFixture<Sha
         await model.RegisterStoredVersionAsync("c1", "sklearn", Cancel);
         await model.SetReviewAsync(new ReviewRules { IsRequired = true }, "root", Cancel);
 
-        await model.RegisterVersionAsync(TestModels.Registration("c2"), Cancel);
+        var servable = await model.RegisterVersionAsync(TestModels.Registration("c2"), Cancel);
 
         Assert.Equal(1, await model.ResolveAsync("", Cancel));
+        Assert.Contains(
+            "cannot be served",
+            Assert.Single(servable.Notes),
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]

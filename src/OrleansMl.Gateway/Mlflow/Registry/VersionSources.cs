@@ -22,6 +22,13 @@ internal sealed class VersionSources(MlflowCall call)
                 : (
                     await LoggedModelEndpoints.FindAsync(call, loggedModelId, allowDeleted: true)
                 ).Model;
+        if (
+            source.StartsWith("file://", StringComparison.OrdinalIgnoreCase)
+            && source["file://".Length..].Split('/')[0] is not ("" or "localhost")
+        )
+            throw new InvalidInputException(
+                $"Invalid model version source: '{source}' is not a valid remote uri, because a file URI cannot name a host."
+            );
         if (LocalPath(source) is { } path)
             await RequireInsideOwnerAsync(source, path, logged?.Location, runId);
         else if (
