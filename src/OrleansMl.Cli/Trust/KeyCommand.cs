@@ -33,10 +33,10 @@ internal static class KeyCommand
         );
         var roles = command.Option<string[]>(
             "--role ROLE",
-            "The key's role: reader, predictor, trainer, operator or admin; repeatable. Use PROJECT:ROLE for a role in a project."
+            "The key's role: reader, predictor, trainer, developer, operator or admin; repeatable. Use PROJECT:ROLE for a role in a project."
         );
         roles.Required = true;
-        roles.CompletionSources.Add("reader", "predictor", "trainer", "operator", "admin");
+        roles.CompletionSources.Add("reader", "predictor", "trainer", "developer", "operator", "admin");
         roles.Validators.Add(result =>
         {
             if (

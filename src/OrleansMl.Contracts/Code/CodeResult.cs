@@ -21,4 +21,7 @@ public sealed record CodeResult
 
     /// <summary>The environment in which the code ran: its name, launcher, and image or interpreter.</summary>
     public string Environment { get; init; } = "";
+
+    /// <summary>The IDs of the MLflow runs that the code created in all attempts, newest first; at most 1,000.</summary>
+    public IReadOnlyList<string> Runs { get; init; } = [];
 }

@@ -14,4 +14,10 @@ public static class TrackingTags
 
     /// <summary>The JSON list of the models that an MLflow 2 client logged to a run.</summary>
     public const string ModelHistory = "mlflow.log-model.history";
+
+    /// <summary>The ID of the script or notebook task whose code created a run.</summary>
+    public const string Task = "oml.task";
+
+    /// <summary>The number of that task's attempt.</summary>
+    public const string TaskAttempt = "oml.task.attempt";
 }

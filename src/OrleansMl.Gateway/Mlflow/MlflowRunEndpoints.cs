@@ -53,6 +53,14 @@ internal static class MlflowRunEndpoints
             );
 
         var experiment = await call.Scope.ExperimentAsync(fields.OptionalText("experiment_id"));
+        if (Caller.Of(call.Context).Task is var (task, attempt))
+            tags =
+            [
+                .. tags.Where(tag => tag.Key is not (TrackingTags.Task or TrackingTags.TaskAttempt)),
+                new(TrackingTags.Task, task),
+                new(TrackingTags.TaskAttempt, $"{attempt}"),
+            ];
+
         var id = Guid.NewGuid().ToString("N");
         var run = new TrackedRunInfo
         {

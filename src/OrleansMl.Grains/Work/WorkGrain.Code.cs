@@ -13,6 +13,11 @@ namespace OrleansMl.Grains.Work;
 // Tasks that run users' code. Every such task is created and resumed here, so the permission is checked here.
 internal sealed partial class WorkGrain : ITaskTokenGrain
 {
+    private const int MaxUndeleted = 50;
+    private static readonly TimeSpan MinFileAge = TimeSpan.FromSeconds(5);
+
+    private readonly List<ArtifactId> _undeleted = [];
+
     // Unlike the task's files, the uploads that its document names cannot be downloaded by hash: a client can name any hash.
     private string CodeHolder => $"code/{Owner}";
 
@@ -75,11 +80,18 @@ internal sealed partial class WorkGrain : ITaskTokenGrain
         if (provider.GetRequiredService<IArtifactStore>() is not IArtifactExpiry store)
             return;
 
-        // Another task may have just stored the same bytes and not yet referenced them; garbage collection handles young files.
-        var storedBefore = Now - TimeSpan.FromSeconds(5);
-        foreach (
-            var artifact in await References.FindUnreferencedAsync(replaced, CancellationToken.None)
-        )
-            await store.DeleteOlderAsync(artifact, storedBefore, CancellationToken.None);
+        // Another task may have just stored the same bytes and not yet referenced them, so a young file waits for the next change.
+        var unreferenced = await References.FindUnreferencedAsync([.. replaced.Union(_undeleted)], CancellationToken.None);
+        _undeleted.RemoveAll(artifact => !unreferenced.Contains(artifact));
+        foreach (var artifact in unreferenced)
+        {
+            if (await store.DeleteOlderAsync(artifact, Now - MinFileAge, CancellationToken.None))
+                _undeleted.Remove(artifact);
+            else if (!_undeleted.Contains(artifact))
+                _undeleted.Add(artifact);
+        }
+
+        // Garbage collection finds the rest.
+        _undeleted.RemoveRange(0, Math.Max(0, _undeleted.Count - MaxUndeleted));
     }
 }

@@ -4,17 +4,23 @@ using OrleansMl.Core.Code;
 namespace OrleansMl.Services.Code;
 
 /// <summary>
-/// Takes consistent snapshots of the checkpoint folder while the code runs. A snapshot counts only if no file was open for writing
-/// and nothing changed between the previous look at the folder and the end of the copy.
+/// Takes snapshots of the checkpoint folder while the code runs. A snapshot counts only if no file was open for writing and nothing
+/// changed while it was read. It also waits for a pause in the writing, so that the files of one checkpoint stay together.
 /// </summary>
 internal sealed class CheckpointWatcher
 {
+    // Code that saves many times a second never pauses for long, so the required pause shrinks while changes remain unsaved.
+    private static readonly (TimeSpan Unsaved, TimeSpan Pause)[] Pauses =
+    [
+        (TimeSpan.FromSeconds(5), TimeSpan.Zero),
+        (TimeSpan.FromSeconds(1), TimeSpan.FromMilliseconds(20)),
+        (TimeSpan.Zero, TimeSpan.FromMilliseconds(200)),
+    ];
     private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(60);
 
     private readonly CodeNode _node;
     private readonly TimeProvider _time;
     private List<FolderEntry> _saved;
-    private List<FolderEntry> _seen;
     private List<string> _open = [];
     private long? _unsavedSince;
     private bool _hasWarned;
@@ -23,90 +29,79 @@ internal sealed class CheckpointWatcher
     public CheckpointWatcher(CodeNode node, TimeProvider time)
     {
         (_node, _time) = (node, time);
-        _saved = _seen = List();
+        _saved = List();
     }
 
     /// <summary>Whether the folder differs from the last snapshot.</summary>
-    public bool HasChanges => !List().SequenceEqual(_saved);
+    public bool HasChanges => IsNew(List());
 
     private string Folder => _node.Session.Folders.Checkpoint;
 
     /// <summary>Passes a snapshot to <paramref name="publish"/> if the folder has changed and is at rest.</summary>
-    public async Task SaveIfSettledAsync(
-        Func<IReadOnlyList<WorkFile>, Task> publish,
-        CancellationToken cancellationToken
-    )
+    public async Task SaveIfSettledAsync(Func<IReadOnlyList<WorkFile>, Task> publish, CancellationToken cancellationToken)
     {
-        var (before, now) = (_seen, List());
-        _seen = now;
-
-        // An empty folder is usually a script that deletes its old checkpoint before it writes the next.
-        if (now.Count == 0 || now.SequenceEqual(_saved))
+        var entries = List();
+        if (!IsNew(entries))
         {
             (_open, _unsavedSince) = ([], null);
             return;
         }
 
-        _open = [.. _node.FindOpenCheckpointFiles().Where(path => !IsTemporary(path))];
-        if (
-            _open.Count == 0
-            && now.SequenceEqual(before)
-            && await TryStoreAsync(now, cancellationToken) is { } files
-        )
+        _unsavedSince ??= _time.GetTimestamp();
+        var unsaved = _time.GetElapsedTime(_unsavedSince.Value);
+        await Task.Delay(Pauses.First(step => unsaved >= step.Unsaved).Pause, _time, cancellationToken);
+
+        // If the workers end during the scan, their files are closed whether or not they are complete.
+        var open = _node.FindOpenCheckpointFiles().FindAll(path => !IsTemporary(path));
+        if (_node.IsEnding)
+            return;
+
+        // A file that was open at the previous look may have been closed by a crash that has not been noticed yet.
+        var areClosed = _open.Count == 0 && open.Count == 0;
+        _open = open;
+        if (areClosed && await TryStoreAsync(entries, cancellationToken) is { } files && !_node.IsEnding)
         {
             await publish(files);
-            (_saved, _unsavedSince) = (now, null);
-            return;
+            (_saved, _unsavedSince) = (entries, null);
         }
-
-        _unsavedSince ??= _time.GetTimestamp();
-        if (!_hasWarned && _time.GetElapsedTime(_unsavedSince.Value) > WarningDelay)
+        else if (!_hasWarned && unsaved > WarningDelay)
         {
             _hasWarned = true;
-            var reason =
-                _open.Count > 0
-                    ? $"{Path.GetFileName(_open[0])} is still open for writing"
-                    : "its files keep changing";
-            _node.Session.Log.Note(
-                $"The checkpoint folder has not been saved for a minute, because {reason}. Keep logs elsewhere, and pause between checkpoints."
-            );
+            var reason = open.Count > 0 ? $"{Path.GetFileName(open[0])} is still open for writing" : "its files keep changing";
+            _node.Session.Log.Note($"The checkpoint folder has not been saved for a minute, because {reason}. Keep logs elsewhere, and save less often.");
         }
     }
 
     /// <summary>Returns a last snapshot after the workers have ended; null if there is no change, or a file may be incomplete.</summary>
     public async Task<IReadOnlyList<WorkFile>?> TakeFinalAsync(bool succeeded)
     {
-        var now = List();
-        if (now.Count == 0 || now.SequenceEqual(_saved))
+        var entries = List();
+        if (!IsNew(entries))
             return null;
         if (succeeded || (_node.HasExitedCleanly && _open.Count == 0))
-            return await TryStoreAsync(now, CancellationToken.None);
+            return await TryStoreAsync(entries, CancellationToken.None);
 
-        _node.Session.Log.Note(
-            "The latest changes in the checkpoint folder were not saved, because the code may have ended while writing them."
-        );
+        _node.Session.Log.Note("The latest changes in the checkpoint folder were not saved, because the code may have ended while writing them.");
         return null;
     }
 
-    private async Task<IReadOnlyList<WorkFile>?> TryStoreAsync(
-        List<FolderEntry> entries,
-        CancellationToken cancellationToken
-    )
+    // An empty folder is usually a script that deletes its old checkpoint before it writes the next.
+    private bool IsNew(List<FolderEntry> entries) => entries.Count > 0 && !entries.SequenceEqual(_saved);
+
+    private async Task<IReadOnlyList<WorkFile>?> TryStoreAsync(List<FolderEntry> entries, CancellationToken cancellationToken)
     {
         try
         {
-            var files = await _node.Files.StoreAsync(
-                Folder,
-                entries,
-                CodeFiles.Checkpoint,
-                cancellationToken
-            );
-            return List().SequenceEqual(entries) ? files : null;
+            return IsUnchanged()
+                ? await _node.Files.StoreAsync(Folder, entries, CodeFiles.Checkpoint, IsUnchanged, cancellationToken)
+                : null;
         }
-        catch (IOException) when (!List().SequenceEqual(entries))
+        catch (IOException) when (!IsUnchanged())
         {
             return null;
         }
+
+        bool IsUnchanged() => List().SequenceEqual(entries);
     }
 
     private List<FolderEntry> List()

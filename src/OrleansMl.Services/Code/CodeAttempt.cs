@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Code;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Code.Groups;
 
@@ -17,11 +18,12 @@ internal sealed class CodeAttempt(
     IWorkLink link,
     IGrainFactory grains,
     IArtifactStore store,
+    TaskRuns runs,
     TimeProvider time
 )
 {
     private const int MaxResultsBytes = 256 << 10;
-    private static readonly TimeSpan CheckpointPeriod = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan CheckpointPeriod = TimeSpan.FromMilliseconds(100);
 
     // Saving the log also reveals an attempt that was superseded while its silo was cut off.
     private static readonly TimeSpan LogPeriod = TimeSpan.FromSeconds(10);
@@ -45,6 +47,7 @@ internal sealed class CodeAttempt(
         var result = new CodeResult
         {
             ExitCode = exit.ExitCode,
+            Runs = await runs.CloseAsync(launch.Task, StatusOf(exit)),
             Datasets = launch.Datasets,
             Environment = node.Session.Environment.Describe(),
         };
@@ -235,6 +238,14 @@ internal sealed class CodeAttempt(
             );
         }
     }
+
+    private static TrackedRunStatus? StatusOf(CodeExit exit) =>
+        exit switch
+        {
+            { IsSuccess: true } => null,
+            { ExitCode: > 0, Signal: null, Loss: null } => TrackedRunStatus.Failed,
+            _ => TrackedRunStatus.Killed,
+        };
 
     private string? Describe(CodeExit exit)
     {

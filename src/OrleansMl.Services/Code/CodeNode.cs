@@ -22,6 +22,7 @@ internal sealed class CodeNode(
 
     private IReadOnlyList<(int Rank, SupervisedProcess Process)> _workers = [];
     private bool _isOverDiskLimit;
+    private volatile bool _isStopping;
 
     public CodeSession Session => session;
 
@@ -29,6 +30,9 @@ internal sealed class CodeNode(
 
     /// <summary>Whether every worker ended by itself rather than through a signal, and so had the chance to close its files.</summary>
     public bool HasExitedCleanly { get; private set; }
+
+    /// <summary>Whether a worker has failed or the workers are being stopped, which can leave files incomplete.</summary>
+    public bool IsEnding => _isStopping || FindFailure() is not null;
 
     /// <summary>Returns the prefix of a worker's lines in the output of a group.</summary>
     public static string PrefixOf(int rank) => $"[rank {rank}] ";
@@ -49,6 +53,7 @@ internal sealed class CodeNode(
         }
         finally
         {
+            _isStopping = true;
             await Task.WhenAll(_workers.Select(worker => worker.Process.KillAsync(time)));
             session.Log.Complete();
         }
@@ -76,12 +81,7 @@ internal sealed class CodeNode(
             return [];
 
         var folder = session.Folders.Outputs;
-        return await Files.StoreAsync(
-            folder,
-            Files.List(folder),
-            CodeFiles.Outputs,
-            CancellationToken.None
-        );
+        return (await Files.StoreAsync(folder, Files.List(folder), CodeFiles.Outputs, () => true, CancellationToken.None))!;
     }
 
     public void Dispose()
@@ -145,6 +145,7 @@ internal sealed class CodeNode(
 
     private async Task TerminateAsync()
     {
+        _isStopping = true;
         var running = _workers
             .Select(worker => worker.Process)
             .Where(process => !process.Exited.IsCompleted)

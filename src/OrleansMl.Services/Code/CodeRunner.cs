@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Code;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Code.Groups;
@@ -17,8 +18,8 @@ public sealed class CodeRunner(
     TimeProvider time
 )
 {
-    // A group restarts this often when a worker is killed, even if the task sets no retries.
-    private const int GroupRestarts = 3;
+    // Even without retries, a task restarts this often after an error of the cluster, or when one of its group's workers is killed.
+    private const int Restarts = 3;
 
     /// <summary>Prepares the folders, runs the workers within their limits, and stores their output, files and checkpoint.</summary>
     /// <exception cref="CodeFailedException">The code failed and has no retries left.</exception>
@@ -37,9 +38,12 @@ public sealed class CodeRunner(
             TaskOwner.FromJson(work.Start.Owner!).RequireValidKey(keys, time.GetUtcNow());
             var launch = CreateLaunch(work.Start, work.Document);
             if (work.Attempt > 1)
+            {
                 log.Note(
                     $"Attempt {work.Attempt} starts {(launch.Checkpoint.Count > 0 ? "from the checkpoint" : "without a checkpoint")}."
                 );
+                await services.GetRequiredService<TaskRuns>().CloseAsync(work.Id, TrackedRunStatus.Killed);
+            }
 
             using var node = await services
                 .GetRequiredService<CodeNodeFactory>()
@@ -60,10 +64,18 @@ public sealed class CodeRunner(
                 throw new AttemptLostException(failure);
 
             var isWorkerKilled = launch.Slots.Count > 1 && exit.Signal is not null;
-            var retries = Math.Max(work.Document.Retries, isWorkerKilled ? GroupRestarts : 0);
+            var retries = Math.Max(work.Document.Retries, isWorkerKilled ? Restarts : 0);
             throw work.Start.FailedAttempts < retries
                 ? new InvalidOperationException(failure)
                 : new CodeFailedException(failure);
+        }
+        catch (Exception error)
+            when (error is not (OperationCanceledException or AttemptLostException or CodeFailedException)
+                && !WorkError.IsFinal(error)
+                && work.Start.FailedAttempts >= Math.Max(work.Document.Retries, Restarts)
+            )
+        {
+            throw new CodeFailedException($"The cluster could not run the code: {error.Message}", error);
         }
         finally
         {

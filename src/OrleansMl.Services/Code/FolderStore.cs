@@ -6,7 +6,9 @@ namespace OrleansMl.Services.Code;
 /// <summary>Copies the files of an attempt's folder to the artifact store. A file that has not changed is stored only once.</summary>
 internal sealed class FolderStore(CodeSession session, IArtifactStore store, int maxFiles)
 {
-    private readonly Dictionary<string, (FolderEntry Entry, WorkFile File)> _stored = [];
+    private const long MaxBufferedBytes = 64 << 20;
+
+    private readonly Dictionary<FolderEntry, WorkFile> _stored = [];
     private readonly HashSet<string> _reportedLinks = [];
 
     /// <summary>Lists a folder's files in the order of their paths, and reports each symbolic link once in the log.</summary>
@@ -16,60 +18,60 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
         var name = Path.GetFileName(folder);
         var entries = CodeFolders.List(folder).Take(maxFiles + 1).ToList();
         if (entries.Count > maxFiles)
-            throw new IOException(
-                $"The {name} folder has more than {maxFiles:#,0} files (Code:MaxFiles). Pack them into an archive."
-            );
+            throw new IOException($"The {name} folder has more than {maxFiles:#,0} files (Code:MaxFiles). Pack them into an archive.");
 
-        foreach (
-            var link in entries.Where(entry => entry.IsLink && _reportedLinks.Count < maxFiles)
-        )
+        foreach (var link in entries.Where(entry => entry.IsLink && _reportedLinks.Count < maxFiles))
         {
             if (_reportedLinks.Add(link.Path))
-                session.Log.Note(
-                    $"{name}/{Path.GetRelativePath(folder, link.Path)} is a symbolic link and is not stored."
-                );
+                session.Log.Note($"{name}/{Path.GetRelativePath(folder, link.Path)} is a symbolic link and is not stored.");
         }
-        return
-        [
-            .. entries
-                .Where(entry => !entry.IsLink)
-                .OrderBy(entry => entry.Path, StringComparer.Ordinal),
-        ];
+        return [.. entries.Where(entry => !entry.IsLink).OrderBy(entry => entry.Path, StringComparer.Ordinal)];
     }
 
     /// <summary>Stores listed files, and names them by a prefix and their paths within the folder.</summary>
-    public async Task<IReadOnlyList<WorkFile>> StoreAsync(
+    /// <param name="folder">The folder.</param>
+    /// <param name="entries">Its files.</param>
+    /// <param name="prefix">The prefix of the names.</param>
+    /// <param name="isUnchanged">Called once all files have been read.</param>
+    /// <param name="cancellationToken">Cancels the copy.</param>
+    /// <returns>Null if the folder changed while it was read.</returns>
+    public async Task<IReadOnlyList<WorkFile>?> StoreAsync(
         string folder,
         List<FolderEntry> entries,
         string prefix,
+        Func<bool> isUnchanged,
         CancellationToken cancellationToken
     )
     {
-        List<WorkFile> files = [];
-        foreach (var entry in entries)
-        {
-            if (!_stored.TryGetValue(entry.Path, out var known) || known.Entry != entry)
-            {
-                await using var content = session.Folders.OpenRead(entry.Path);
-                var stored = await store.PutAsync(content, cancellationToken);
-                var name = prefix + Path.GetRelativePath(folder, entry.Path);
-                known = (
-                    entry,
-                    new WorkFile
-                    {
-                        Name = name,
-                        Artifact = stored.Id,
-                        Bytes = stored.Bytes,
-                    }
-                );
-                _stored[entry.Path] = known;
-            }
-            files.Add(known.File);
-        }
-
         // A file that disappears loses its artifact, so it must be stored again if it returns.
-        foreach (var path in _stored.Keys.Except(entries.Select(entry => entry.Path)).ToList())
-            _stored.Remove(path);
-        return files;
+        foreach (var gone in _stored.Keys.Except(entries).ToList())
+            _stored.Remove(gone);
+
+        // Small files are read first, so that code which rewrites them often need not pause for the upload.
+        var changed = entries.FindAll(entry => !_stored.ContainsKey(entry));
+        var buffers = changed.Sum(entry => entry.Bytes) <= MaxBufferedBytes ? changed.ToDictionary(entry => entry, Read) : null;
+        if (buffers is not null && !isUnchanged())
+            return null;
+
+        foreach (var entry in changed)
+        {
+            await using var content = buffers?[entry] ?? session.Folders.OpenRead(entry.Path);
+            var stored = await store.PutAsync(content, cancellationToken);
+            _stored[entry] = new WorkFile
+            {
+                Name = prefix + Path.GetRelativePath(folder, entry.Path),
+                Artifact = stored.Id,
+                Bytes = stored.Bytes,
+            };
+        }
+        return buffers is not null || isUnchanged() ? entries.ConvertAll(entry => _stored[entry]) : null;
+    }
+
+    private MemoryStream Read(FolderEntry entry)
+    {
+        using var file = session.Folders.OpenRead(entry.Path);
+        var bytes = new byte[entry.Bytes];
+        file.ReadExactly(bytes);
+        return new MemoryStream(bytes);
     }
 }

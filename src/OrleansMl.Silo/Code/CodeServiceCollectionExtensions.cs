@@ -34,6 +34,7 @@ internal static class CodeServiceCollectionExtensions
         services.AddSingleton<CodeInputs>();
         services.AddSingleton<CodeNodeFactory>();
         services.AddSingleton<CodeRunner>();
+        services.AddSingleton<TaskRuns>();
         services.AddSingleton<LiveLogs>();
         services.AddSingleton<GuestWorkers>();
 

@@ -51,6 +51,8 @@ public sealed class ConsoleWorld : IAsyncLifetime
         );
         _silo = await HostedSilo.StartAsync(
             Path.Combine(_folder, "data"),
+            "--Code:Enabled",
+            "true",
             "--Security:ApiKeys",
             $"root:{ApiKeyText.Digest(Key)}",
             "--Console:PageSize",

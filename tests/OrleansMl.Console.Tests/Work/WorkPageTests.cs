@@ -40,6 +40,24 @@ public sealed class WorkPageTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
+    public async Task A_scripts_output_is_shown_as_text()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/python3"), "Python is not installed.");
+        var work = await world.Client.Work.SubmitAsync(
+            "script",
+            """{ entry: a.py, source: "print('<i>' + 'loss', 0.5)" }""",
+            cancellationToken: Cancel
+        );
+        await world.Client.Work.WatchAsync(work.Id, Cancel).LastAsync(Cancel);
+
+        await using var tab = await browser.OpenAsync(world.Silo.Url);
+        await tab.SignInAsync(ConsoleWorld.Key, $"/console/work/{work.Id}");
+
+        await Expect(tab.Page.GetByLabel("Output of the latest attempt")).ToHaveTextAsync("<i>loss 0.5");
+        Assert.Empty(tab.Sins);
+    }
+
+    [Fact]
     public async Task Imports_are_listed_for_viewers_of_all_models_alone()
     {
         await using var tab = await browser.OpenAsync(world.Silo.Url);

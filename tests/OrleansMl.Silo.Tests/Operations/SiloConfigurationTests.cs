@@ -27,6 +27,24 @@ public sealed class SiloConfigurationTests : IDisposable
     }
 
     [Fact]
+    public void Code_runs_by_default_only_on_a_loopback_silo_without_keys()
+    {
+        string[] keys = ["--Security:ApiKeys", $"root:{ApiKeyText.Digest("secret")}"];
+
+        Assert.True(Load([]).RunsCode);
+        Assert.False(Load(keys).RunsCode);
+        Assert.True(Load([.. keys, "--Code:Enabled", "true"]).RunsCode);
+        Assert.False(Load(["--Code:Enabled", "false"]).RunsCode);
+    }
+
+    [Theory]
+    [InlineData("Code:Environments:torch:Python", "/no/such/python")]
+    [InlineData("Code:Environments:torch:Image", "pytorch")]
+    [InlineData("Code:WorkDirectory", "oml-data/code")]
+    public void A_code_setting_that_cannot_work_stops_the_silo(string key, string value) =>
+        Assert.Contains(key, Assert.Throws<ConfigurationException>(() => Load([$"--{key}", value])).Message);
+
+    [Fact]
     public void The_command_line_wins_over_the_environment_and_that_over_the_file()
     {
         var file = Write(

@@ -2,7 +2,10 @@ using System.Reflection;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Code;
 using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Silo.Tests.Trust.Projects;
 
@@ -111,6 +114,35 @@ public sealed class AccessMatrixTests(ProjectSilo silo) : IClassFixture<ProjectS
                 "ILimitGrain" => "model/a.x",
                 _ => ProjectSilo.Own,
             };
+    }
+
+    [Fact]
+    public async Task Only_a_developers_grain_call_can_submit_or_resume_a_script()
+    {
+        var token = TestContext.Current.CancellationToken;
+        var developer = await IssueAsync(AccessRole.Developer);
+        var @operator = await IssueAsync(AccessRole.Operator);
+        var task = silo.Grains.GetGrain<IWorkGrain>("a.script");
+        var spec = new WorkSpec { Kind = "script", Document = "{ entry: a.py, source: pass, environment: absent }" };
+
+        // The silo replaces an owner that the client supplies.
+        CurrentOwner.Set(TaskOwner.Local.ToJson());
+        RequestContext.Set(GrainCallHeaders.Token, @operator);
+        await Assert.ThrowsAsync<AccessRefusedException>(() => task.SubmitAsync(spec, token));
+
+        RequestContext.Set(GrainCallHeaders.Token, developer);
+        await task.SubmitAsync(spec, token);
+        await task.CancelAsync(token);
+
+        RequestContext.Set(GrainCallHeaders.Token, @operator);
+        await Assert.ThrowsAsync<AccessRefusedException>(() => task.ResumeAsync(token));
+        Assert.Equal(WorkPhase.Cancelled, (await task.GetAsync(token))!.Phase);
+
+        async Task<string> IssueAsync(AccessRole role)
+        {
+            using var client = silo.ClientOf(await silo.CreateKeyAsync("a", role));
+            return (await client.Keys.IssueTokenAsync(new ClusterTokenRequest(), token)).Token;
+        }
     }
 
     private static ClientAccessAttribute? AccessOf(MethodInfo method) =>

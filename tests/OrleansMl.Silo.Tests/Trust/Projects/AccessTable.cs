@@ -33,6 +33,9 @@ internal static class AccessTable
         IModelGrain.GetVersionAsync
         IModelVersionGrain.GetAsync => $@1
 
+        admin | any | all models
+        POST /api/v1/code
+
         reader trainer operator admin | shared | all models
         GET /api/v1/pipelines/{pipeline}
         POST /api/v1/pipelines/validate <- {"steps":[{"name":"s","model":"$"}],"outputs":{"o":"s.o"}}
@@ -157,6 +160,7 @@ internal static class AccessTable
         IFlowGrain.GetAsync
         GET /api/v1/work/{name}
         GET /api/v1/work/{name}/files/{file}
+        GET /api/v1/work/{name}/logs
         IWorkGrain.GetAsync
         IWorkGrain.WaitAsync
         ITrainingPoolGrain.GetPositionAsync => default

@@ -1,0 +1,160 @@
+"""Launchers and limits, on a silo without keys. The last test kills that silo."""
+
+import dataclasses
+import json
+import os
+import secrets
+import shutil
+import signal
+import sys
+import urllib.error
+import urllib.request
+
+import pytest
+from script_tasks import Task, document, processes_with, until
+from silos import Silo
+
+pytestmark = pytest.mark.skipif(not shutil.which("bwrap"), reason="needs bubblewrap")
+
+# Stands in for docker and podman: records its arguments, and runs the entry point without a container.
+FAKE_ENGINE = f"""#!{sys.executable}
+import json, os, sys
+with open(sys.argv[0] + ".calls", "a") as calls:
+    print(json.dumps(sys.argv[1:]), file=calls)
+if sys.argv[1] == "run":
+    os.execv(sys.executable, [sys.executable, *sys.argv[sys.argv.index("--entrypoint") + 3 :]])
+"""
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory):
+    return tmp_path_factory.mktemp("isolation")
+
+
+@pytest.fixture(scope="module")
+def local(folder):
+    for engine in ("docker", "podman"):
+        (folder / engine).write_text(FAKE_ENGINE)
+        (folder / engine).chmod(0o755)
+    (folder / "work").mkdir()
+    settings = {
+        "Security:ApiKeys": "",
+        "Silo:Slots": "cpu:0,cpu:1",
+        "Code:WorkDirectory": str(folder / "work"),
+        "Code:MaxProcesses": "20",
+        "Code:MaxDiskBytes": str(8 << 20),
+        "Code:MaxLogBytes": "10000",
+        "Code:Environments:box:Launcher": "Bubblewrap",
+        "Code:Environments:box:Python": sys.executable,
+        # The data folder and the other tasks stay hidden even inside a mounted folder.
+        "Code:Environments:box:Mounts": str(folder),
+        **{f"Code:Environments:{engine}:Launcher": engine for engine in ("docker", "podman")},
+        **{f"Code:Environments:{engine}:Image": "example/python:3" for engine in ("docker", "podman")},
+    }
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("PATH", f"{folder}:{os.environ['PATH']}")
+        patch.setenv("DATABASE_PASSWORD", "only-for-the-silo")
+        silo = dataclasses.replace(Silo.start(folder / "data", settings), key="")
+    yield silo
+    silo.stop()
+
+
+def test_a_sandboxed_script_cannot_read_the_data_folder_or_another_task(local, folder):
+    other = Task.submit(local, "print(Path('main.py').resolve()); time.sleep(600)")
+    paths = [str(folder / "data/oml.db"), other.wait_for_output("\n").strip(), __file__]
+    source = """
+        readable = [os.access(path, os.R_OK) for path in sys.argv[1:]]
+        sees_silo = "only-for-the-silo" in str(os.environ)
+        json.dump({"readable": readable, "sees_silo": sees_silo}, open(os.environ["OML_RESULTS_FILE"], "w"))
+        os.symlink(sys.argv[1], os.environ["OML_OUTPUT_DIR"] + "/database")
+        os.symlink(Path(sys.argv[1]).parent, os.environ["OML_CHECKPOINT_DIR"] + "/data")
+        """
+
+    plain = Task.submit(local, source, args=paths)
+    boxed = Task.submit(local, source, args=paths, environment="box")
+
+    assert plain.result()["results"] == {"readable": [True, True, True], "sees_silo": False}
+    assert boxed.result()["results"] == {"readable": [False, False, False], "sees_silo": False}
+    assert boxed.files() == ["logs/attempt-1.log"]
+    assert "outputs/database is a symbolic link and is not stored" in boxed.log()
+    other.post("cancel")
+
+
+@pytest.mark.parametrize(
+    ("source", "keys", "message"),
+    [
+        ("kept = b'x' * (150 << 20)", {"memory": "100MiB"}, "exceeded its memory limit of 100 MiB"),
+        ("pass", {"timeout": "1s"}, "exceeded its time limit of 1s"),
+        ("[subprocess.Popen(['sleep', '600']) for _ in range(25)]", {}, "exceeded the limit of 20 processes"),
+        ("Path('/tmp/large').write_bytes(bytes(9 << 20))", {}, "exceeded the limit of 8 MiB"),
+    ],
+)
+def test_a_script_that_exceeds_a_limit_is_ended_with_a_clear_message(local, source, keys, message):
+    task = Task.submit(local, f"{source}\ntime.sleep(600)", environment="box", **keys).wait()
+
+    assert (task["phase"], task["attempt"]) == ("failed", 1)
+    assert message in task["error"]
+
+
+def test_a_long_output_keeps_its_beginning_and_its_end(local):
+    task = Task.submit(local, "print('first'); time.sleep(0.2); print('ü' * 1_000_000); print('last')")
+
+    task.result()
+    log = task.log()
+    assert (log[:6], log[-5:]) == ("first\n", "last\n")
+    assert "Code:MaxLogBytes" in log
+    assert len(log) < 30_000
+
+
+def test_a_killed_worker_restarts_its_group(local):
+    task = Task.submit(
+        local,
+        """
+        if os.environ["OML_ATTEMPT"] == "1":
+            os.kill(os.getpid(), 9) if os.environ["RANK"] == "1" else time.sleep(600)
+        print(*(os.environ[name] for name in ("RANK", "LOCAL_RANK", "WORLD_SIZE", "MASTER_ADDR")))
+        """,
+        workers=2,
+        environment="box",
+    )
+
+    task.result()
+    assert "Rank 1 of main.py was killed by signal 9" in task.get()["attempts"][0]["error"]
+    assert {"[rank 0] 0 0 2 127.0.0.1", "[rank 1] 1 1 2 127.0.0.1"} <= set(task.log().splitlines())
+
+
+@pytest.mark.parametrize("engine", ["docker", "podman"])
+def test_a_container_gets_limits_and_only_its_own_folders_and_is_removed(local, folder, engine):
+    task = Task.submit(local, "print(sys.argv[1])", args=["$(id)"], environment=engine, memory="1GiB")
+
+    task.result()
+    assert task.log() == "$(id)\n"
+    calls = folder / f"{engine}.calls"
+    until(lambda: calls.read_text().count("\n") == 2, "the container's removal")
+    run, removal = map(json.loads, calls.read_text().splitlines())
+    assert removal == ["rm", "--force", run[run.index("--name") + 1]]
+    assert run[-5:] == ["--entrypoint", "python3", "example/python:3", "main.py", "$(id)"]
+    assert run[run.index("--memory") + 1] == str(1 << 30)
+    assert all(run[i + 1].startswith(str(folder / "work")) for i, word in enumerate(run) if word == "--volume")
+    assert "omltask_" not in str(run)
+
+
+@pytest.mark.parametrize("path", ["/api/v1/work/script", "/api/v1/code?name=a.py"])
+def test_a_page_on_another_local_port_cannot_run_code(local, path):
+    headers = {"Origin": "http://localhost:3000", "Content-Type": "text/plain"}
+    request = urllib.request.Request(local.url + path, json.dumps(document("pass")).encode(), headers)
+
+    with pytest.raises(urllib.error.HTTPError, match="403"):
+        urllib.request.urlopen(request)
+
+
+def test_a_killed_silo_leaves_no_process(local):
+    marker = secrets.token_hex(8)
+    source = f"subprocess.run(['setsid', '--fork', 'sh', '-c', 'sleep 600; : {marker}']); print('up'); time.sleep(600)"
+    for environment in ("default", "box"):
+        Task.submit(local, source, args=[marker], environment=environment).wait_for_output("up")
+    assert len(processes_with(marker)) >= 4
+
+    os.kill(local.process_id, signal.SIGKILL)
+
+    until(lambda: not processes_with(marker), "the end of the scripts")
