@@ -141,7 +141,7 @@ public sealed class AccessMatrixTests(ProjectSilo silo) : IClassFixture<ProjectS
         async Task<string> IssueAsync(AccessRole role)
         {
             using var client = silo.ClientOf(await silo.CreateKeyAsync("a", role));
-            return (await client.Keys.IssueTokenAsync(new ClusterTokenRequest(), token)).Token;
+            return (await client.Tokens.IssueAsync(new ClusterTokenRequest(), token)).Token;
         }
     }
 
