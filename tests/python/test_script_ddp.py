@@ -38,6 +38,7 @@ def test_a_ddp_script_survives_the_loss_of_either_silo_and_its_model_is_served(d
     def start(name, data=None):
         settings = {
             "Silo:Name": name,
+            "Silo:Slots": "cpu:0",
             "Storage:Database:Provider": "PostgreSql",
             "Storage:Database:ConnectionString": database,
             "Storage:Artifacts:Kind": "PostgreSql",
