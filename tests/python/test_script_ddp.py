@@ -70,6 +70,9 @@ def test_a_ddp_script_survives_the_loss_of_either_silo_and_its_model_is_served(d
     assert {point["step"] for point in history["metrics"]} == set(range(1, 31))
     assert history["metrics"][-1]["value"] > 0.97
 
+    (version,) = silos["one"].http("GET", "/api/2.0/mlflow/model-versions/search")[1]["model_versions"]
+    assert {"key": "oml.task", "value": task.id} in version["tags"]
+
     points = {"name": "point", "datatype": "FP32", "shape": [2, 2], "data": [0.1, 0.2, 2, -2]}
     status, response = silos["one"].http("POST", "/v2/models/circle/infer", {"inputs": [points]})
     assert status == 200, response

@@ -23,13 +23,16 @@ def test_a_folder_runs_with_its_arguments_as_text_and_returns_its_exit_code(oml,
         "print(json.dumps([sys.argv[1:], sorted(os.listdir())]))\n"
         "os.makedirs(os.environ['OML_OUTPUT_DIR'] + '/plots')\n"
         "open(os.environ['OML_OUTPUT_DIR'] + '/plots/100% ü.txt', 'w').write('kept')\n"
+        "open('model.pt', 'w').close()\n"
         "sys.exit(CODE)"
     )
 
     done = oml("script", "run", "code", "--output-dir", "out", "--", *TEXTS, check=False, cwd=tmp_path)
 
     assert done.returncode == 7, done.stderr
-    assert json.loads(done.stdout) == [TEXTS, ["lib", "main.py"]]
+    printed, note = done.stdout.splitlines()
+    assert json.loads(printed) == [TEXTS, ["lib", "main.py"]]
+    assert "model.pt, are not kept" in note
     assert "main.py exited with code 7" in done.stderr
     assert (tmp_path / "out/plots/100% ü.txt").read_text() == "kept"
 
@@ -88,6 +91,7 @@ def test_the_token_acts_for_its_owner_in_one_project_and_ends_with_the_task(silo
     assert silo.http("GET", "/api/v1/work", key=token)[0] == 401
     run = silo.http("GET", f"/api/2.0/mlflow/runs/get?run_id={created['run']['info']['run_id']}", key=owner)[1]
     assert run["run"]["info"]["status"] == "KILLED"
+    assert {"key": "oml.task.environment", "value": "default"} in run["run"]["data"]["tags"]
 
 
 def test_every_way_to_start_code_needs_the_permission(silo):
@@ -139,6 +143,24 @@ def test_a_retry_gets_the_last_complete_checkpoint_and_never_a_half_written_file
 
     task.result()
     assert "restored complete\n" in task.log()
+
+
+def test_a_checkpoint_that_is_rewritten_many_times_a_second_is_saved(silo):
+    task = Task.submit(
+        silo,
+        """
+        for step in range(1, 20_000):
+            Path(os.environ["OML_CHECKPOINT_DIR"], "state").write_text(f"{step:08}" * 10_000)
+            time.sleep(0.05)
+        """,
+    )
+
+    until(lambda: "checkpoint/state" in task.files(), "the checkpoint")
+    task.post("cancel")
+    task.wait()
+
+    state = task.read("checkpoint/state")
+    assert state == state[:8] * 10_000 != b""
 
 
 def test_cancelling_ends_every_process_including_daemons(silo):

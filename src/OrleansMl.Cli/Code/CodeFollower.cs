@@ -9,6 +9,8 @@ namespace OrleansMl.Cli.Code;
 /// <summary>Follows a script or notebook. Its output goes to standard output, and all other messages to standard error.</summary>
 internal static class CodeFollower
 {
+    private static readonly TimeSpan NoticeDelay = TimeSpan.FromSeconds(2);
+
     /// <summary>Streams a task's output, and returns the task once it has ended.</summary>
     public static async Task<WorkSnapshot> FollowAsync(CliSession session, string id)
     {
@@ -98,18 +100,26 @@ internal static class CodeFollower
         CancellationToken stop
     )
     {
-        WorkSnapshot? last = null;
-        await foreach (var task in session.Client.Work.WatchAsync(id, stop))
+        await using var states = session.Client.Work.WatchAsync(id, stop).GetAsyncEnumerator(stop);
+        await states.MoveNextAsync();
+        while (true)
         {
-            var reason = DescribeWait(task);
-            if (reason is not null && reason != DescribeWait(last) && !session.Json)
+            var task = states.Current;
+            var next = states.MoveNextAsync().AsTask();
+
+            // Every task is queued for a moment, which is not worth a message.
+            if (
+                !session.Json
+                && DescribeWait(task) is { } reason
+                && await Task.WhenAny(next, Task.Delay(NoticeDelay, session.Environment.TimeProvider, stop)) != next
+                && !stop.IsCancellationRequested
+            )
                 session.Note($"Task {id} is waiting. {reason}");
-            last = task;
+            if (!await next)
+                return task;
         }
-        return last!;
     }
 
-    private static string? DescribeWait(WorkSnapshot? task) =>
-        task?.WaitingReason
-        ?? (task?.QueuePosition is null ? null : "All suitable slots are busy.");
+    private static string? DescribeWait(WorkSnapshot task) =>
+        task.WaitingReason ?? (task.QueuePosition is null ? null : "All suitable slots are busy.");
 }

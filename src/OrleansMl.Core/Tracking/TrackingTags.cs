@@ -20,4 +20,13 @@ public static class TrackingTags
 
     /// <summary>The number of that task's attempt.</summary>
     public const string TaskAttempt = "oml.task.attempt";
+
+    /// <summary>The ID of that task's uploaded code.</summary>
+    public const string TaskCode = "oml.task.code";
+
+    /// <summary>That task's dataset versions, separated by commas.</summary>
+    public const string TaskDatasets = "oml.task.datasets";
+
+    /// <summary>The name of that task's environment.</summary>
+    public const string TaskEnvironment = "oml.task.environment";
 }

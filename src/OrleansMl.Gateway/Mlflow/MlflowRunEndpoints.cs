@@ -42,7 +42,7 @@ internal static class MlflowRunEndpoints
     private static async Task<object?> CreateAsync(MlflowCall call)
     {
         var fields = call.Fields;
-        var tags = fields.Pairs("tags");
+        var tags = TaskTags.Read(call);
         var (name, nameTag) = (
             fields.NonEmptyText("run_name"),
             tags.LastOrDefault(tag => tag is { Key: TrackingTags.RunName, Value.Length: > 0 }).Value
@@ -53,14 +53,6 @@ internal static class MlflowRunEndpoints
             );
 
         var experiment = await call.Scope.ExperimentAsync(fields.OptionalText("experiment_id"));
-        if (Caller.Of(call.Context).Task is var (task, attempt))
-            tags =
-            [
-                .. tags.Where(tag => tag.Key is not (TrackingTags.Task or TrackingTags.TaskAttempt)),
-                new(TrackingTags.Task, task),
-                new(TrackingTags.TaskAttempt, $"{attempt}"),
-            ];
-
         var id = Guid.NewGuid().ToString("N");
         var run = new TrackedRunInfo
         {

@@ -47,7 +47,7 @@ internal sealed class CodeAttempt(
         var result = new CodeResult
         {
             ExitCode = exit.ExitCode,
-            Runs = await runs.CloseAsync(launch.Task, StatusOf(exit)),
+            Runs = await runs.CloseAsync(launch, StatusOf(exit)),
             Datasets = launch.Datasets,
             Environment = node.Session.Environment.Describe(),
         };

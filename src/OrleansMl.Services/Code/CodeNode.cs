@@ -16,6 +16,7 @@ internal sealed class CodeNode(
 ) : IDisposable
 {
     private const int BufferLength = 8_192;
+    private const int MaxFilesNamed = 3;
     private const int ChecksPerDiskCheck = 5;
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(3);
@@ -40,6 +41,7 @@ internal sealed class CodeNode(
     /// <summary>Runs the workers until all succeed, one fails, a limit is exceeded or the caller stops them. No process is left afterwards.</summary>
     public async Task<CodeExit> RunAsync(CancellationToken stop)
     {
+        var codeFiles = ListWorkingDirectory();
         CodeExit exit;
         try
         {
@@ -57,6 +59,11 @@ internal sealed class CodeNode(
             await Task.WhenAll(_workers.Select(worker => worker.Process.KillAsync(time)));
             session.Log.Complete();
         }
+
+        if (ListWorkingDirectory().Except(codeFiles).Take(MaxFilesNamed).ToList() is { Count: > 0 } written)
+            session.Log.Note(
+                $"Files in the working directory, such as {string.Join(", ", written.Select(file => file.Path))}, are not kept. Write them to OML_OUTPUT_DIR."
+            );
 
         var excess = limits.CheckDisk(session.Folders);
         _isOverDiskLimit |= excess is not null;
@@ -89,6 +96,27 @@ internal sealed class CodeNode(
         foreach (var worker in _workers)
             worker.Process.Dispose();
         workspace.Delete(session.Folders.Root);
+    }
+
+    /// <summary>Lists the code folder's files by relative path, without caches and hidden files.</summary>
+    private List<FolderEntry> ListWorkingDirectory()
+    {
+        var folder = session.Folders.Code;
+        try
+        {
+            return
+            [
+                .. CodeFolders
+                    .List(folder)
+                    .Select(file => file with { Path = Path.GetRelativePath(folder, file.Path) })
+                    .Where(file => !file.Path.Split('/').Any(name => name is "__pycache__" or ['.', ..]))
+                    .Take(2 * CodeArchive.MaxFiles),
+            ];
+        }
+        catch (IOException)
+        {
+            return [];
+        }
     }
 
     private async Task<CodeExit> WatchAsync(CancellationToken stop)

@@ -42,7 +42,7 @@ public sealed class CodeRunner(
                 log.Note(
                     $"Attempt {work.Attempt} starts {(launch.Checkpoint.Count > 0 ? "from the checkpoint" : "without a checkpoint")}."
                 );
-                await services.GetRequiredService<TaskRuns>().CloseAsync(work.Id, TrackedRunStatus.Killed);
+                await services.GetRequiredService<TaskRuns>().CloseAsync(launch, TrackedRunStatus.Killed);
             }
 
             using var node = await services

@@ -12,7 +12,7 @@ internal sealed class LauncherCommands(
     int maxProcesses
 )
 {
-    // Container engines count threads, of which numerical libraries start many.
+    // The kernel counts threads, of which numerical libraries start many.
     private const int ThreadsPerProcess = 16;
 
     // Only parts of /etc, which also holds the silo's configuration and other secrets.
@@ -48,12 +48,16 @@ internal sealed class LauncherCommands(
         {
             CodeLauncher.None => new ProcessCommand(command, variables, Folders.Code),
             CodeLauncher.Bubblewrap => new ProcessCommand(
-                [.. Bubblewrap(), "--", .. command],
+                [.. Bubblewrap(), "--", .. LimitThreads(), .. command],
                 variables,
                 Folders.Code
             ),
             _ => InContainer(command, variables),
         };
+
+    // Stops a fork bomb between two of the silo's checks. The kernel counts this limit per sandbox, and does not apply it to root.
+    private string[] LimitThreads() =>
+        ["/bin/sh", "-c", $"prlimit --pid $$ --nproc={maxProcesses * ThreadsPerProcess} 2>/dev/null; exec \"$@\"", "sh"];
 
     private List<string> Bubblewrap()
     {

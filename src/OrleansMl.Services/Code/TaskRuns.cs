@@ -5,28 +5,43 @@ using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Services.Code;
 
-/// <summary>Finds the tracked runs that a task's code created.</summary>
+/// <summary>Completes the tracked runs that a task's code created.</summary>
 internal sealed partial class TaskRuns(ITrackingStore tracking, IProjects projects, TimeProvider time, ILogger<TaskRuns> logger)
 {
-    /// <summary>Returns the IDs of a task's runs, newest first. A failure is only logged, because it must not repeat the code.</summary>
-    /// <param name="task">The task.</param>
+    /// <summary>
+    /// Tags a task's runs with its lineage, because they outlive it, and returns their IDs, newest first. A failure is only logged,
+    /// because it must not repeat the code.
+    /// </summary>
+    /// <param name="launch">The attempt.</param>
     /// <param name="unfinished">The status for runs that their process left running; null leaves them as they are.</param>
-    public async Task<IReadOnlyList<string>> CloseAsync(string task, TrackedRunStatus? unfinished)
+    public async Task<IReadOnlyList<string>> CloseAsync(CodeLaunch launch, TrackedRunStatus? unfinished)
     {
+        List<TrackedRunInfo> runs = [];
         try
         {
-            var runs = await FindAsync(task);
-            var end = new RunBatch { Status = unfinished, EndTime = time.GetUtcNow().ToUnixTimeMilliseconds() };
-            foreach (var run in runs.Where(run => unfinished is not null && run.Status is TrackedRunStatus.Running))
-                await tracking.LogAsync(run.Id, end, CancellationToken.None);
-            return runs.ConvertAll(run => run.Id);
+            runs = await FindAsync(launch.Task);
+            var lineage = new RunBatch { Tags = [.. GetLineage(launch).Where(tag => tag.Value.Length > 0)] };
+            var end = lineage with { Status = unfinished, EndTime = time.GetUtcNow().ToUnixTimeMilliseconds() };
+            foreach (var run in runs)
+            {
+                var needsEnd = unfinished is not null && run.Status is TrackedRunStatus.Running;
+                await tracking.LogAsync(run.Id, needsEnd ? end : lineage, CancellationToken.None);
+            }
         }
         catch (Exception error)
         {
-            LogFailed(error, task);
-            return [];
+            LogFailed(error, launch.Task);
         }
+        return runs.ConvertAll(run => run.Id);
     }
+
+    private static Dictionary<string, string> GetLineage(CodeLaunch launch) =>
+        new()
+        {
+            [TrackingTags.TaskCode] = launch.Code ?? "",
+            [TrackingTags.TaskDatasets] = string.Join(',', launch.Datasets.Values),
+            [TrackingTags.TaskEnvironment] = launch.Environment,
+        };
 
     private async Task<List<TrackedRunInfo>> FindAsync(string task)
     {
@@ -41,6 +56,6 @@ internal sealed partial class TaskRuns(ITrackingStore tracking, IProjects projec
         return [.. (await tracking.SearchRunsAsync(query, CancellationToken.None)).Items.Select(run => run.Info)];
     }
 
-    [LoggerMessage(LogLevel.Warning, "The tracked runs of task {Task} could not be read or ended")]
+    [LoggerMessage(LogLevel.Warning, "The tracked runs of task {Task} could not be updated")]
     private partial void LogFailed(Exception error, string task);
 }

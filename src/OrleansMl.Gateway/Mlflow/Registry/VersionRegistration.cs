@@ -107,7 +107,7 @@ internal sealed class VersionRegistration(MlflowCall call)
         };
         return record with
         {
-            Tags = record.Tags.With(RegistryWriter.RejectPrompt(fields.Pairs("tags"))),
+            Tags = record.Tags.With(RegistryWriter.RejectPrompt(TaskTags.Read(call))),
         };
     }
 
