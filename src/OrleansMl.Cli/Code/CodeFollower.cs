@@ -111,7 +111,10 @@ internal static class CodeFollower
             if (
                 !session.Json
                 && DescribeWait(task) is { } reason
-                && await Task.WhenAny(next, Task.Delay(NoticeDelay, session.Environment.TimeProvider, stop)) != next
+                && await Task.WhenAny(
+                    next,
+                    Task.Delay(NoticeDelay, session.Environment.TimeProvider, stop)
+                ) != next
                 && !stop.IsCancellationRequested
             )
                 session.Note($"Task {id} is waiting. {reason}");

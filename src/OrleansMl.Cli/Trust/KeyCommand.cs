@@ -36,7 +36,14 @@ internal static class KeyCommand
             "The key's role: reader, predictor, trainer, developer, operator or admin; repeatable. Use PROJECT:ROLE for a role in a project."
         );
         roles.Required = true;
-        roles.CompletionSources.Add("reader", "predictor", "trainer", "developer", "operator", "admin");
+        roles.CompletionSources.Add(
+            "reader",
+            "predictor",
+            "trainer",
+            "developer",
+            "operator",
+            "admin"
+        );
         roles.Validators.Add(result =>
         {
             if (

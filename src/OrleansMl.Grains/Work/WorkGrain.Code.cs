@@ -81,7 +81,10 @@ internal sealed partial class WorkGrain : ITaskTokenGrain
             return;
 
         // Another task may have just stored the same bytes and not yet referenced them, so a young file waits for the next change.
-        var unreferenced = await References.FindUnreferencedAsync([.. replaced.Union(_undeleted)], CancellationToken.None);
+        var unreferenced = await References.FindUnreferencedAsync(
+            [.. replaced.Union(_undeleted)],
+            CancellationToken.None
+        );
         _undeleted.RemoveAll(artifact => !unreferenced.Contains(artifact));
         foreach (var artifact in unreferenced)
         {

@@ -38,7 +38,10 @@ internal sealed class CheckpointWatcher
     private string Folder => _node.Session.Folders.Checkpoint;
 
     /// <summary>Passes a snapshot to <paramref name="publish"/> if the folder has changed and is at rest.</summary>
-    public async Task SaveIfSettledAsync(Func<IReadOnlyList<WorkFile>, Task> publish, CancellationToken cancellationToken)
+    public async Task SaveIfSettledAsync(
+        Func<IReadOnlyList<WorkFile>, Task> publish,
+        CancellationToken cancellationToken
+    )
     {
         var entries = List();
         if (!IsNew(entries))
@@ -49,7 +52,11 @@ internal sealed class CheckpointWatcher
 
         _unsavedSince ??= _time.GetTimestamp();
         var unsaved = _time.GetElapsedTime(_unsavedSince.Value);
-        await Task.Delay(Pauses.First(step => unsaved >= step.Unsaved).Pause, _time, cancellationToken);
+        await Task.Delay(
+            Pauses.First(step => unsaved >= step.Unsaved).Pause,
+            _time,
+            cancellationToken
+        );
 
         // If the workers end during the scan, their files are closed whether or not they are complete.
         var open = _node.FindOpenCheckpointFiles().FindAll(path => !IsTemporary(path));
@@ -59,7 +66,11 @@ internal sealed class CheckpointWatcher
         // A file that was open at the previous look may have been closed by a crash that has not been noticed yet.
         var areClosed = _open.Count == 0 && open.Count == 0;
         _open = open;
-        if (areClosed && await TryStoreAsync(entries, cancellationToken) is { } files && !_node.IsEnding)
+        if (
+            areClosed
+            && await TryStoreAsync(entries, cancellationToken) is { } files
+            && !_node.IsEnding
+        )
         {
             await publish(files);
             (_saved, _unsavedSince) = (entries, null);
@@ -67,8 +78,13 @@ internal sealed class CheckpointWatcher
         else if (!_hasWarned && unsaved > WarningDelay)
         {
             _hasWarned = true;
-            var reason = open.Count > 0 ? $"{Path.GetFileName(open[0])} is still open for writing" : "its files keep changing";
-            _node.Session.Log.Note($"The checkpoint folder has not been saved for a minute, because {reason}. Keep logs elsewhere, and save less often.");
+            var reason =
+                open.Count > 0
+                    ? $"{Path.GetFileName(open[0])} is still open for writing"
+                    : "its files keep changing";
+            _node.Session.Log.Note(
+                $"The checkpoint folder has not been saved for a minute, because {reason}. Keep logs elsewhere, and save less often."
+            );
         }
     }
 
@@ -81,19 +97,31 @@ internal sealed class CheckpointWatcher
         if (succeeded || (_node.HasExitedCleanly && _open.Count == 0))
             return await TryStoreAsync(entries, CancellationToken.None);
 
-        _node.Session.Log.Note("The latest changes in the checkpoint folder were not saved, because the code may have ended while writing them.");
+        _node.Session.Log.Note(
+            "The latest changes in the checkpoint folder were not saved, because the code may have ended while writing them."
+        );
         return null;
     }
 
     // An empty folder is usually a script that deletes its old checkpoint before it writes the next.
-    private bool IsNew(List<FolderEntry> entries) => entries.Count > 0 && !entries.SequenceEqual(_saved);
+    private bool IsNew(List<FolderEntry> entries) =>
+        entries.Count > 0 && !entries.SequenceEqual(_saved);
 
-    private async Task<IReadOnlyList<WorkFile>?> TryStoreAsync(List<FolderEntry> entries, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<WorkFile>?> TryStoreAsync(
+        List<FolderEntry> entries,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             return IsUnchanged()
-                ? await _node.Files.StoreAsync(Folder, entries, CodeFiles.Checkpoint, IsUnchanged, cancellationToken)
+                ? await _node.Files.StoreAsync(
+                    Folder,
+                    entries,
+                    CodeFiles.Checkpoint,
+                    IsUnchanged,
+                    cancellationToken
+                )
                 : null;
         }
         catch (IOException) when (!IsUnchanged())

@@ -60,7 +60,10 @@ internal sealed class CodeNode(
             session.Log.Complete();
         }
 
-        if (ListWorkingDirectory().Except(codeFiles).Take(MaxFilesNamed).ToList() is { Count: > 0 } written)
+        if (
+            ListWorkingDirectory().Except(codeFiles).Take(MaxFilesNamed).ToList() is
+            { Count: > 0 } written
+        )
             session.Log.Note(
                 $"Files in the working directory, such as {string.Join(", ", written.Select(file => file.Path))}, are not kept. Write them to OML_OUTPUT_DIR."
             );
@@ -88,7 +91,15 @@ internal sealed class CodeNode(
             return [];
 
         var folder = session.Folders.Outputs;
-        return (await Files.StoreAsync(folder, Files.List(folder), CodeFiles.Outputs, () => true, CancellationToken.None))!;
+        return (
+            await Files.StoreAsync(
+                folder,
+                Files.List(folder),
+                CodeFiles.Outputs,
+                () => true,
+                CancellationToken.None
+            )
+        )!;
     }
 
     public void Dispose()
@@ -109,7 +120,9 @@ internal sealed class CodeNode(
                 .. CodeFolders
                     .List(folder)
                     .Select(file => file with { Path = Path.GetRelativePath(folder, file.Path) })
-                    .Where(file => !file.Path.Split('/').Any(name => name is "__pycache__" or ['.', ..]))
+                    .Where(file =>
+                        !file.Path.Split('/').Any(name => name is "__pycache__" or ['.', ..])
+                    )
                     .Take(2 * CodeArchive.MaxFiles),
             ];
         }

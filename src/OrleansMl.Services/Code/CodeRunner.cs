@@ -42,7 +42,9 @@ public sealed class CodeRunner(
                 log.Note(
                     $"Attempt {work.Attempt} starts {(launch.Checkpoint.Count > 0 ? "from the checkpoint" : "without a checkpoint")}."
                 );
-                await services.GetRequiredService<TaskRuns>().CloseAsync(launch, TrackedRunStatus.Killed);
+                await services
+                    .GetRequiredService<TaskRuns>()
+                    .CloseAsync(launch, TrackedRunStatus.Killed);
             }
 
             using var node = await services
@@ -70,12 +72,20 @@ public sealed class CodeRunner(
                 : new CodeFailedException(failure);
         }
         catch (Exception error)
-            when (error is not (OperationCanceledException or AttemptLostException or CodeFailedException)
+            when (error
+                    is not (
+                        OperationCanceledException
+                        or AttemptLostException
+                        or CodeFailedException
+                    )
                 && !WorkError.IsFinal(error)
                 && work.Start.FailedAttempts >= Math.Max(work.Document.Retries, Restarts)
             )
         {
-            throw new CodeFailedException($"The cluster could not run the code: {error.Message}", error);
+            throw new CodeFailedException(
+                $"The cluster could not run the code: {error.Message}",
+                error
+            );
         }
         finally
         {

@@ -18,14 +18,25 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
         var name = Path.GetFileName(folder);
         var entries = CodeFolders.List(folder).Take(maxFiles + 1).ToList();
         if (entries.Count > maxFiles)
-            throw new IOException($"The {name} folder has more than {maxFiles:#,0} files (Code:MaxFiles). Pack them into an archive.");
+            throw new IOException(
+                $"The {name} folder has more than {maxFiles:#,0} files (Code:MaxFiles). Pack them into an archive."
+            );
 
-        foreach (var link in entries.Where(entry => entry.IsLink && _reportedLinks.Count < maxFiles))
+        foreach (
+            var link in entries.Where(entry => entry.IsLink && _reportedLinks.Count < maxFiles)
+        )
         {
             if (_reportedLinks.Add(link.Path))
-                session.Log.Note($"{name}/{Path.GetRelativePath(folder, link.Path)} is a symbolic link and is not stored.");
+                session.Log.Note(
+                    $"{name}/{Path.GetRelativePath(folder, link.Path)} is a symbolic link and is not stored."
+                );
         }
-        return [.. entries.Where(entry => !entry.IsLink).OrderBy(entry => entry.Path, StringComparer.Ordinal)];
+        return
+        [
+            .. entries
+                .Where(entry => !entry.IsLink)
+                .OrderBy(entry => entry.Path, StringComparer.Ordinal),
+        ];
     }
 
     /// <summary>Stores listed files, and names them by a prefix and their paths within the folder.</summary>
@@ -49,7 +60,10 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
 
         // Small files are read first, so that code which rewrites them often need not pause for the upload.
         var changed = entries.FindAll(entry => !_stored.ContainsKey(entry));
-        var buffers = changed.Sum(entry => entry.Bytes) <= MaxBufferedBytes ? changed.ToDictionary(entry => entry, Read) : null;
+        var buffers =
+            changed.Sum(entry => entry.Bytes) <= MaxBufferedBytes
+                ? changed.ToDictionary(entry => entry, Read)
+                : null;
         if (buffers is not null && !isUnchanged())
             return null;
 
@@ -64,7 +78,9 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
                 Bytes = stored.Bytes,
             };
         }
-        return buffers is not null || isUnchanged() ? entries.ConvertAll(entry => _stored[entry]) : null;
+        return buffers is not null || isUnchanged()
+            ? entries.ConvertAll(entry => _stored[entry])
+            : null;
     }
 
     private MemoryStream Read(FolderEntry entry)

@@ -57,7 +57,12 @@ internal sealed class LauncherCommands(
 
     // Stops a fork bomb between two of the silo's checks. The kernel counts this limit per sandbox, and does not apply it to root.
     private string[] LimitThreads() =>
-        ["/bin/sh", "-c", $"prlimit --pid $$ --nproc={maxProcesses * ThreadsPerProcess} 2>/dev/null; exec \"$@\"", "sh"];
+        [
+            "/bin/sh",
+            "-c",
+            $"prlimit --pid $$ --nproc={maxProcesses * ThreadsPerProcess} 2>/dev/null; exec \"$@\"",
+            "sh",
+        ];
 
     private List<string> Bubblewrap()
     {

@@ -6,7 +6,12 @@ using OrleansMl.Core.Trust;
 namespace OrleansMl.Services.Code;
 
 /// <summary>Completes the tracked runs that a task's code created.</summary>
-internal sealed partial class TaskRuns(ITrackingStore tracking, IProjects projects, TimeProvider time, ILogger<TaskRuns> logger)
+internal sealed partial class TaskRuns(
+    ITrackingStore tracking,
+    IProjects projects,
+    TimeProvider time,
+    ILogger<TaskRuns> logger
+)
 {
     /// <summary>
     /// Tags a task's runs with its lineage, because they outlive it, and returns their IDs, newest first. A failure is only logged,
@@ -14,14 +19,24 @@ internal sealed partial class TaskRuns(ITrackingStore tracking, IProjects projec
     /// </summary>
     /// <param name="launch">The attempt.</param>
     /// <param name="unfinished">The status for runs that their process left running; null leaves them as they are.</param>
-    public async Task<IReadOnlyList<string>> CloseAsync(CodeLaunch launch, TrackedRunStatus? unfinished)
+    public async Task<IReadOnlyList<string>> CloseAsync(
+        CodeLaunch launch,
+        TrackedRunStatus? unfinished
+    )
     {
         List<TrackedRunInfo> runs = [];
         try
         {
             runs = await FindAsync(launch.Task);
-            var lineage = new RunBatch { Tags = [.. GetLineage(launch).Where(tag => tag.Value.Length > 0)] };
-            var end = lineage with { Status = unfinished, EndTime = time.GetUtcNow().ToUnixTimeMilliseconds() };
+            var lineage = new RunBatch
+            {
+                Tags = [.. GetLineage(launch).Where(tag => tag.Value.Length > 0)],
+            };
+            var end = lineage with
+            {
+                Status = unfinished,
+                EndTime = time.GetUtcNow().ToUnixTimeMilliseconds(),
+            };
             foreach (var run in runs)
             {
                 var needsEnd = unfinished is not null && run.Status is TrackedRunStatus.Running;
@@ -45,15 +60,32 @@ internal sealed partial class TaskRuns(ITrackingStore tracking, IProjects projec
 
     private async Task<List<TrackedRunInfo>> FindAsync(string task)
     {
-        var experiments = await tracking.ListExperimentsAsync([projects.OwnerOf(task)], CancellationToken.None);
+        var experiments = await tracking.ListExperimentsAsync(
+            [projects.OwnerOf(task)],
+            CancellationToken.None
+        );
         if (experiments.Count == 0)
             return [];
 
         var query = new RunQuery([.. experiments.Select(experiment => experiment.Id)])
         {
-            Filter = [new SearchClause(new SearchField(FieldKind.Tag, TrackingTags.Task), SearchOperator.Equal) { Text = task }],
+            Filter =
+            [
+                new SearchClause(
+                    new SearchField(FieldKind.Tag, TrackingTags.Task),
+                    SearchOperator.Equal
+                )
+                {
+                    Text = task,
+                },
+            ],
         };
-        return [.. (await tracking.SearchRunsAsync(query, CancellationToken.None)).Items.Select(run => run.Info)];
+        return
+        [
+            .. (await tracking.SearchRunsAsync(query, CancellationToken.None)).Items.Select(run =>
+                run.Info
+            ),
+        ];
     }
 
     [LoggerMessage(LogLevel.Warning, "The tracked runs of task {Task} could not be updated")]

@@ -53,7 +53,8 @@ public sealed class WorkPageTests(ConsoleWorld world, Browser browser)
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync(ConsoleWorld.Key, $"/console/work/{work.Id}");
 
-        await Expect(tab.Page.GetByLabel("Output of the latest attempt")).ToHaveTextAsync("<i>loss 0.5");
+        await Expect(tab.Page.GetByLabel("Output of the latest attempt"))
+            .ToHaveTextAsync("<i>loss 0.5");
         Assert.Empty(tab.Sins);
     }
 

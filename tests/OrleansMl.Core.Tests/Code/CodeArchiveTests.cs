@@ -23,8 +23,9 @@ public sealed class CodeArchiveTests
     [InlineData("a.py", "a.py")]
     [InlineData("lib", "lib/a.py")]
     [InlineData("1", "2", "3", "4")]
-    public void Paths_outside_the_folder_conflicts_and_too_many_bytes_are_rejected(params string[] paths) =>
-        Assert.Throws<InvalidInputException>(() => Rewrite(Zip(paths)));
+    public void Paths_outside_the_folder_conflicts_and_too_many_bytes_are_rejected(
+        params string[] paths
+    ) => Assert.Throws<InvalidInputException>(() => Rewrite(Zip(paths)));
 
     [Fact]
     public void Only_an_upload_can_be_opened_as_code()

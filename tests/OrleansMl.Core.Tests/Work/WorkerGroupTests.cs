@@ -33,7 +33,12 @@ public sealed class WorkerGroupTests
         Assert.Equal("later", Assert.Single(_pool.Dispatch()).Work.Id);
     }
 
-    private static PooledWork Group(int slots) => Request("group") with { Slots = slots, SpansSilos = true };
+    private static PooledWork Group(int slots) =>
+        Request("group") with
+        {
+            Slots = slots,
+            SpansSilos = true,
+        };
 
     private void ReportSecondSilo() =>
         _pool.Leasing.Observe(

@@ -42,7 +42,10 @@ public sealed class SiloConfigurationTests : IDisposable
     [InlineData("Code:Environments:torch:Image", "pytorch")]
     [InlineData("Code:WorkDirectory", "oml-data/code")]
     public void A_code_setting_that_cannot_work_stops_the_silo(string key, string value) =>
-        Assert.Contains(key, Assert.Throws<ConfigurationException>(() => Load([$"--{key}", value])).Message);
+        Assert.Contains(
+            key,
+            Assert.Throws<ConfigurationException>(() => Load([$"--{key}", value])).Message
+        );
 
     [Fact]
     public void The_command_line_wins_over_the_environment_and_that_over_the_file()

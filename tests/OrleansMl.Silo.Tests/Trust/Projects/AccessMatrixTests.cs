@@ -123,7 +123,11 @@ public sealed class AccessMatrixTests(ProjectSilo silo) : IClassFixture<ProjectS
         var developer = await IssueAsync(AccessRole.Developer);
         var @operator = await IssueAsync(AccessRole.Operator);
         var task = silo.Grains.GetGrain<IWorkGrain>("a.script");
-        var spec = new WorkSpec { Kind = "script", Document = "{ entry: a.py, source: pass, environment: absent }" };
+        var spec = new WorkSpec
+        {
+            Kind = "script",
+            Document = "{ entry: a.py, source: pass, environment: absent }",
+        };
 
         // The silo replaces an owner that the client supplies.
         CurrentOwner.Set(TaskOwner.Local.ToJson());

@@ -36,7 +36,14 @@ public sealed class ProjectSilo : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Silo = await InProcessSilo.StartAsync(
-            ["--Security:ApiKeys", $"root:{ApiKeyText.Digest(Root)}", "--Silo:GatewayPort", "0", "--Code:Enabled", "true"],
+            [
+                "--Security:ApiKeys",
+                $"root:{ApiKeyText.Digest(Root)}",
+                "--Silo:GatewayPort",
+                "0",
+                "--Code:Enabled",
+                "true",
+            ],
             Token,
             []
         );
