@@ -1,4 +1,5 @@
 using System.Text.Json;
+using OrleansMl.Console.Layout;
 using OrleansMl.Console.Notebooks;
 
 namespace OrleansMl.Console.Tests.Notebooks;

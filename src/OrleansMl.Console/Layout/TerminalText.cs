@@ -2,7 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace OrleansMl.Console.Notebooks;
+namespace OrleansMl.Console.Layout;
 
 /// <summary>Renders text that was written for a terminal, such as a traceback or a progress bar.</summary>
 internal static partial class TerminalText
