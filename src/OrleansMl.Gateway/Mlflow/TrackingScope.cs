@@ -101,7 +101,9 @@ internal sealed class TrackingScope(HttpContext context)
 
     /// <summary>Checks the route's permission for a run that is about to be written. Skips the lookup if no project could deny it.</summary>
     public Task RequireRunAsync(string id) =>
-        Grant.HasEverywhere(Permission.Train) ? Task.CompletedTask : RunAsync(id);
+        Caller.Policy(context).CoversCluster(Grant, Permission.Train)
+            ? Task.CompletedTask
+            : RunAsync(id);
 
     /// <summary>Returns the experiments that the caller may read, deleted or not.</summary>
     public async Task<IReadOnlyList<Experiment>> ListExperimentsAsync()
