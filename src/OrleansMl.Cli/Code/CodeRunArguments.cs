@@ -11,7 +11,7 @@ internal sealed class CodeRunArguments(Command command)
 {
     private readonly Option<string?> _entry = command.Option<string?>(
         "--entry FILE",
-        "The file to run, if PATH is a folder. Default: main.py."
+        "The file to run, if PATH is a folder. Default for scripts: main.py."
     );
     private readonly Option<string[]> _datasets = command.Option<string[]>(
         "--dataset DATASET",

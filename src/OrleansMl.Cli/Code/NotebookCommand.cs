@@ -67,6 +67,9 @@ internal static class NotebookCommand
                     ? CodeRunArguments.ReadDuration(limit, cellTimeout.Name)
                     : null,
             };
+            if (options.Entry is null && Directory.Exists(path))
+                throw new InvalidInputException($"'{path}' is a folder. Name the notebook in it with --entry.");
+
             var task = await session.Client.Code.SubmitNotebookAsync(
                 path,
                 options,
