@@ -68,7 +68,9 @@ internal static class NotebookCommand
                     : null,
             };
             if (options.Entry is null && Directory.Exists(path))
-                throw new InvalidInputException($"'{path}' is a folder. Name the notebook in it with --entry.");
+                throw new InvalidInputException(
+                    $"'{path}' is a folder. Name the notebook in it with --entry."
+                );
 
             var task = await session.Client.Code.SubmitNotebookAsync(
                 path,

@@ -15,8 +15,6 @@ internal sealed class TrialMetric(
     string metric
 )
 {
-    private const string TaskTag = "oml.task";
-    private const string TaskAttemptTag = "oml.task.attempt";
     private const int MaxPoints = 100_000;
     private int _offset;
 
@@ -42,7 +40,7 @@ internal sealed class TrialMetric(
             .GroupBy(run =>
                 (
                     Nested: Tag(run, TrackingTags.ParentRunId) is not null,
-                    Attempt: Tag(run, TaskAttemptTag)
+                    Attempt: Tag(run, TrackingTags.TaskAttempt)
                 )
             )
             .OrderBy(group => group.Key.Nested)
@@ -87,7 +85,10 @@ internal sealed class TrialMetric(
         {
             Filter =
             [
-                new SearchClause(new SearchField(FieldKind.Tag, TaskTag), SearchOperator.Equal)
+                new SearchClause(
+                    new SearchField(FieldKind.Tag, TrackingTags.Task),
+                    SearchOperator.Equal
+                )
                 {
                     Text = task,
                 },
