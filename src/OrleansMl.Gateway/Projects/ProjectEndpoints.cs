@@ -90,7 +90,13 @@ internal static class ProjectEndpoints
         var name = request.Name;
         ProjectChanges.CheckName(name);
         if (!(await ReadAsync(context)).Exists(name))
+        {
+            // Finishes the deletion of an earlier project of this name, if a crash interrupted it.
+            await context
+                .RequestServices.GetRequiredService<ITrackingRetention>()
+                .PurgeProjectAsync(name, context.RequestAborted);
             await RequireUnusedNameAsync(name, contents, context.RequestAborted);
+        }
 
         var change = Change(ProjectChangeKind.Create, name, context, request.CommandId);
         var result = await ApplyAsync(
