@@ -44,7 +44,7 @@ public sealed record SearchTrial
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The trial's score on each fold, by the search's primary metric; empty for trials of release 0.2.0.</summary>
+    /// <summary>The trial's score on each fold, by the search's primary metric; empty if that metric depends on a tuned threshold, and for trials of release 0.2.0.</summary>
     public IReadOnlyList<double> FoldScores { get; init; } = [];
 
     /// <summary>The spread of the scores across folds.</summary>

@@ -1,12 +1,21 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Search;
 
 /// <summary>Passes a search's decision threshold and positive class on to the outputs of its default spaces.</summary>
 internal static class SearchThreshold
 {
+    private static readonly string[] ProbabilityMetrics =
+    [
+        MetricNames.Loss,
+        MetricNames.LogLoss,
+        MetricNames.RocAuc,
+        MetricNames.PrAuc,
+    ];
+
     /// <summary>Returns the keys that an output gains, each with a comma before it.</summary>
     public static string KeysFor(SearchDocument search, FeatureType type)
     {
@@ -40,6 +49,13 @@ internal static class SearchThreshold
         if (ThresholdPlanner.FindUndefined(model, search.Optimize) is { } problem)
             throw new InvalidInputException($"search: optimize: {problem}");
     }
+
+    /// <summary>Returns whether a metric changes when a trial tunes its threshold, which happens after its folds were scored.</summary>
+    public static bool TuningChanges(string metric, SearchSpace space) =>
+        !ProbabilityMetrics.Any(name =>
+            metric == name || metric.EndsWith($"_{name}", StringComparison.Ordinal)
+        )
+        && SearchSubject.ConfigOf(space).Outputs.Any(output => output.Threshold is { Value: null });
 
     private static string Write(ThresholdConfig threshold) =>
         threshold switch

@@ -28,6 +28,12 @@ internal sealed class SearchTrials(
     private readonly bool _halves =
         ask.Halving ?? state.Rows >= SearchSetup.HalvingRows && state.Folds > 1;
 
+    // Folds are scored at the default threshold, where a rare class has an F1 near zero however good the model is.
+    private readonly bool _usesFoldScores = !SearchThreshold.TuningChanges(
+        state.Metrics[0],
+        spaces[0].Space
+    );
+
     /// <summary>Does a trial up to its next rung. What fails is a trial with an error.</summary>
     public async Task<SearchTrial> RunAsync(
         SearchTrial trial,
@@ -72,7 +78,11 @@ internal sealed class SearchTrials(
         if (task is { Phase: WorkPhase.Succeeded })
             return WithResult(trial, task);
 
-        if (Read(task?.Checkpoint) is { } partial && partial.FoldScores.Count > trial.Folds)
+        if (
+            _usesFoldScores
+            && Read(task?.Checkpoint) is { } partial
+            && partial.FoldScores.Count > trial.Folds
+        )
             trial = trial with
             {
                 Folds = partial.FoldScores.Count,
@@ -122,13 +132,13 @@ internal sealed class SearchTrials(
         };
     }
 
-    /// <summary>Returns the primary metric by fold; empty if it is undefined on a fold, such as ROC AUC with one class.</summary>
+    /// <summary>Returns the primary metric by fold; empty if it depends on a tuned threshold or is undefined on a fold, such as ROC AUC with one class.</summary>
     private List<double> PrimaryScores(TrialResult result)
     {
         var scores = result
             .FoldScores.Select(fold => fold.GetValueOrDefault(state.Metrics[0], double.NaN))
             .ToList();
-        return scores.TrueForAll(double.IsFinite) ? scores : [];
+        return _usesFoldScores && scores.TrueForAll(double.IsFinite) ? scores : [];
     }
 
     private static TrialResult? Read(string? json) =>

@@ -184,7 +184,10 @@ public sealed partial class SearchWork(
             }
 
             state = await end.TrainAsync(work.Id, state, stop);
-            await past.AddAsync(work.Id, document, state, plan.Rank(state.Trials), stop);
+
+            // A mean over some folds cannot be compared with a mean over all of them.
+            var ranked = plan.Rank(state.Trials).OrderByDescending(trial => trial.IsDone);
+            await past.AddAsync(work.Id, document, state, ranked, stop);
             return state with { Seconds = Elapsed().TotalSeconds };
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -222,7 +225,10 @@ public sealed partial class SearchWork(
                     // Null means that the decision waits for an earlier trial's score.
                     var survives = plan.SurvivesPruning(trial, current.Trials);
                     if (survives is false)
+                    {
                         current = WithTrial(current, trial with { IsPruned = true });
+                        trialsLength += LengthOf(trial);
+                    }
                     if (survives is not true)
                         continue;
                 }

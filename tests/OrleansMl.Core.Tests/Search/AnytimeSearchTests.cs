@@ -122,6 +122,25 @@ public sealed class AnytimeSearchTests
         Assert.Equal(2, plan.FindRival(Trial(11, "trees"), trials)!.Scores[0]);
     }
 
+    [Theory]
+    [InlineData("f1", "f1", true)]
+    [InlineData("late_precision", "{ recall: 0.7 }", true)]
+    [InlineData("log_loss", "f1", false)]
+    [InlineData("late_pr_auc", "f1", false)]
+    [InlineData("f1", "0.2", false)]
+    public void Only_metrics_of_the_predicted_class_depend_on_a_tuned_threshold(
+        string metric,
+        string threshold,
+        bool depends
+    )
+    {
+        var space = SearchSpace.Read(
+            $$"""{ model: m, dataset: d, input_features: all, output_features: [{ name: late, type: binary, threshold: {{threshold}} }] }"""
+        );
+
+        Assert.Equal(depends, SearchThreshold.TuningChanges(metric, space));
+    }
+
     private static SearchState State(params SearchTrial[] trials) =>
         new()
         {
