@@ -97,8 +97,8 @@ def test_the_token_acts_for_its_owner_in_one_project_and_ends_with_the_task(silo
 def test_every_way_to_start_code_needs_the_permission(silo):
     developer, operator = (silo.project_key("scripts", role) for role in ("developer", "operator"))
     admin = silo.project_key("scripts", "admin")
-    flow = {"steps": {"hello": {"do": "script", "with": document("print('ran')")}}}
-    path = "/api/v1/flows/scripts.code"
+    flow = {"steps": {"hello": {"do": "script", "cache": False, "with": document("print('ran')")}}}
+    path = f"/api/v1/flows/scripts.{secrets.token_hex(4)}"
 
     assert silo.http("POST", "/api/v1/code?name=a.py", "pass", operator)[0] == 403
     assert silo.http("POST", "/api/v1/work/script", document("pass"), operator)[0] == 403
