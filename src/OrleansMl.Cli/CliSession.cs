@@ -20,22 +20,7 @@ internal sealed class CliSession : IDisposable
         Arguments = arguments;
         Stopping = stopping;
         Json = arguments.GetValue(GlobalOptions.Json);
-        var colors =
-            environment.IsTerminal
-            && !arguments.GetValue(GlobalOptions.NoColor)
-            && string.IsNullOrEmpty(environment.Variable("NO_COLOR"));
         Live = environment.IsTerminal && !Json;
-        Console = AnsiConsole.Create(
-            new AnsiConsoleSettings
-            {
-                Ansi = environment.IsTerminal ? AnsiSupport.Detect : AnsiSupport.No,
-                ColorSystem = colors ? ColorSystemSupport.Detect : ColorSystemSupport.NoColors,
-                Interactive = Live ? InteractionSupport.Detect : InteractionSupport.No,
-                Out = new AnsiConsoleOutput(environment.Out),
-            }
-        );
-        if (!environment.IsTerminal)
-            Console.Profile.Width = PlainWidth;
     }
 
     public CliEnvironment Environment { get; }
@@ -51,7 +36,8 @@ internal sealed class CliSession : IDisposable
     /// <summary>Progress that redraws itself is wanted.</summary>
     public bool Live { get; }
 
-    public IAnsiConsole Console { get; }
+    // Created on first use, because loading it slows the start of commands that print only lines.
+    public IAnsiConsole Console => field ??= CreateConsole();
 
     public OrleansMlClient Client => _client ??= new OrleansMlClient(ClientOptions());
 
@@ -153,6 +139,26 @@ internal sealed class CliSession : IDisposable
         foreach (var row in rows)
             table.AddRow(row.Select(cell => new Text(cell)));
         Console.Write(table);
+    }
+
+    private IAnsiConsole CreateConsole()
+    {
+        var colors =
+            Environment.IsTerminal
+            && !Arguments.GetValue(GlobalOptions.NoColor)
+            && string.IsNullOrEmpty(Environment.Variable("NO_COLOR"));
+        var console = AnsiConsole.Create(
+            new AnsiConsoleSettings
+            {
+                Ansi = Environment.IsTerminal ? AnsiSupport.Detect : AnsiSupport.No,
+                ColorSystem = colors ? ColorSystemSupport.Detect : ColorSystemSupport.NoColors,
+                Interactive = Live ? InteractionSupport.Detect : InteractionSupport.No,
+                Out = new AnsiConsoleOutput(Environment.Out),
+            }
+        );
+        if (!Environment.IsTerminal)
+            console.Profile.Width = PlainWidth;
+        return console;
     }
 
     private void NoteRetry(RetryNotice notice)
