@@ -10,6 +10,7 @@ using OrleansMl.Gateway.Flows;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Lineage;
 using OrleansMl.Gateway.Mlflow;
+using OrleansMl.Gateway.Mlflow.Evaluation;
 using OrleansMl.Gateway.Mlflow.GraphQl;
 using OrleansMl.Gateway.Mlflow.Registry;
 using OrleansMl.Gateway.Models;
@@ -60,6 +61,8 @@ public static class GatewayEndpoints
         MlflowRunEndpoints.Map(app);
         MlflowLoggingEndpoints.Map(app);
         MlflowMetricEndpoints.Map(app);
+        EvaluationDatasetEndpoints.Map(app);
+        ScorerEndpoints.Map(app);
         GraphQlEndpoint.Map(app);
         DeviceEndpoints.Map(app);
         DeviceGrpcService.Map(app);

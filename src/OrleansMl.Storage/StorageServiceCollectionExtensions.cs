@@ -12,6 +12,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Tracking;
+using OrleansMl.Core.Tracking.Evaluation;
 using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Trust;
@@ -68,6 +69,10 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IRegistryStore, SqlRegistryStore>();
         services.AddSingleton<ILoggedModelStore, SqlLoggedModelStore>();
         services.AddSingleton<Core.Tracking.ITrackingPurgeListener, ArtifactPurge>();
+        services.AddSingleton<IEvaluationDatasetStore, SqlEvaluationDatasetStore>();
+        services.AddSingleton<Core.Tracking.ITrackingPurgeListener, SqlEvaluationDatasetStore>();
+        services.AddSingleton<IScorerStore, SqlScorerStore>();
+        services.AddSingleton<Core.Tracking.ITrackingPurgeListener, SqlScorerStore>();
         services.AddSingleton<ITrainingMetricsStore, SqlTrainingMetricsStore>();
         services.AddSingleton<IFeedbackStore, SqlFeedbackStore>();
         services.AddSingleton<IQualityStore, SqlQualityStore>();

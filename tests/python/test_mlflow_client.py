@@ -200,3 +200,45 @@ def test_evaluate_records_metrics_on_the_run_and_the_model(client):
 
     found = mlflow.search_logged_models(filter_string="metrics.accuracy_score > 0.9", output_format="list")
     assert [each.model_id for each in found] == [logged.model_id]
+
+
+def test_an_evaluation_dataset_merges_records_by_their_inputs_and_stays_in_its_project(client, silo, project_key):
+    dataset = mlflow.genai.create_dataset("questions", tags={"team": "a"})
+    dataset.merge_records([{"inputs": {"q": f"Größe {n}", "n": n}, "expectations": {"a": 1.5}} for n in range(1200)])
+    dataset.merge_records([{"inputs": {"n": 0, "q": "Größe 0"}, "expectations": {"b": True}, "outputs": "yes"}])
+
+    found = mlflow.genai.get_dataset(dataset_id=dataset.dataset_id)
+    rows = found.to_df()
+    assert [inputs["n"] for inputs in rows["inputs"]] == list(range(1200))
+    assert (rows["expectations"][0], rows["outputs"][0]) == ({"a": 1.5, "b": True}, "yes")
+    assert json.loads(found.schema)["expectations"] == {"a": "float", "b": "boolean"}
+    assert found.digest != dataset.digest
+
+    assert found.delete_records([*rows["dataset_record_id"][:2], "unknown"]) == 2
+    (listed,) = mlflow.genai.search_datasets(filter_string="tags.team = 'a'")
+    assert json.loads(listed.profile) == {"num_records": 1198}
+
+    path, other = f"/api/3.0/mlflow/datasets/{dataset.dataset_id}", project_key(f"p{secrets.token_hex(4)}")
+    for records in [
+        "{}",
+        "[{}]",
+        '[{"inputs": {"a": NaN}}]',
+        '[{"inputs": {"a": "\\ud800"}}]',
+        '[{"inputs": {}, "source": 1}]',
+    ]:
+        assert silo.http("POST", f"{path}/records", {"records": records})[0] == 400, records
+    assert silo.http("GET", f"{path}/records", key=other)[0] == 404
+    assert silo.http("POST", "/api/3.0/mlflow/datasets/search", {}, other) == (200, {})
+    silo.http("DELETE", path, key=other)
+    assert client.get_dataset(dataset.dataset_id).name == "questions"
+
+
+def test_a_registered_scorer_is_loaded_by_version(client):
+    scorers = mlflow.genai.scorers
+    for rule in ("Be brief.", "Be polite."):
+        scorers.Guidelines(name="tone", guidelines=rule, model="openai:/none").register()
+
+    assert [scorer.guidelines for scorer in scorers.list_scorers()] == ["Be polite."]
+    assert scorers.get_scorer(name="tone", version=1).guidelines == "Be brief."
+    scorers.delete_scorer(name="tone", version="all")
+    assert scorers.list_scorers() == []

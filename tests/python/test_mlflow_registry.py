@@ -184,6 +184,12 @@ def test_invocations_take_every_request_form_of_mlflows_server(client, silo, fit
     answer = send(silo, "POST", path, rows.to_csv(index=False, quoting=1), content_type="text/csv")
     assert json.loads(answer.text) == {"predictions": fitted.labels}
 
+    wider, notes = rows.assign(customer="c1"), ["ignored columns that the model does not have: customer"]
+    for body in [{"dataframe_split": wider.to_dict("split")}, {"dataframe_records": wider.to_dict("records")}]:
+        assert silo.http("POST", path, body) == (200, {"predictions": fitted.labels, "notes": notes})
+    status, error = silo.http("POST", path, {"inputs": rows.rename(columns={"age": "aeg"}).to_dict("list")})
+    assert (status, "aeg" in error["error"]) == (400, True)
+
     for body in [{}, {"inputs": [], "instances": []}, {"inputs": {"age": [1], "calls": []}}, {"dataframe_split": []}]:
         assert silo.http("POST", path, body)[0] == 400, body
 

@@ -104,8 +104,13 @@ def test_two_projects_use_the_same_names_and_never_see_each_other(silo, project_
 
     ads.get("experiments/get", 404, experiment_id=experiment)
     ads.get("experiments/get-by-name", 403, experiment_name=f"{shop_name}.My experiment")
-    for route in ("runs/get", "metrics/get-history", "metrics/get-history-bulk", "metrics/get-history-bulk-interval"):
+    for route in ("runs/get", "metrics/get-history-bulk-interval"):
         ads.get(route, 404, run_id=run, run_ids=run, metric_key="loss")
+    shop.post("runs/log-metric", run_id=run, **point(1))
+    for route in ("metrics/get-history", "metrics/get-history-bulk"):
+        assert shop.get(route, run_id=run, metric_key="loss")["metrics"]
+        assert not ads.get(route, run_id=run, metric_key="loss").get("metrics")
+        assert not shop.get(route, run_id="0" * 32, metric_key="loss").get("metrics")
     for route in ("create", "update", "delete", "restore", "set-tag", "delete-tag", "log-batch", "log-inputs"):
         ads.post(f"runs/{route}", 404, run_id=run, experiment_id=experiment, key="mlflow.runName")
     for route in ("update", "delete", "restore", "set-experiment-tag"):

@@ -251,11 +251,13 @@ internal static class MlflowExperimentEndpoints
 
     private static async Task<object?> SetDeletedAsync(MlflowCall call, bool isDeleted)
     {
-        await call.Scope.Store.SetExperimentDeletedAsync(
-            (await FindAsync(call)).Id,
-            isDeleted,
-            call.Aborted
-        );
+        var experiment = await FindAsync(call);
+        if (experiment.IsDeleted == isDeleted)
+            throw new NotFoundException(
+                $"No Experiment with id={call.Fields.Text("experiment_id")} exists that can be {(isDeleted ? "deleted: it is already deleted" : "restored: it is not deleted")}."
+            );
+
+        await call.Scope.Store.SetExperimentDeletedAsync(experiment.Id, isDeleted, call.Aborted);
         return null;
     }
 

@@ -42,7 +42,8 @@ internal static class MlflowMetricEndpoints
             call.Fields.Offset(),
             Math.Min(call.Fields.MaxResults(MaxPage, int.MaxValue), MaxPage)
         );
-        await call.Scope.RunAsync(id);
+        if (!await IsReadableAsync(call, id))
+            return null;
 
         var page = await call.Scope.Store.GetMetricHistoryAsync(
             id,
@@ -52,6 +53,19 @@ internal static class MlflowMetricEndpoints
             call.Aborted
         );
         return new { Metrics = page.Items, page.NextPageToken };
+    }
+
+    // MLflow's server returns an empty history for an unknown run. Another project's run must look the same.
+    private static async Task<bool> IsReadableAsync(MlflowCall call, string id)
+    {
+        if (
+            await call.Scope.Store.FindRunAsync(id, call.Aborted) is not { } run
+            || !call.Scope.MayRead(run.Project)
+        )
+            return false;
+
+        call.Scope.Require(run.Project);
+        return true;
     }
 
     private static async Task<object?> GetBulkAsync(MlflowCall call)
@@ -75,7 +89,9 @@ internal static class MlflowMetricEndpoints
         List<TrackedMetric> metrics = [];
         foreach (var id in ids.Distinct().Order(StringComparer.Ordinal))
         {
-            await call.Scope.RunAsync(id);
+            if (!await IsReadableAsync(call, id))
+                continue;
+
             var page = await call.Scope.Store.GetMetricHistoryAsync(
                 id,
                 key,

@@ -12,7 +12,7 @@ internal static class MlflowRoutes
 {
     /// <summary>Maps a JSON route whose handler checks the project through <see cref="TrackingScope"/>. It is not audited unless the caller adds that.</summary>
     /// <param name="routes">The application.</param>
-    /// <param name="route">The method and the path below <c>/api/2.0/mlflow/</c>, such as <c>POST runs/create</c>.</param>
+    /// <param name="route">The method and the path below <c>/api/2.0/mlflow/</c>, such as <c>POST runs/create</c>, or an absolute path.</param>
     /// <param name="permission">The permission that callers need.</param>
     /// <param name="summary">The route's line in the reference.</param>
     /// <param name="handler">Returns an object for <see cref="MlflowJson"/>, an <see cref="IResult"/>, or null for an empty response.</param>
@@ -25,8 +25,9 @@ internal static class MlflowRoutes
     )
     {
         var parts = route.Split(' ');
+        var path = parts[1].StartsWith('/') ? parts[1] : $"/api/2.0/mlflow/{parts[1]}";
         return routes
-            .MapMethods($"/api/2.0/mlflow/{parts[1]}", [parts[0]], new RequestDelegate(HandleAsync))
+            .MapMethods(path, [parts[0]], new RequestDelegate(HandleAsync))
             .AsMlflow(permission, summary);
 
         async Task HandleAsync(HttpContext context)

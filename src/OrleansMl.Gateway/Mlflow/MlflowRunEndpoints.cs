@@ -59,7 +59,7 @@ internal static class MlflowRunEndpoints
             Id = id,
             ExperimentId = experiment.Id,
             Project = experiment.Project,
-            Name = name ?? nameTag ?? $"run-{id[..8]}",
+            Name = name ?? nameTag ?? RunNames.Of(id),
             ArtifactUri = experiment.ArtifactUriOf(id),
             UserId = fields.OptionalText("user_id") ?? "",
             StartTime = fields.OptionalInteger("start_time") ?? call.Now,

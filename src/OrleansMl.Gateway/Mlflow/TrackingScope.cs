@@ -26,6 +26,10 @@ internal sealed class TrackingScope(HttpContext context)
     /// <summary>The only project in which the caller may write, or else the only one it may read; otherwise the default project.</summary>
     public string Home => field ??= FindHome();
 
+    /// <summary>The projects that the caller may read; null for all.</summary>
+    public IReadOnlyCollection<string>? ReadableProjects =>
+        Grant.HasEverywhere(Permission.Read) ? null : [.. Grant.ProjectsWith(Permission.Read)];
+
     private IProjects Projects => context.RequestServices.GetRequiredService<IProjects>();
 
     private AccessGrant Grant => Caller.Of(context).Grant;
@@ -109,10 +113,7 @@ internal sealed class TrackingScope(HttpContext context)
     public async Task<IReadOnlyList<Experiment>> ListExperimentsAsync()
     {
         await DefaultIdAsync();
-        return await Store.ListExperimentsAsync(
-            Grant.HasEverywhere(Permission.Read) ? null : [.. Grant.ProjectsWith(Permission.Read)],
-            Aborted
-        );
+        return await Store.ListExperimentsAsync(ReadableProjects, Aborted);
     }
 
     /// <summary>Returns those of the experiments that a search names which exist and which the caller may read.</summary>

@@ -14,8 +14,8 @@ internal sealed class MlflowDialect
         ("/assessments", "trace assessments"),
         ("/prompt", "prompts"),
         ("/gateway", "AI gateway"),
-        ("/scorer", "scorers"),
-        ("/mlflow/datasets", "evaluation datasets"),
+        ("/scorers/online", "online scoring"),
+        ("/scorer/invoke", "scoring on the server"),
         ("/webhooks", "webhooks"),
         ("/workspaces", "workspaces (use projects)"),
         ("/users", "users (use API keys)"),
@@ -89,6 +89,6 @@ internal sealed class MlflowDialect
         var problem = feature is null
             ? "has no such MLflow endpoint"
             : $"does not support MLflow's {feature}";
-        return $"OrleansMl {problem}: {request.Method} {request.Path}. It supports experiments, runs, artifacts, logged models and the model registry.";
+        return $"OrleansMl {problem}: {request.Method} {request.Path}. It supports experiments, runs, artifacts, logged models, the model registry, evaluation datasets and registered scorers.";
     }
 }

@@ -27,6 +27,7 @@ using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Core.Tracking;
+using OrleansMl.Core.Tracking.Evaluation;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
@@ -142,6 +143,8 @@ public sealed class TestGateway : IAsyncDisposable
         services.AddSingleton(cluster.Storage.GetRequiredService<ITrackingStore>());
         services.AddSingleton(cluster.Storage.GetRequiredService<IRegistryStore>());
         services.AddSingleton(cluster.Storage.GetRequiredService<ILoggedModelStore>());
+        services.AddSingleton(cluster.Storage.GetRequiredService<IEvaluationDatasetStore>());
+        services.AddSingleton(cluster.Storage.GetRequiredService<IScorerStore>());
         services.AddSingleton(cluster.Storage.GetRequiredService<ITrackedFiles>());
         services.AddSingleton(cluster.Storage.GetRequiredService<ITrackingRetention>());
         services.AddSingleton<FaultPlan>();

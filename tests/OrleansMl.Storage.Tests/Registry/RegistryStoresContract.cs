@@ -1,7 +1,10 @@
+using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Registry;
+using OrleansMl.Core.Tracking;
+using OrleansMl.Core.Tracking.Evaluation;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Tests.Operations;
 
@@ -78,6 +81,56 @@ public abstract class RegistryStoresContract(DatabaseProvider provider, Postgres
         await registry.DeleteAsync("a", version: null, Token);
         Assert.Null(await registry.FindVersionAsync("a", 1, Token));
         Assert.Equal("a-2", Assert.Single(await registry.ListAsync(Token)).Model);
+    }
+
+    [Fact]
+    public async Task Concurrent_evaluation_records_and_scorers_are_all_kept_until_their_project_is_purged()
+    {
+        var (datasets, scorers) = (Get<IEvaluationDatasetStore>(), Get<IScorerStore>());
+        var experiment = await Get<ITrackingStore>().GetDefaultExperimentAsync("shop", Token);
+        await datasets.AddAsync(new("d-1", "shop", "questions", 1, 1), Token);
+
+        await Task.WhenAll(
+            Enumerable
+                .Range(1, 4)
+                .Select(async number =>
+                {
+                    await datasets.UpsertRecordsAsync(
+                        "d-1",
+                        [Record(0, $"tag{number}"), Record(number, "own")],
+                        Token
+                    );
+                    await scorers.RegisterAsync(experiment.Id, "tone", "{}", Token);
+                })
+        );
+
+        var first = await datasets.ReadRecordsAsync("d-1", 0, 2, Token);
+        var shared = JsonNode.Parse(first.Items[0])!;
+        Assert.Equal(4, shared["tags"]!.AsObject().Count);
+        Assert.Equal(
+            1,
+            await datasets.DeleteRecordsAsync("d-1", [$"{shared["dataset_record_id"]}"], Token)
+        );
+        Assert.Equal(
+            3,
+            (await datasets.ReadRecordsAsync("d-1", first.NextOffset!.Value, 9, Token)).Items.Count
+        );
+        Assert.Equal(4, Assert.Single(await datasets.ListAsync(["shop"], Token)).RecordCount);
+        Assert.True(await scorers.DeleteAsync(experiment.Id, "tone", 4, Token));
+        Assert.Equal(3, Assert.Single(await scorers.ListLatestAsync(experiment.Id, Token)).Version);
+
+        await Get<ITrackingRetention>().PurgeProjectAsync("shop", Token);
+
+        Assert.Null(await datasets.FindAsync("d-1", Token));
+        Assert.Empty((await datasets.ReadRecordsAsync("d-1", 0, 9, Token)).Items);
+        Assert.Empty(await scorers.ListVersionsAsync(experiment.Id, "tone", Token));
+
+        static JsonObject Record(int input, string tag) =>
+            new()
+            {
+                ["inputs"] = new JsonObject { ["n"] = input },
+                ["tags"] = new JsonObject { [tag] = "" },
+            };
     }
 
     private static ArtifactId Id(int number) => ArtifactId.Of(BitConverter.GetBytes(number));

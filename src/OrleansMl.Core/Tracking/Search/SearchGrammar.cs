@@ -72,6 +72,14 @@ public sealed class SearchGrammar
             SortOnly = ["creation_timestamp", "last_updated_timestamp"],
         };
 
+    /// <summary>The language for evaluation datasets.</summary>
+    public static SearchGrammar EvaluationDatasets { get; } =
+        new()
+        {
+            Strings = ["name", "created_by", "last_updated_by"],
+            Numbers = ["created_time", "last_update_time"],
+        };
+
     private FieldKind[] Kinds { get; init; } = [FieldKind.Tag];
 
     private FieldKind[] SortKinds { get; init; } = [];

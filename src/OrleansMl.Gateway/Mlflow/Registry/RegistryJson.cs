@@ -57,7 +57,6 @@ internal static class RegistryJson
             Version = $"{version.Version}",
             CreationTimestamp = version.CreatedAt,
             LastUpdatedTimestamp = UpdatedAt(model.Record, version),
-            UserId = version.User,
             CurrentStage = version.Stage,
             version.Description,
             Source = Source(version),

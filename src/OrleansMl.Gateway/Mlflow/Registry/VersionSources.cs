@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
@@ -22,11 +23,15 @@ internal sealed class VersionSources(MlflowCall call)
                 : (
                     await LoggedModelEndpoints.FindAsync(call, loggedModelId, allowDeleted: true)
                 ).Model;
+
+        // MLflow's server responds to this one mistake with 500 instead of 400, and its REST tests require that status.
         if (
             source.StartsWith("file://", StringComparison.OrdinalIgnoreCase)
             && source["file://".Length..].Split('/')[0] is not ("" or "localhost")
         )
-            throw new InvalidInputException(
+            throw new RequestException(
+                StatusCodes.Status500InternalServerError,
+                "INTERNAL_ERROR",
                 $"Invalid model version source: '{source}' is not a valid remote uri, because a file URI cannot name a host."
             );
         if (LocalPath(source) is { } path)

@@ -10,12 +10,12 @@ namespace OrleansMl.Gateway.Serving.Invocations;
 /// <summary>The request and response of one call in the format of <c>mlflow models serve</c>.</summary>
 internal sealed class InvocationFormat(bool isCsv)
 {
-    private bool _ignoredNames;
+    private List<string> _notes = [];
 
     /// <summary>Converts the body to that of a predict request.</summary>
     public ReadOnlyMemory<byte> ToInstances(ReadOnlySpan<byte> body, ModelSignature signature)
     {
-        (var instances, _ignoredNames) = InvocationReader.Read(body, isCsv, signature);
+        (var instances, _notes) = InvocationReader.Read(body, isCsv, signature);
         return instances;
     }
 
@@ -33,9 +33,7 @@ internal sealed class InvocationFormat(bool isCsv)
         new PredictionRows(response, signature).WriteBare(writer);
         writer.WriteEndArray();
 
-        List<string> notes = [.. unseen.Select(PredictionWriter.Unseen).Distinct()];
-        if (_ignoredNames)
-            notes.Add("the model has no column names, so the columns were used in the order given");
+        List<string> notes = [.. unseen.Select(PredictionWriter.Unseen).Distinct(), .. _notes];
         if (notes.Count > 0)
         {
             writer.WritePropertyName("notes"u8);

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving.Invocations;
@@ -14,15 +15,19 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
 {
     private const string Split = "dataframe_split";
     private const string Records = "dataframe_records";
+    private const int MaxNamedColumns = 20;
     private static readonly string[] Forms = [Split, Records, "instances", "inputs"];
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
 
+    private readonly ModelInputs _columns = ModelInputs.Of(PackedInputs.Expand(signature));
+    private readonly Dictionary<string, int> _places = [];
+    private readonly SortedSet<string> _extraColumns = new(StringComparer.Ordinal);
     private bool _ignoredNames;
 
-    /// <summary>Returns the predict request, and whether named columns were used by position because the model has no column names.</summary>
+    /// <summary>Returns the predict request, and notes on the columns or names that were ignored.</summary>
     /// <exception cref="InvalidInputException">The body has none of the forms.</exception>
     /// <exception cref="JsonException">The body is not JSON.</exception>
-    public static (ReadOnlyMemory<byte> Body, bool IgnoredNames) Read(
+    public static (ReadOnlyMemory<byte> Body, List<string> Notes) Read(
         ReadOnlySpan<byte> body,
         bool isCsv,
         ModelSignature signature
@@ -39,7 +44,25 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         writer.WriteEndArray();
         writer.WriteEndObject();
         writer.Flush();
-        return (buffer.WrittenMemory, reader._ignoredNames);
+        return (buffer.WrittenMemory, reader.Notes());
+    }
+
+    private List<string> Notes()
+    {
+        List<string> notes = [];
+        if (_ignoredNames)
+            notes.Add("the model has no column names, so the columns were used in the order given");
+        if (_extraColumns.Count > 0)
+        {
+            var more =
+                _extraColumns.Count > MaxNamedColumns
+                    ? $" and {_extraColumns.Count - MaxNamedColumns} more"
+                    : "";
+            notes.Add(
+                $"ignored columns that the model does not have: {string.Join(", ", _extraColumns.Take(MaxNamedColumns))}{more}"
+            );
+        }
+        return notes;
     }
 
     private static (string Form, JsonNode? Content) ReadJson(ReadOnlySpan<byte> body)
@@ -133,7 +156,13 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         var byPosition = names.Count > 0 && IsByPosition(names);
         foreach (var (index, row) in rows.Index())
         {
-            if (!byPosition)
+            if (!byPosition && row is JsonObject named)
+                WriteRow(
+                    [.. named.Select(pair => pair.Key)],
+                    named.Select(pair => pair.Value),
+                    byPosition: false
+                );
+            else if (!byPosition)
                 Write(row);
             else if (
                 row is JsonObject record
@@ -181,14 +210,49 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         }
         else
         {
+            var dropsExtra = HasOnlyExtraColumns(names);
             writer.WriteStartObject();
             foreach (var (name, cell) in names.Zip(cells))
             {
+                if (dropsExtra && !IsKnown(name))
+                {
+                    _extraColumns.Add(name);
+                    continue;
+                }
+
                 writer.WritePropertyName(name);
                 Write(cell);
             }
             writer.WriteEndObject();
         }
+    }
+
+    /// <summary>Checks whether a row has unknown columns and lacks none. If it lacks one, an unknown name may be its misspelling, which stays an error.</summary>
+    private bool HasOnlyExtraColumns(List<string> names)
+    {
+        if (names.TrueForAll(IsKnown))
+            return false;
+
+        var given = names.Select(PlaceOf).ToHashSet();
+        return signature.Inputs.All(IsNamed)
+            || Enumerable
+                .Range(0, _columns.Count)
+                .All(place => given.Contains(place) || IsNamed(_columns[place].Signature));
+
+        bool IsNamed(TensorSignature input) =>
+            input.Optional || names.Contains(input.Column ?? input.Name);
+    }
+
+    private bool IsKnown(string name) =>
+        PlaceOf(name) >= 0 || signature.Inputs.Any(input => input.Name == name);
+
+    private int PlaceOf(string name)
+    {
+        if (_places.TryGetValue(name, out var place))
+            return place;
+
+        place = _columns.Find(Encoding.UTF8.GetBytes(name), out _);
+        return _places[name] = place >= 0 ? place : _columns.FindConverted(name);
     }
 
     private void Write(JsonNode? value)

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
@@ -12,16 +14,19 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Tracking.Mirroring;
 
 /// <summary>Copies the current state of a training run or search to the experiment that is named after its model. Idempotent.</summary>
-public sealed class RunCopier(
+public sealed partial class RunCopier(
     IGrainFactory grains,
     ITrackingStore store,
     ITrainingMetricsStore metrics,
     IProjects projects,
-    IEnumerable<WorkKind> kinds
+    IEnumerable<WorkKind> kinds,
+    ILogger<RunCopier> logger
 )
 {
     private const int MaxCurvePoints = 1_000;
     private const string SearchSubmitter = "search/";
+
+    private readonly ConcurrentDictionary<long, bool> _reportedExperiments = new();
 
     /// <summary>Copies a run. Returns false if that must wait because its experiment is deleted.</summary>
     internal Task<bool> CopyAsync(MirrorChange change, CancellationToken cancellationToken) =>
@@ -33,6 +38,16 @@ public sealed class RunCopier(
     {
         if (await FindRunAsync(id, cancellationToken) is not { } run)
             return true;
+
+        if (
+            await GetActiveExperimentAsync(
+                run.Spec.Model,
+                MirroredRunIds.OfTrainingRun(run.Id.Value),
+                cancellationToken
+            )
+            is null
+        )
+            return false;
 
         List<MetricPoint> points = [];
         foreach (var series in MirroredTraining.CurveSeries)
@@ -73,8 +88,10 @@ public sealed class RunCopier(
         CancellationToken cancellationToken
     )
     {
-        var experiment = await GetExperimentAsync(model, runs[0].Id, cancellationToken);
-        if (experiment is not { IsDeleted: false })
+        if (
+            await GetActiveExperimentAsync(model, runs[0].Id, cancellationToken)
+            is not { } experiment
+        )
             return false;
 
         var stored = (
@@ -111,6 +128,33 @@ public sealed class RunCopier(
         if (run.ChangesSince(copy) is { } batch)
             await store.LogAsync(run.Id, batch, cancellationToken);
     }
+
+    private async Task<Experiment?> GetActiveExperimentAsync(
+        string model,
+        string runId,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await GetExperimentAsync(model, runId, cancellationToken) is not { } experiment)
+            return null;
+
+        if (!experiment.IsDeleted)
+        {
+            _reportedExperiments.TryRemove(experiment.Id, out _);
+            return experiment;
+        }
+
+        if (_reportedExperiments.TryAdd(experiment.Id, true))
+            LogDeleted(model, experiment.Name, experiment.Id);
+        return null;
+    }
+
+    [LoggerMessage(
+        EventId = 4519,
+        Level = LogLevel.Warning,
+        Message = "New runs of model {Model} are missing from experiment tracking because experiment {Experiment} (ID {Id}) is deleted. Restore it to list them"
+    )]
+    private partial void LogDeleted(string model, string experiment, long id);
 
     // A run stays in its experiment even if a client has renamed that.
     private async Task<Experiment?> GetExperimentAsync(

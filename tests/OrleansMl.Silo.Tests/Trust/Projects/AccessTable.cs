@@ -85,6 +85,15 @@ internal static class AccessTable
         GET /api/2.0/mlflow/metrics/get-history
         GET /api/2.0/mlflow/metrics/get-history-bulk
         GET /api/2.0/mlflow/metrics/get-history-bulk-interval
+        GET /api/3.0/mlflow/datasets/search
+        POST /api/3.0/mlflow/datasets/search
+        GET /api/3.0/mlflow/datasets/{id}
+        GET /api/3.0/mlflow/datasets/{id}/records
+        GET /api/3.0/mlflow/datasets/{id}/experiment-ids
+        GET /api/3.0/mlflow/scorers/get
+        GET /api/3.0/mlflow/scorers/list
+        GET /api/3.0/mlflow/scorers/versions
+        GET /api/3.0/mlflow/scorers/online-configs
 
         trainer operator admin | any | all models
         POST /api/2.0/mlflow/experiments/update
@@ -104,6 +113,16 @@ internal static class AccessTable
         POST /api/2.0/mlflow/runs/log-inputs
         POST /api/2.0/mlflow/runs/outputs
         POST /api/2.0/mlflow/runs/log-model
+        POST /api/3.0/mlflow/datasets/create
+        DELETE /api/3.0/mlflow/datasets/{id}
+        PATCH /api/3.0/mlflow/datasets/{id}/tags
+        DELETE /api/3.0/mlflow/datasets/{id}/tags/{**key}
+        POST /api/3.0/mlflow/datasets/{id}/records
+        DELETE /api/3.0/mlflow/datasets/{id}/records
+        POST /api/3.0/mlflow/datasets/{id}/add-experiments
+        POST /api/3.0/mlflow/datasets/{id}/remove-experiments
+        POST /api/3.0/mlflow/scorers/register
+        DELETE /api/3.0/mlflow/scorers/delete
 
         predictor trainer operator admin | shared
         POST /v2/models/{model}/infer
