@@ -108,8 +108,17 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             _ = batcher.Value;
         else if (job.IsTrial)
             TorchOpenMp.Load();
-        var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-        var loader = new TableLoader(_reader, (long)(memory * _options.DatasetMemoryShare));
+        var memory = Math.Min(
+            GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
+            job.MemoryLimitBytes ?? long.MaxValue
+        );
+        using var placement = new TablePlacement(
+            job,
+            plan,
+            new MemoryBudget(memory, _options.DatasetMemoryShare),
+            observer
+        );
+        var loader = new TableLoader(_reader, placement);
         Directory.CreateDirectory(job.ScratchDirectory);
         var course = new EpochLossRecorder(observer);
         var copies = new HoldoutCopies(plan);
@@ -155,6 +164,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         var evaluations = trainer.Evaluate().WithKeys(KeyColumns.Of(plan, job.Dataset));
         var files = new ModelFiles(job.ScratchDirectory);
         trainer.Write(files);
+        placement.Spill?.Release();
         return new TrainingOutcome
         {
             OnnxPath = There(files.OnnxPath),
@@ -174,13 +184,14 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                     :
                     [
                         .. LeakageChecks
-                            .Run(_reader, job, plan, evaluations, observer.Stop)
+                            .Run(_reader, job, plan, evaluations, observer.Stop, placement.Pulse)
                             .Select(copies.Revise),
                         .. ThresholdTuning.Warnings(trainer.Model),
                     ],
             Notes =
             [
                 .. plan.Notes,
+                .. placement.Notes,
                 .. copies.Notes,
                 .. trainer.Notes,
                 .. batcher.IsValueCreated ? batcher.Value.Notes : [],
@@ -197,16 +208,18 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         static string There(string path) => File.Exists(path) ? path : "";
 
         TrainingTables Load(TrainingPlan part) =>
-            copies.RemoveFrom(
-                loader.Load(
-                    part.Model,
-                    job.Dataset,
-                    job.ShardPaths,
-                    observer.Stop,
-                    plan.Continuation,
-                    plan.Trainer.Seed,
-                    job.Part,
-                    KeyColumns.Of(plan, job.Dataset)
+            placement.SampleForScoring(
+                copies.RemoveFrom(
+                    loader.Load(
+                        part.Model,
+                        job.Dataset,
+                        job.ShardPaths,
+                        observer.Stop,
+                        plan.Continuation,
+                        plan.Trainer.Seed,
+                        job.Part,
+                        KeyColumns.Of(plan, job.Dataset)
+                    )
                 )
             );
 

@@ -11,7 +11,7 @@ internal sealed record BenchOptions(int Rounds, string Data)
     /// <summary>Keys that are added to each training's configuration.</summary>
     public string More { get; init; } = "";
 
-    /// <summary>The fraction of the full data size, for a quick check of the tracking benchmark.</summary>
+    /// <summary>The fraction of the full data size, for a quick check of the tracking and overhead benchmarks.</summary>
     public double Scale { get; init; } = 1;
 
     public const int LeastRounds = 5;

@@ -4,6 +4,7 @@ using OrleansMl.Benchmarks.Datasets;
 using OrleansMl.Benchmarks.Features;
 using OrleansMl.Benchmarks.Federated;
 using OrleansMl.Benchmarks.Operations;
+using OrleansMl.Benchmarks.Overhead;
 using OrleansMl.Benchmarks.Projects;
 using OrleansMl.Benchmarks.Serving;
 using OrleansMl.Benchmarks.Tracking;
@@ -16,6 +17,7 @@ return await BenchCommand.RunAsync(
         ["training"] = TrainingBench.RunAsync,
         ["tables"] = TablesBench.RunAsync,
         ["auto"] = AutoBench.RunAsync,
+        ["overhead"] = OverheadBench.RunAsync,
         ["validation"] = ValidationBench.RunAsync,
         ["projects"] = ProjectsBench.RunAsync,
         ["leakage"] = LeakageBench.RunAsync,
@@ -47,6 +49,7 @@ return await BenchCommand.RunAsync(
         [LoadCycles.Name] = LoadCycles.Run,
         ["serving-peer"] = ServingPeer.Run,
         ["serving-load"] = LoadGenerator.Run,
+        [StreamingChild.Name] = StreamingChild.Run,
         [RobustChild.Name] = RobustChild.Run,
         [LearningCurve.Name] = LearningCurve.RunChild,
     }

@@ -51,6 +51,9 @@ public sealed record AttemptInput
     /// <summary>Threads for what gives the same on however many.</summary>
     public int Cores { get; init; } = 1;
 
+    /// <summary>The resident bytes that the worker may use; larger tables are streamed from disk. Null: the memory of the process.</summary>
+    public long? MemoryLimitBytes { get; init; }
+
     /// <summary>Whether the dataset decides what the configuration leaves open; else it is as release 0.1.0 has it.</summary>
     public bool DataDecides { get; init; } = true;
 }

@@ -14,6 +14,9 @@ public interface ITrainingObserver
     /// <summary>Progress and new points.</summary>
     void OnProgress(TrainingProgress progress, IReadOnlyList<MetricPoint> points);
 
+    /// <summary>Reports work that completes no step, such as a long pass over the rows.</summary>
+    void OnActivity() { }
+
     /// <summary>A complete checkpoint file, now the observer's to move or delete.</summary>
     void OnCheckpoint(string path, long step);
 }

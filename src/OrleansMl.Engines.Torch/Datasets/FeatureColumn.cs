@@ -7,6 +7,15 @@ internal abstract record FeatureColumn
 {
     private protected FeatureColumn() { }
 
+    /// <summary>The column's rows.</summary>
+    public IRowStore Store =>
+        this switch
+        {
+            Image image => image.Pixels,
+            Category category => category.Index,
+            _ => ((Dense)this).Values,
+        };
+
     /// <summary>The same column's rows of two splits.</summary>
     public FeatureColumn Then(FeatureColumn more) =>
         (this, more) switch

@@ -44,6 +44,9 @@ internal sealed class HoldoutCopies(TrainingPlan plan)
         // These trainings choose or share out their rows themselves.
         if (plan.Workers is not null || plan.Continuation?.Since is not null)
             return tables;
+        // The search compares rows in random order, and keeps an entry for each.
+        if (tables.Train.Spill is not null)
+            return tables;
         if (!_hasSearched)
             _kept = Search(tables);
         _hasSearched = true;

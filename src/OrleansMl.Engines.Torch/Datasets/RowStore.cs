@@ -1,8 +1,11 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>Rows of the same width in memory, in pieces so that no array nears the runtime's limit.</summary>
+/// <summary>Rows of the same width: in memory, in pieces so that no array nears the runtime's limit, or in a file.</summary>
 /// <typeparam name="T">An element.</typeparam>
-internal sealed class RowStore<T>
+internal sealed class RowStore<T> : IRowStore
     where T : unmanaged
 {
     private const int PieceElements = 1 << 26;
@@ -10,15 +13,23 @@ internal sealed class RowStore<T>
     private readonly int _rowsPerPiece;
     private readonly long _own;
     private readonly RowStore<T>? _more;
+    private readonly SpillFile? _file;
 
     /// <summary>Makes zeros.</summary>
     /// <param name="rows">0 or more.</param>
     /// <param name="width">Elements of a row, 1 or more.</param>
-    public RowStore(long rows, int width)
+    /// <param name="spill">Where to store the rows; null: in memory.</param>
+    public RowStore(long rows, int width, SpillDirectory? spill = null)
     {
         Width = width;
         Rows = _own = rows;
         _rowsPerPiece = Math.Max(1, PieceElements / width);
+        if (spill is not null && rows > 0)
+        {
+            (_file, _pieces) = (spill.Create(rows, RowBytes), []);
+            return;
+        }
+
         _pieces = new T[checked((int)((rows + _rowsPerPiece - 1) / _rowsPerPiece))][];
         for (var i = 0; i < _pieces.Length; i++)
         {
@@ -29,7 +40,7 @@ internal sealed class RowStore<T>
 
     private RowStore(RowStore<T> store, int rows)
     {
-        (_pieces, _rowsPerPiece) = (store._pieces, store._rowsPerPiece);
+        (_pieces, _rowsPerPiece, _file) = (store._pieces, store._rowsPerPiece, store._file);
         Width = store.Width;
         Rows = _own = rows;
     }
@@ -42,6 +53,7 @@ internal sealed class RowStore<T>
             first.Rows,
             more
         );
+        _file = first._file;
         Width = first.Width;
         Rows = first.Rows + more.Rows;
     }
@@ -52,7 +64,13 @@ internal sealed class RowStore<T>
     /// <summary>How many rows.</summary>
     public long Rows { get; }
 
-    /// <summary>The rows one after the other, in pieces of whole rows.</summary>
+    /// <inheritdoc/>
+    public int RowBytes => Width * Unsafe.SizeOf<T>();
+
+    /// <inheritdoc/>
+    public SpillDirectory? Spill => _file?.Directory ?? _more?.Spill;
+
+    /// <summary>The rows of a store in memory one after the other, in pieces of whole rows.</summary>
     public IEnumerable<Memory<T>> Pieces =>
         _pieces
             .Select(
@@ -72,22 +90,44 @@ internal sealed class RowStore<T>
     /// <summary>Copies of some rows, in the order in which they are named.</summary>
     public RowStore<T> Take(ReadOnlySpan<int> rows)
     {
-        var taken = new RowStore<T>(rows.Length, Width);
+        var taken = new RowStore<T>(rows.Length, Width, Spill);
         for (var i = 0; i < rows.Length; i++)
             this[rows[i]].CopyTo(taken[i]);
         return taken;
     }
 
-    /// <summary>A row, to read or to write.</summary>
+    /// <summary>A row, to read or to write. On disk, it is valid until the next row is requested, and only ascending access is fast.</summary>
     public Span<T> this[int row]
     {
         get
         {
             if (row >= _own && _more is not null)
                 return _more[row - (int)_own];
+            if (_file is not null)
+                return _file.Row<T>(row, Width);
             var (piece, place) = Math.DivRem(row, _rowsPerPiece);
             return _pieces[piece].AsSpan(place * Width, Width);
         }
+    }
+
+    /// <inheritdoc/>
+    public void CopyTo(int first, int count, IRowStore target, int targetRow)
+    {
+        var to = (RowStore<T>)target;
+        var own = (int)Math.Clamp(_own - first, 0, count);
+        for (var done = 0; done < own; )
+        {
+            var (piece, place) = Math.DivRem(targetRow + done, to._rowsPerPiece);
+            var rows = _file is null ? 1 : Math.Min(own - done, to._rowsPerPiece - place);
+            var destination = to._pieces[piece].AsSpan(place * Width, rows * Width);
+            if (_file is null)
+                this[first + done].CopyTo(destination);
+            else
+                _file.Read(first + done, MemoryMarshal.AsBytes(destination));
+            done += rows;
+        }
+        if (own < count)
+            _more!.CopyTo(first + own - (int)_own, count - own, target, targetRow + own);
     }
 
     /// <summary>These rows and then <paramref name="more"/>, in the same memory. Only a store that was made of zeros can be followed.</summary>

@@ -1,6 +1,8 @@
+using OrleansMl.Updates.Numbers;
+
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>All rows of one split in memory.</summary>
+/// <summary>All rows of one split, in memory or on disk.</summary>
 /// <param name="Split"><c>train</c>, <c>validation</c> or <c>test</c>.</param>
 /// <param name="Rows">How many.</param>
 /// <param name="Features">A column a group of the network's inputs.</param>
@@ -20,6 +22,13 @@ internal sealed record SplitTable(
 
     /// <summary>A code of each row's group, negative infinity if missing; null without a group column.</summary>
     public RowStore<double>? Groups { get; init; }
+
+    /// <summary>The features' stores, then the targets'.</summary>
+    public IEnumerable<IRowStore> Stores =>
+        Features.Select(column => column.Store).Concat(Targets.Select(column => column.Store));
+
+    /// <summary>Where the rows are stored if they are on disk; null if they are in memory.</summary>
+    public SpillDirectory? Spill => Features[0].Store.Spill;
 
     /// <summary>The first rows, in the same memory: others were counted on, and lacked what is to be predicted.</summary>
     public SplitTable First(int rows) =>
@@ -45,6 +54,28 @@ internal sealed record SplitTable(
             Times = Times?.Take(rows),
             Groups = Groups?.Take(rows),
         };
+
+    /// <summary>Copies one random row from each of <paramref name="count"/> equal ranges. Every run draws the same rows, so scores compare.</summary>
+    public SplitTable Sample(int count)
+    {
+        var random = new SplitMix64(0);
+        var rows = new int[count];
+        for (var i = 0; i < count; i++)
+        {
+            var (start, end) = ((long)i * Rows / count, (i + 1L) * Rows / count);
+            rows[i] = (int)(start + random.NextBelow(end - start));
+        }
+
+        var parts = Parts.Select(part => new RowPart(
+            part.Version,
+            CountBefore(part.Start),
+            CountBefore(part.Start + part.Rows) - CountBefore(part.Start)
+        ));
+        return Take(rows) with { Parts = [.. parts.Where(part => part.Rows > 0)] };
+
+        int CountBefore(int row) =>
+            Array.BinarySearch(rows, row) is var place && place < 0 ? ~place : place;
+    }
 
     /// <summary>These rows and then those of <paramref name="more"/>, in the same memory.</summary>
     public SplitTable Then(SplitTable more) =>

@@ -8,8 +8,10 @@ using OrleansMl.Core.Training.Sharing;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>Reads all rows of a dataset version, only the columns that a plan needs, into memory by split.</summary>
-internal sealed class TableLoader(IDatasetReader reader, long memoryLimit)
+/// <summary>Reads all rows of a dataset version, only the columns that a plan needs, shard by shard into a table per split.</summary>
+/// <param name="reader">Reads the shards.</param>
+/// <param name="placement">Decides between memory and disk; null: always memory.</param>
+internal sealed class TableLoader(IDatasetReader reader, TablePlacement? placement = null)
 {
     /// <summary>Rows kept raw, to check the exported model with.</summary>
     public const int RawRows = 16;
@@ -25,7 +27,7 @@ internal sealed class TableLoader(IDatasetReader reader, long memoryLimit)
     /// <param name="seed">The run's.</param>
     /// <param name="part">Which training rows; who doesn't lead needs no others.</param>
     /// <param name="keys">The time and group columns to load; null: none.</param>
-    /// <exception cref="InvalidInputException">It doesn't fit the memory limit, a target is missing or unknown, or the shards aren't what the manifest says.</exception>
+    /// <exception cref="InvalidInputException">The rows neither fit in memory nor can be streamed, a target is missing or unknown, or the shards aren't what the manifest says.</exception>
     public TrainingTables Load(
         ModelPlan plan,
         DatasetManifest dataset,
@@ -48,15 +50,23 @@ internal sealed class TableLoader(IDatasetReader reader, long memoryLimit)
         (rows[0], rows[3]) = (part.RowsOf(rows[0]), part.RowsOf(rows[3]));
         if (part.Follows)
             (rows[1], rows[2]) = (0, 0);
-        CheckMemory(plan, dataset, rows);
+        if (rows.Max() > int.MaxValue)
+            throw new InvalidInputException(
+                $"{dataset.Id} has a split of {rows.Max():N0} rows; at most {int.MaxValue:N0} can be trained on."
+            );
+
+        var spill = placement?.Decide(rows.Sum());
         var tables = rows.Select(
-                (count, i) => Allocate(plan, i < Splits.Length ? Splits[i] : Splits[0], count)
+                (count, i) =>
+                    Allocate(plan, i < Splits.Length ? Splits[i] : Splits[0], count, spill)
             )
             .Select(table =>
                 table with
                 {
-                    Times = keys?.Time is null ? null : new RowStore<double>(table.Rows, 1),
-                    Groups = keys?.Group is null ? null : new RowStore<double>(table.Rows, 1),
+                    Times = keys?.Time is null ? null : new RowStore<double>(table.Rows, 1, spill),
+                    Groups = keys?.Group is null
+                        ? null
+                        : new RowStore<double>(table.Rows, 1, spill),
                 }
             )
             .ToArray();
@@ -74,6 +84,7 @@ internal sealed class TableLoader(IDatasetReader reader, long memoryLimit)
             foreach (var batch in reader.ReadShard(shards[i], dataset.Schema, columns))
             {
                 stop.ThrowIfCancellationRequested();
+                placement?.Pulse();
                 for (var row = 0; row < batch.Rows; row++)
                 {
                     if (filler.Add(batch, row) == rawSplit && !raw.Full)
@@ -140,60 +151,44 @@ internal sealed class TableLoader(IDatasetReader reader, long memoryLimit)
             ),
         ];
 
-    private void CheckMemory(ModelPlan plan, DatasetManifest dataset, long[] rows)
-    {
-        var rowBytes =
-            plan.Inputs.Sum(input =>
-                input.Transform switch
-                {
-                    ImageTransform image => (long)image.Height * image.Width * image.Channels,
-                    CategoryTransform => sizeof(int),
-                    var dense => (long)sizeof(float) * InputGroup.DenseWidthOf(dense),
-                }
-            ) + (sizeof(float) * (long)plan.Heads.Count);
-        var bytes = rowBytes * rows.Sum();
-        if (bytes > memoryLimit)
-            throw new InvalidInputException(
-                $"Training keeps the dataset in memory: the {rows.Sum():N0} rows of {dataset.Id} need {bytes:N0} bytes with this configuration's columns, but the limit on this silo is {memoryLimit:N0} bytes. Use fewer columns, smaller images or fewer rows. Alternatively, train on a silo with more memory."
-            );
-        if (rows.Max() > int.MaxValue)
-            throw new InvalidInputException(
-                $"{dataset.Id} has a split of {rows.Max():N0} rows; at most {int.MaxValue:N0} can be trained on."
-            );
-    }
-
-    private static SplitTable Allocate(ModelPlan plan, string split, long rows) =>
+    /// <summary>Allocates a table of zeros, in memory unless <paramref name="spill"/> is given.</summary>
+    public static SplitTable Allocate(
+        ModelPlan plan,
+        string split,
+        long rows,
+        SpillDirectory? spill = null
+    ) =>
         new(
             split,
             (int)rows,
-            [.. InputGroup.Of(plan).Select(group => Allocate(group, rows))],
+            [.. InputGroup.Of(plan).Select(group => Allocate(group, rows, spill))],
             [
                 .. plan.Predicting()
                     .Select(head =>
                         head.Type switch
                         {
                             FeatureType.Category => (TargetColumn)
-                                new TargetColumn.Category(new RowStore<int>(rows, 1)),
+                                new TargetColumn.Category(new RowStore<int>(rows, 1, spill)),
                             FeatureType.Binary => new TargetColumn.Binary(
-                                new RowStore<float>(rows, 1)
+                                new RowStore<float>(rows, 1, spill)
                             ),
-                            _ => new TargetColumn.Number(new RowStore<float>(rows, 1)),
+                            _ => new TargetColumn.Number(new RowStore<float>(rows, 1, spill)),
                         }
                     ),
             ]
         );
 
-    private static FeatureColumn Allocate(InputGroup group, long rows) =>
+    private static FeatureColumn Allocate(InputGroup group, long rows, SpillDirectory? spill) =>
         group.Inputs[0].Transform switch
         {
             _ when group.IsForTrees => new FeatureColumn.Dense(
-                new RowStore<float>(rows, group.DenseWidth)
+                new RowStore<float>(rows, group.DenseWidth, spill)
             ),
             ImageTransform image => new FeatureColumn.Image(
                 image,
-                new RowStore<byte>(rows, image.Height * image.Width * image.Channels)
+                new RowStore<byte>(rows, image.Height * image.Width * image.Channels, spill)
             ),
-            CategoryTransform => new FeatureColumn.Category(new RowStore<int>(rows, 1)),
-            _ => new FeatureColumn.Dense(new RowStore<float>(rows, group.DenseWidth)),
+            CategoryTransform => new FeatureColumn.Category(new RowStore<int>(rows, 1, spill)),
+            _ => new FeatureColumn.Dense(new RowStore<float>(rows, group.DenseWidth, spill)),
         };
 }

@@ -6,6 +6,9 @@ namespace OrleansMl.Engines.Torch.Datasets;
 /// <summary>What a model without inputs would learn of the rows that are trained on.</summary>
 internal static class TargetBaselines
 {
+    /// <summary>The quantile of more streamed rows is estimated from this many, evenly spaced.</summary>
+    private const int MaxSortedRows = 1_000_000;
+
     /// <summary>A baseline a head.</summary>
     public static IReadOnlyList<OutputBaseline> Of(
         IReadOnlyList<HeadPlan> heads,
@@ -29,17 +32,21 @@ internal static class TargetBaselines
             default:
                 var values = ((TargetColumn.Number)target).Values;
                 if (head.Share is { } share)
-                    return OutputBaseline.OfMean(
-                        Enumerable
-                            .Range(0, rows)
-                            .Select(row => values[row][0])
-                            .Order()
-                            .ElementAt((int)(share * rows))
-                    );
+                    return OutputBaseline.OfMean(Quantile(values, rows, share));
                 var mean = 0.0;
                 for (var row = 0; row < rows; row++)
                     mean += (values[row][0] - mean) / (row + 1);
                 return OutputBaseline.OfMean(mean);
         }
+    }
+
+    private static float Quantile(RowStore<float> values, int rows, float share)
+    {
+        var count = values.Spill is null ? rows : Math.Min(rows, MaxSortedRows);
+        return Enumerable
+            .Range(0, count)
+            .Select(i => values[(int)((long)i * rows / count)][0])
+            .Order()
+            .ElementAt((int)(share * count));
     }
 }

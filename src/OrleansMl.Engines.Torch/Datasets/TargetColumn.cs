@@ -5,6 +5,15 @@ internal abstract record TargetColumn
 {
     private protected TargetColumn() { }
 
+    /// <summary>The column's rows.</summary>
+    public IRowStore Store =>
+        this switch
+        {
+            Category category => category.Classes,
+            Binary binary => binary.Flags,
+            _ => ((Number)this).Values,
+        };
+
     /// <summary>The same column's rows of two splits.</summary>
     public TargetColumn Then(TargetColumn more) =>
         (this, more) switch

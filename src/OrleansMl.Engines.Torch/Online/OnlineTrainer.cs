@@ -157,7 +157,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         var rows = new EventRows(events, _plan.Model.Heads);
         // Counted though nothing can be learnt from it: the position goes past it too.
         _learnt += events.Count;
-        var loaded = new TableLoader(rows, long.MaxValue).LoadKnown(
+        var loaded = new TableLoader(rows).LoadKnown(
             _plan.Model,
             rows.Like(_job.Dataset),
             Observer.Stop

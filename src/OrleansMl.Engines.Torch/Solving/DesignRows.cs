@@ -50,6 +50,9 @@ internal sealed class DesignRows
     /// <summary>Rows in all.</summary>
     public int Rows => _table.Rows;
 
+    /// <summary>Where the rows are stored if they are on disk.</summary>
+    public SpillDirectory? Spill => _table.Spill;
+
     /// <summary>Numbers of a row, padding included; the places after them are those of categories.</summary>
     public int Numbers { get; }
 

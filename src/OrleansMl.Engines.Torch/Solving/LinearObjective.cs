@@ -21,7 +21,7 @@ internal sealed class LinearObjective
         _loss = loss;
         _penalty = penalty;
         Stride = rows.Places.Count + 1;
-        _states = new RowStore<double>(rows.Rows, loss.Outputs);
+        _states = new RowStore<double>(rows.Rows, loss.Outputs, rows.Spill);
         _scores = new double[loss.Outputs];
         _squares = Squares();
     }

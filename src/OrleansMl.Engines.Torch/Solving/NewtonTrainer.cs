@@ -67,14 +67,14 @@ internal sealed class NewtonTrainer : TrainingAttempt
             return false;
         if (Tables.Validation.Rows == 0)
         {
-            Observer.OnProgress(Progress, [Point("train", Evaluate(Tables.Train).Compute())]);
+            Observer.OnProgress(Progress, [Point("train", Evaluate(Tables.ScoredTrain).Compute())]);
             return true;
         }
         _validation = Evaluate(Tables.Validation);
         Observer.OnProgress(
             Progress,
             [
-                Point("train", Evaluate(Tables.Train).Compute()),
+                Point("train", Evaluate(Tables.ScoredTrain).Compute()),
                 Point("validation", _validation.Compute()),
             ]
         );
@@ -89,7 +89,7 @@ internal sealed class NewtonTrainer : TrainingAttempt
     private bool SolveWithValidation()
     {
         var (step, weights, remainders) = (_step, Copy(_weights), Copy(_remainders));
-        _heads = HeadsOf(Tables.Train.Then(Tables.Validation));
+        _heads = HeadsOf(Tables.Train.Then(Tables.AllValidation ?? Tables.Validation));
         _solved = false;
         while (!_solved && _step < step + MostSteps)
         {

@@ -42,6 +42,9 @@ internal sealed record CheckpointHeader
     /// <summary>The first of those, for people.</summary>
     public string? FirstUnread { get; init; }
 
+    /// <summary>The rows of the shuffle buffer, on which the order of streamed rows depends; 0 if the rows were in memory.</summary>
+    public int BufferRows { get; init; }
+
     /// <summary>Early stopping's best value.</summary>
     public double? Best { get; init; }
 

@@ -7,7 +7,7 @@ namespace OrleansMl.Engines.Torch.Training;
 public sealed record TorchTrainingOptions
 {
     /// <summary>
-    /// Maximum fraction of the process's memory (respecting container limits) for the dataset's rows, which are kept in memory. The rest
+    /// Maximum fraction of the process's memory (respecting container limits) for the dataset's rows; more are streamed from disk. The rest
     /// is for the network, its gradients and its activations. Default 0.6; above 0, at most 1.
     /// </summary>
     public double DatasetMemoryShare { get; init; } = 0.6;

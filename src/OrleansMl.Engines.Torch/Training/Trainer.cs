@@ -27,6 +27,7 @@ internal sealed class Trainer : TrainingAttempt
     private readonly EarlyStopping? _earlyStopping;
     private readonly int[] _order;
     private readonly int[]? _rows;
+    private readonly ShuffleBuffer? _buffer;
     private readonly Continuation? _continuation;
     private readonly HeadLoss _loss;
     private readonly Consolidation? _consolidation;
@@ -60,10 +61,17 @@ internal sealed class Trainer : TrainingAttempt
         _continuation = plan.Continuation;
         _length = new TrainingLength(_rows?.Length ?? tables.Train.Rows, Config);
         _optimizer = Optimizer.Create(Config, Network.Parameters, Device);
-        _batches = new BatchAssembler(tables.Train, plan.Model, Config.Augmentation, Config.Seed);
+        if (tables.Train.Spill is not null)
+            _buffer = new ShuffleBuffer(tables.Train, _rows, plan.Model, _length, Config.Seed);
+        _batches = new BatchAssembler(
+            _buffer?.Table ?? tables.Train,
+            plan.Model,
+            Config.Augmentation,
+            Config.Seed
+        );
         _meter = new StepMeter(plan.Model.Heads);
         _earlyStopping = Config.EarlyStopping is { } stopping ? new EarlyStopping(stopping) : null;
-        _order = new int[_length.Rows];
+        _order = _buffer is null ? new int[_length.Rows] : [];
         _hasDropout = plan.Model.HasDropout();
         _loss = _continuation?.Since is null
             ? Loss
@@ -268,11 +276,14 @@ internal sealed class Trainer : TrainingAttempt
     private IReadOnlyList<string> Slots =>
         _rounds is null ? _optimizer.Slots : [.. _optimizer.Slots, LeadingRounds.Slot];
 
+    private int BufferRows => _buffer?.Table.Rows ?? 0;
+
     private ReadOnlySpan<int> NextRows()
     {
         var epoch = _length.EpochOf(_step);
         if (epoch != _orderedEpoch)
         {
+            // A shuffle buffer has an order of its own, and this one is empty.
             EpochOrder.Write(Config.Seed, epoch, _order);
             if (_rows is not null)
             {
@@ -283,6 +294,9 @@ internal sealed class Trainer : TrainingAttempt
             if (_continuation is not null)
                 _optimizer.SetShares(name => _continuation.Rates.Of(name, epoch));
         }
+        if (_buffer is not null)
+            return _buffer.RowsOf(_step);
+
         var (start, count) = _length.RowsOf(_step);
         return _order.AsSpan((int)start, count);
     }
@@ -324,6 +338,7 @@ internal sealed class Trainer : TrainingAttempt
                 Fingerprint = Fingerprint,
                 Step = _step * _part.Of,
                 Seed = Config.Seed,
+                BufferRows = BufferRows,
                 Interval = _meter.Interval,
                 Epoch = _meter.Epoch,
                 Best = _earlyStopping?.Best,
@@ -339,6 +354,12 @@ internal sealed class Trainer : TrainingAttempt
 
     private void Restore(TrainingCheckpoint checkpoint)
     {
+        // The order of a distributed run also changes with its number of slots.
+        if (checkpoint.Header.BufferRows != BufferRows && _workers is null)
+            AddNote(
+                "The run was resumed under another memory limit, which changed the order of the rows. Its weights differ from those of an uninterrupted run."
+            );
+
         _step = checkpoint.Header.Step / _part.Of;
         Network.Parameters.Set(checkpoint.Model);
         foreach (var (slot, values) in checkpoint.Optimizer)

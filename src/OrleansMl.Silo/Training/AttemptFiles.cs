@@ -50,6 +50,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
             Device = device,
             Threads = services.Options.Threads,
             Cores = services.Cores,
+            MemoryLimitBytes = services.MemoryLimitBytes,
         };
     }
 

@@ -29,4 +29,7 @@ public enum RandomPurpose
 
     /// <summary>What a search tries next.</summary>
     Search = 9,
+
+    /// <summary>Where an epoch starts to read a table that is streamed.</summary>
+    Blocks = 10,
 }

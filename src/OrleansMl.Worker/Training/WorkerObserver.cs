@@ -54,6 +54,9 @@ internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver,
             Flush();
     }
 
+    /// <inheritdoc/>
+    public void OnActivity() => Interlocked.Increment(ref _activity);
+
     /// <summary>The engine waits for other slots: it isn't stuck.</summary>
     public void Wait() => Interlocked.Increment(ref _activity);
 

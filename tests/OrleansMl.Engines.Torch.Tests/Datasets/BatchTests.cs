@@ -217,7 +217,7 @@ public sealed class BatchTests
             .Boolean("member", row => row == 0 ? null : true)
             .Vector("history", 3, row => [row, row, row])
             .Integer("label", _ => long.Parse(plan.Heads[0].Classes[0]));
-        var table = new TableLoader(dataset, long.MaxValue)
+        var table = new TableLoader(dataset)
             .Load(plan, dataset.Manifest, ["memory"], TestContext.Current.CancellationToken)
             .Train;
         Assert.Equal(
@@ -255,7 +255,7 @@ public sealed class BatchTests
         var dataset = new MemoryDataset(6)
             .Vector("v", 7, _ => new float[7])
             .Text("label", row => plan.Heads[0].Classes[row % 2]);
-        var loader = new TableLoader(dataset, long.MaxValue);
+        var loader = new TableLoader(dataset);
         var manifest = dataset.Manifest;
         Refused(7, "contain 6 rows in split train, but the dataset statistics record 7");
         Refused(5, "more rows in split train than the dataset statistics record");
@@ -263,7 +263,7 @@ public sealed class BatchTests
             .Vector("v", 7, _ => new float[7])
             .Text("label", _ => "never heard of");
         var error = Assert.Throws<InvalidInputException>(() =>
-            new TableLoader(strange, long.MaxValue).Load(
+            new TableLoader(strange).Load(
                 plan,
                 strange.Manifest,
                 ["memory"],
@@ -309,7 +309,7 @@ public sealed class BatchTests
                 .Number("a", _ => 1)
                 .Number("b", _ => 1)
                 .Number(plan.Heads[0].Column, row => row == 2 ? third : row);
-            return new TableLoader(dataset, long.MaxValue).Load(
+            return new TableLoader(dataset).Load(
                 plan,
                 dataset.Manifest,
                 ["memory"],

@@ -80,7 +80,7 @@ public sealed class OnnxParityTests
         using var noGradient = torch.no_grad();
         using var parameters = NetworkParameters.Initialize(plan, 1, torch.CPU);
         parameters.Set([.. values.Select(v => v.Values.ToArray())]);
-        var tables = new TableLoader(data, long.MaxValue).Load(
+        var tables = new TableLoader(data).Load(
             plan,
             data.Manifest,
             ["memory"],

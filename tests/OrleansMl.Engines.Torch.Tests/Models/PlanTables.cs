@@ -15,7 +15,7 @@ internal static class PlanTables
             AddInput(dataset, input, new Random(seed + input.Name.Length));
         foreach (var head in plan.Heads)
             AddHead(dataset, head, new Random(seed + 100 + head.Name.Length));
-        return new TableLoader(dataset, long.MaxValue).Load(
+        return new TableLoader(dataset).Load(
             plan,
             dataset.Manifest,
             ["memory"],

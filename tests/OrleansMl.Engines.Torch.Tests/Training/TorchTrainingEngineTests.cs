@@ -173,7 +173,7 @@ public sealed class TorchTrainingEngineTests : IDisposable
     }
 
     [Fact]
-    public void A_dataset_past_the_memory_limit_is_refused_before_it_is_read()
+    public void Images_past_the_share_of_memory_are_streamed()
     {
         var dataset = Examples.Corners(60, 20);
         var engine = new TorchTrainingEngine(
@@ -181,14 +181,12 @@ public sealed class TorchTrainingEngineTests : IDisposable
             TimeProvider.System,
             new TorchTrainingOptions { DatasetMemoryShare = 1e-9 }
         );
-        var error = Assert.Throws<InvalidInputException>(() =>
-            engine.Train(_bench.Job(dataset, Configurations.Everything), _observer)
-        );
+        var outcome = engine.Train(_bench.Job(dataset, Configurations.Everything), _observer);
         Assert.Contains(
-            "80 rows of memory@1 need 11,840 bytes",
-            error.Message,
-            StringComparison.Ordinal
+            outcome.Notes,
+            note => note.Contains("80 rows of memory@1 take 11.6 KiB, too much")
         );
+        TrainingBench.CheckExport(outcome);
     }
 
     [Fact]

@@ -24,14 +24,9 @@ internal sealed class CheckedData
     private readonly HashSet<string> _freeTexts;
     private readonly byte _heldOut;
 
-    public CheckedData(
-        IDatasetReader reader,
-        AttemptInput job,
-        TrainingPlan plan,
-        CancellationToken cancellationToken
-    )
+    public CheckedData(IDatasetReader reader, AttemptInput job, TrainingPlan plan, Action pulse)
     {
-        (_reader, _job, Cancellation) = (reader, job, cancellationToken);
+        (_reader, _job, Pulse) = (reader, job, pulse);
         _schema = job.Dataset.Schema.ToDictionary(column => column.Name);
 
         var inputs = plan
@@ -64,7 +59,8 @@ internal sealed class CheckedData
         _heldOut = hasTestRows || plan.CrossValidation is not null ? Test : Validation;
     }
 
-    public CancellationToken Cancellation { get; }
+    /// <summary>Called between batches and between columns; throws to stop the checks.</summary>
+    public Action Pulse { get; }
 
     public IReadOnlyList<DatasetColumn> Inputs { get; }
 
@@ -107,7 +103,7 @@ internal sealed class CheckedData
         {
             foreach (var batch in _reader.ReadShard(path, _job.Dataset.Schema, names))
             {
-                Cancellation.ThrowIfCancellationRequested();
+                Pulse();
                 yield return batch;
             }
         }

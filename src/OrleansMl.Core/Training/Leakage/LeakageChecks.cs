@@ -17,17 +17,28 @@ public static class LeakageChecks
     /// <param name="plan">The training's plan.</param>
     /// <param name="evaluations">The model's scores.</param>
     /// <param name="cancellationToken">Stops the checks.</param>
+    /// <param name="pulse">Called between batches and between columns.</param>
     public static IReadOnlyList<TrainingWarning> Run(
         IDatasetReader reader,
         AttemptInput job,
         TrainingPlan plan,
         IReadOnlyList<Evaluation> evaluations,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        Action? pulse = null
     )
     {
         ArgumentNullException.ThrowIfNull(job);
         ArgumentNullException.ThrowIfNull(plan);
-        var data = new CheckedData(reader, job, plan, cancellationToken);
+        var data = new CheckedData(
+            reader,
+            job,
+            plan,
+            () =>
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                pulse?.Invoke();
+            }
+        );
         var (sample, overlap) = TrainingRowScan.Run(data);
 
         var leaks = TargetLeakageCheck.Run(data, sample);

@@ -99,7 +99,7 @@ internal static class OwnLabelCheck
         SampledTarget target
     )
     {
-        data.Cancellation.ThrowIfCancellationRequested();
+        data.Pulse();
         var keys = feature.Feature!.Keys.Select(key => sample.Values(data.Column(key))).ToList();
         int[][] histories =
         [

@@ -24,7 +24,7 @@ internal static class TargetLeakageCheck
             )
         )
         {
-            data.Cancellation.ThrowIfCancellationRequested();
+            data.Pulse();
             warnings.AddRange(
                 targets.SelectMany(target => Test(data, sample, column, target)).Take(1)
             );

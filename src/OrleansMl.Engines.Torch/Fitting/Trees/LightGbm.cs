@@ -66,6 +66,37 @@ internal static unsafe partial class LightGbm
         int type
     );
 
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int LGBM_SampleIndices(
+        int rows,
+        string parameters,
+        int* indices,
+        out int count
+    );
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int LGBM_DatasetCreateFromSampledColumn(
+        ReadOnlySpan<nint> values,
+        ReadOnlySpan<nint> indices,
+        int columns,
+        ReadOnlySpan<int> valuesPerColumn,
+        int sampledRows,
+        int localRows,
+        long allRows,
+        string parameters,
+        out nint dataset
+    );
+
+    [LibraryImport(Library)]
+    public static partial int LGBM_DatasetPushRows(
+        nint dataset,
+        ReadOnlySpan<float> data,
+        int type,
+        int rows,
+        int columns,
+        int firstRow
+    );
+
     [LibraryImport(Library)]
     public static partial int LGBM_DatasetFree(nint dataset);
 

@@ -10,9 +10,16 @@ internal sealed unsafe class TreeRows : IDisposable
     /// <summary>Puts the rows into bins.</summary>
     /// <param name="table">One or more rows, all inputs in one column of features.</param>
     /// <param name="parameters">Of the bins.</param>
-    public TreeRows(SplitTable table, string parameters)
+    /// <param name="scores">The trees of one iteration: the number of classes, or 1.</param>
+    public TreeRows(SplitTable table, string parameters, int scores = 1)
     {
         var features = ((FeatureColumn.Dense)table.Features[0]).Values;
+        if (features.Spill is not null)
+        {
+            _handle = StreamedBins.Create(features, scores, parameters);
+            return;
+        }
+
         var pieces = features.Pieces.ToArray();
         var pins = pieces.Select(piece => piece.Pin()).ToArray();
         var data = stackalloc void*[pieces.Length];

@@ -69,9 +69,13 @@ internal sealed class TreeTrainer(
     )
     {
         var head = plan.Model.Heads[index];
-        var target = new TreeTarget(head, rows.Targets[index], rows.Rows);
         // Not shared between outputs: a booster goes on reading the targets that it began with.
-        using var binned = new TreeRows(rows, parameters);
+        using var binned = new TreeRows(
+            rows,
+            parameters,
+            head.Classes.Count > 2 ? head.Classes.Count : 1
+        );
+        var target = new TreeTarget(head, rows.Targets[index], rows.Rows);
         binned.SetTargets(target.Values);
         if (target.Weights is { } weights)
             binned.SetWeights(weights);
@@ -119,7 +123,8 @@ internal sealed class TreeTrainer(
             booster.Dispose();
             return null;
         }
-        if (stop is null)
+        // Of streamed rows, only a sample is scored.
+        if (stop is null && rows.Spill is null)
             _learnt[index] = FittedTrees.AnswerLearnt(head, booster);
         if (earlier is not null)
             booster.Follow(earlier);

@@ -80,7 +80,7 @@ public sealed class TreesTests : IDisposable
         var raw = new RawInputRecorder(plan, Rows);
         for (var row = 0; row < Rows; row++)
             raw.Add(columns.Columns, row);
-        var rows = new TableLoader(data, long.MaxValue)
+        var rows = new TableLoader(data)
             .Load(plan, data.Manifest, ["memory"], TestContext.Current.CancellationToken)
             .Train;
 

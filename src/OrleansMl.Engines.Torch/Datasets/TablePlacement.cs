@@ -1,0 +1,117 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Code;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+
+namespace OrleansMl.Engines.Torch.Datasets;
+
+/// <summary>Decides whether a training holds its rows in memory or streams them from disk, and reports the consequences.</summary>
+internal sealed class TablePlacement(
+    AttemptInput job,
+    TrainingPlan plan,
+    MemoryBudget budget,
+    ITrainingObserver observer
+) : IDisposable
+{
+    /// <summary>What a training in memory needs per row for the duplicate search, the epoch's order and the metrics.</summary>
+    private const int WorkingBytesPerRow = 64;
+
+    /// <summary>What the order of new and replayed rows needs per row.</summary>
+    private const int ReplayBytesPerRow = 24;
+
+    private readonly WorkerPulse _pulse = new(budget, observer);
+    private readonly List<string> _notes = [];
+    private bool _isDecided;
+
+    /// <summary>Where the rows are stored; null if they are in memory, or before <see cref="Decide"/>.</summary>
+    public SpillDirectory? Spill { get; private set; }
+
+    /// <summary>Sentences for the user.</summary>
+    public IEnumerable<string> Notes => _notes.Distinct();
+
+    /// <summary>Decides once for all members of an ensemble. Returns null if the rows fit in memory.</summary>
+    /// <param name="rows">The rows of all splits that this worker loads.</param>
+    /// <exception cref="InvalidInputException">The rows do not fit, and this training cannot stream them.</exception>
+    public SpillDirectory? Decide(long rows)
+    {
+        if (_isDecided)
+            return Spill;
+        _isDecided = true;
+
+        ModelPlan[] models =
+            plan.Members.Count > 0 ? [.. plan.Members.Select(m => m.Plan.Model)] : [plan.Model];
+        var bytes = rows * models.Sum(RowBytes);
+        var size = $"The {rows:N0} rows of {job.Dataset.Id} take {ByteSize.Format(bytes)}";
+        var isTooLarge = rows * models.Max(RowBytes) > budget.TableBytes;
+        var isTight = bytes + (rows * WorkingBytesPerRow) > budget.AvailableBytes;
+        if (!isTooLarge && (!isTight || plan.CrossValidation is not null))
+        {
+            // For a table far below the limit, this would be noise in every run.
+            if (bytes > budget.TableBytes / 4)
+                _notes.Add($"{size} and were held in memory, within {budget}.");
+            return null;
+        }
+
+        if (plan.CrossValidation is not null)
+            throw new InvalidInputException(
+                $"{size}, but cross-validation, which searches use too, needs them in memory, within {100 * budget.DatasetShare:0.#}% of {budget}. Train without 'cross_validation' to stream the rows from disk and score on the validation split, use fewer rows or columns, or raise the limit."
+            );
+        if (plan.Continuation?.Replay > 0 && rows * ReplayBytesPerRow > budget.AvailableBytes)
+            throw new InvalidInputException(
+                $"Replaying earlier rows among {rows:N0} rows needs {ByteSize.Format(rows * ReplayBytesPerRow)} for their order, which does not fit {budget}. Train on all rows instead of 'rows: new', or raise the limit."
+            );
+
+        _notes.Add(
+            $"{size}, too much to train on within {budget}, so they were streamed from disk."
+        );
+        _notes.Add(
+            "Training rows that duplicate held-out rows were not removed, because the rows were streamed. The leakage checks still warn of such an overlap, based on a sample."
+        );
+        return Spill = new SpillDirectory(job.ScratchDirectory, budget, _pulse);
+    }
+
+    /// <summary>Returns the tables with samples to score in place of the streamed splits that have too many rows.</summary>
+    public TrainingTables SampleForScoring(TrainingTables tables)
+    {
+        if (Spill is null)
+            return tables;
+
+        var sampled = tables with
+        {
+            TrainSample = Sample(tables.Train),
+            Validation = Sample(tables.Validation),
+            AllValidation = tables.Validation,
+            Test = Sample(tables.Test),
+        };
+        Spill.Release();
+        return sampled;
+    }
+
+    /// <inheritdoc cref="WorkerPulse.Beat"/>
+    public void Pulse() => _pulse.Beat();
+
+    public void Dispose() => Spill?.Dispose();
+
+    private SplitTable Sample(SplitTable table)
+    {
+        var count = budget.ScoredRows(plan.Model);
+        if (table.Rows <= count)
+            return table;
+
+        _notes.Add(
+            $"The {table.Split} scores come from a random sample of {count:N0} of the {table.Rows:N0} {table.Split} rows, to stay within the memory limit."
+        );
+        return table.Sample(count);
+    }
+
+    private static long RowBytes(ModelPlan model) =>
+        model.Inputs.Sum(input =>
+            input.Transform switch
+            {
+                ImageTransform image => (long)image.Height * image.Width * image.Channels,
+                CategoryTransform => sizeof(int),
+                var dense => (long)sizeof(float) * InputGroup.DenseWidthOf(dense),
+            }
+        ) + (sizeof(float) * (long)model.Heads.Count);
+}
