@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 
 namespace OrleansMl.Cli;
 
@@ -48,6 +49,20 @@ internal static class Declarations
         option.DefaultValueFactory = _ => otherwise;
         return option;
     }
+
+    /// <summary>Adds a check of how the command's options combine. It is skipped if it reads a value that is missing or malformed.</summary>
+    public static void Validates(this Command command, Action<CommandResult> check) =>
+        command.Validators.Add(result =>
+        {
+            try
+            {
+                check(result);
+            }
+            catch (InvalidOperationException)
+            {
+                // Reading such a value throws. The parser checks each value next, and reports it as a usage error.
+            }
+        });
 
     /// <summary>Adds examples to the command's help.</summary>
     public static Command Examples(this Command command, params string[] examples)

@@ -115,6 +115,7 @@ def test_predictions_keep_the_index_and_reproduce_the_test_score(client, run, mo
 
     assert list(predicted.columns) == ["prediction", "probability_no", "probability_yes"]
     assert predicted.index.equals(rows.index)
+    np.testing.assert_allclose(predicted["probability_no"] + predicted["probability_yes"], 1, rtol=1e-12)
     likelihood = np.where(rows["late"] == "yes", predicted["probability_yes"], predicted["probability_no"])
     assert -np.log(likelihood).mean() == pytest.approx(run.metrics.loc["log_loss", "test"], abs=1e-5)
     assert (predicted["prediction"] == rows["late"]).mean() == pytest.approx(run.metrics.loc["accuracy", "test"])

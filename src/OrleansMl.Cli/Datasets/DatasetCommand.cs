@@ -93,7 +93,7 @@ internal static class DatasetCommand
             "Delete the dataset with all its versions."
         );
         command.Examples("oml dataset rm fashion@1", "oml dataset rm fashion --all-versions");
-        command.Validators.Add(result =>
+        command.Validates(result =>
         {
             var reference = result.GetValue(dataset);
             var whole = result.GetValue(all);

@@ -26,7 +26,7 @@ internal static class DeadCommand
             "oml topic dead clicks score",
             "oml topic dead clicks score --retry --letter 3-1041"
         );
-        command.Validators.Add(result =>
+        command.Validates(result =>
         {
             if (result.GetValue(retry) && result.GetValue(discard))
                 result.AddError("specify either --retry or --discard.");

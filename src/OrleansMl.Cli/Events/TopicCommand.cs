@@ -119,7 +119,7 @@ internal static class TopicCommand
             "oml topic publish clicks --data '{\"age\":41}' --key customer-7 --id click-1",
             "oml topic publish clicks --file clicks.jsonl"
         );
-        command.Validators.Add(result =>
+        command.Validates(result =>
         {
             if (result.GetValue(data) is null == result.GetValue(file) is null)
                 result.AddError("specify either --data or --file.");

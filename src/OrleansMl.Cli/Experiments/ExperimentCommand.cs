@@ -64,7 +64,7 @@ internal static class ExperimentCommand
             "--csv FILE",
             "Write the runs to a CSV file, with all columns."
         );
-        command.Validators.Add(result =>
+        command.Validates(result =>
         {
             if (result.GetResult(csv) is not null && result.GetResult(columns) is not null)
                 result.AddError(

@@ -34,7 +34,7 @@ internal static class ModelAliasCommand
             "oml model alias fashion champion 4 --expected 3 --reason 'better on March'",
             "oml model alias fashion challenger --remove"
         );
-        command.Validators.Add(result =>
+        command.Validates(result =>
         {
             if (result.GetValue(version) is null == !result.GetValue(remove))
                 result.AddError("specify either a version or --remove.");

@@ -127,7 +127,7 @@ internal static class ModelFileCommands
             "--original",
             "Download an imported ONNX file as it was uploaded, before its graph was rewritten for serving."
         );
-        command.Validators.Add(result =>
+        command.Validates(result =>
         {
             if (result.GetValue(weights) && result.GetValue(original))
                 result.AddError("specify either --weights or --original.");

@@ -75,7 +75,7 @@ internal static class TrafficCommand
             "oml model traffic set fashion --file canary.json",
             "oml model traffic set fashion --none"
         );
-        command.Validators.Add(result =>
+        command.Validates(result =>
         {
             var given =
                 (result.GetValue(split) is { Length: > 0 } ? 1 : 0)

@@ -71,7 +71,7 @@ internal static class EvaluateCommand
             "oml evaluate churn customers.csv",
             "oml evaluate fashion --images t10k-images-idx3-ubyte.gz --labels t10k-labels-idx1-ubyte.gz --check"
         );
-        command.Validators.Add(result =>
+        command.Validates(result =>
         {
             var sources = new[]
             {

@@ -33,7 +33,7 @@ internal static class FeedbackCommand
             "oml feedback fashion --prediction 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7 --value 1",
             "oml feedback fashion --file outcomes.json"
         );
-        command.Validators.Add(result =>
+        command.Validates(result =>
         {
             var one = result.GetValue(prediction) is not null;
             if (

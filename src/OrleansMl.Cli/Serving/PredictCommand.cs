@@ -66,7 +66,7 @@ internal static class PredictCommand
             "oml predict churn --row age=41 city=Oslo --explain shapley-sampling",
             "oml predict fashion --images t10k-images-idx3-ubyte.gz --index 0 1 2"
         );
-        command.Validators.Add(result =>
+        command.Validates(result =>
         {
             var given =
                 (result.GetValue(row) is { Length: > 0 } ? 1 : 0)

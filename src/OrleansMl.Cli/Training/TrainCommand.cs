@@ -53,7 +53,7 @@ internal static class TrainCommand
             "oml train churn.yaml --run-id churn-2026-03 --json",
             "sed 's/seed: 1/seed: 2/' churn.yaml | oml train -"
         );
-        command.Validators.Add(result =>
+        command.Validates(result =>
         {
             var hasConfig = result.GetValue(config) is not null;
             if (result.GetValue(template) is null)

@@ -21,7 +21,7 @@ public static class SignatureChanges
             .Concat(KnowsColumns(served) && KnowsColumns(next) ? OfColumns(served, next) : [])
             .Concat(
                 served.Inputs.Select(input =>
-                    OfPackedColumns(input, Named(next.Inputs, input.Name))
+                    OfImportedColumns(input, Named(next.Inputs, input.Name))
                 )
             )
             .Append(OfClasses(served.ClassLabels, next.ClassLabels))
@@ -29,6 +29,25 @@ public static class SignatureChanges
                 served.Outputs.Select(output => OfOutput(output, Named(next.Outputs, output.Name)))
             )
             .FirstOrDefault(change => change is not null);
+    }
+
+    /// <summary>Describes an input that keeps its name and shape but stands for other columns, so that old requests get wrong predictions instead of errors; null if there is none.</summary>
+    public static string? FindOtherColumns(ModelSignature served, ModelSignature next)
+    {
+        ArgumentNullException.ThrowIfNull(served);
+        ArgumentNullException.ThrowIfNull(next);
+        return served.Inputs.Select(Describe).FirstOrDefault(change => change is not null);
+
+        string? Describe(TensorSignature input)
+        {
+            if (Named(next.Inputs, input.Name) is not { } successor)
+                return null;
+            if (KnowsColumns(served) && KnowsColumns(next))
+                return OfColumn("input", input, served.Inputs, next.Inputs);
+            return input.Columns?.Count == successor.Columns?.Count
+                ? OfImportedColumns(input, successor)
+                : null;
+        }
     }
 
     // Imported models and versions of release 0.1.0 don't record their columns.
@@ -70,9 +89,14 @@ public static class SignatureChanges
     }
 
     // Callers send a packed input's values by name or by position, so both must stay.
-    private static string? OfPackedColumns(TensorSignature served, TensorSignature? next) =>
+    private static string? OfImportedColumns(TensorSignature served, TensorSignature? next) =>
         (served.Columns, next?.Columns) switch
         {
+            (null, null)
+                when served is { Kind: null, Column: { } before }
+                    && next is { Kind: null, Column: { } after }
+                    && ColumnNames.Normalize(before) != ColumnNames.Normalize(after) =>
+                $"uses the input '{served.Name}' for the column '{after}' instead of '{before}'",
             (null, _) => null,
             (_, null) => $"has no column names for the input '{served.Name}'",
             var (before, after) when before.SequenceEqual(after) => null,

@@ -38,19 +38,20 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
             );
         else if (await ResolveAsync($"{model.Name}@{alias}", alias, cancellationToken) is { } other)
             found.Add(LineageNodeIds.Of(other));
-        found.Add(
-            LineageNodeIds.Of(
-                document.Dataset is { } dataset
-                    ? await FindDatasetAsync(dataset, cancellationToken)
-                    : (await GetAsync(model, cancellationToken)).Lineage.Dataset
-                        ?? throw new InvalidInputException(
-                            $"dataset: {model} was not trained in this cluster, so its dataset is unknown. Specify a dataset."
-                        )
-            )
-        );
-        // A promotion without a condition scores nothing.
+
+        var dataset = document.Dataset is { } reference
+            ? await FindDatasetAsync(reference, cancellationToken)
+            : (await GetAsync(model, cancellationToken)).Lineage.Dataset;
+        if (dataset is { } known)
+            found.Add(LineageNodeIds.Of(known));
+
+        // A promotion without a condition scores nothing, so it needs no dataset.
         if (document is PromoteDocument { If: PromotionRequirement.Any })
             return found;
+        if (dataset is null)
+            throw new InvalidInputException(
+                $"dataset: {model} was not trained in this cluster, so its dataset is unknown. Specify a dataset."
+            );
 
         var (models, named) = await LoadAsync(found, cancellationToken);
         var rows = await UnseenRows.ChooseAsync(grains, named, models, document, cancellationToken);

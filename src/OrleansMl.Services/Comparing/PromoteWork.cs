@@ -139,6 +139,7 @@ public sealed class PromoteWork(
                 Reason = rules.Reason,
             };
 
+        var (blocks, change) = await CheckCallersAsync(id, ask.Alias, stop);
         var (deserves, reason) = (true, "no comparison was requested");
         ModelComparison? comparison = null;
         if (ask.If is not PromotionRequirement.Any)
@@ -152,6 +153,8 @@ public sealed class PromoteWork(
             (deserves, reason) = Promotions.Decide(comparison, ask.If);
         }
         var isLasting = !deserves;
+        if (deserves && change is not null)
+            (deserves, reason) = (!blocks, $"{reason}. {change}");
         if (deserves)
         {
             try
@@ -191,6 +194,34 @@ public sealed class PromoteWork(
             found
         );
         return found;
+    }
+
+    /// <summary>Describes what the alias's callers would notice. A change blocks the promotion if their requests would be misread instead of rejected.</summary>
+    private async Task<(bool Blocks, string? Change)> CheckCallersAsync(
+        ModelVersionId id,
+        string alias,
+        CancellationToken stop
+    )
+    {
+        var model = grains.GetGrain<IModelGrain>(id.Name);
+        if (
+            await model.ResolveAsync(alias, stop) is not { } holder
+            || await model.GetVersionAsync(holder, stop) is not { } served
+            || await model.GetVersionAsync(id.Version, stop) is not { } next
+        )
+            return (false, null);
+
+        if (SignatureChanges.FindOtherColumns(served.Signature, next.Signature) is { } misread)
+            return (
+                true,
+                $"However, version {id.Version} {misread}, so callers of version {holder} could get wrong predictions. When callers are ready, run: oml model alias {id.Name} {alias} {id.Version}"
+            );
+        return SignatureChanges.Find(served.Signature, next.Signature) is { } change
+            ? (
+                false,
+                $"Callers of version {holder} may need changes: version {id.Version} {change}"
+            )
+            : (false, null);
     }
 
     /// <summary>Evaluates <c>when</c> as a training configuration's <c>promotion.when</c> is evaluated; null if there are no rules.</summary>

@@ -10,6 +10,7 @@ import pandas as pd
 from ._transport import Json
 
 _BOOLEANS = {"false": False, "true": True}
+_ROUNDING_ERROR = 1e-6
 
 
 class PredictionFrame:
@@ -53,10 +54,8 @@ class PredictionFrame:
 
         if not classes or any(len(values) != len(labels) for values in self._probabilities.values()):
             return pd.DataFrame({"prediction": labels, **columns})
-        probabilities = zip(classes, self._probabilities.values(), strict=True)
-        return pd.DataFrame(
-            {"prediction": labels} | {f"probability_{label}": np.array(p, float) for label, p in probabilities}
-        )
+        probabilities = zip(classes, _without_rounding_error(list(self._probabilities.values())), strict=True)
+        return pd.DataFrame({"prediction": labels} | {f"probability_{label}": p for label, p in probabilities})
 
     def _column(self, name: str, values: list[Any]) -> Any:
         # JSON does not distinguish 1.0 from 1, and has no number for NaN.
@@ -81,6 +80,13 @@ class PredictionFrame:
         except (KeyError, ValueError, TypeError):
             return labels
         return [decoded[label] for label in labels]
+
+
+def _without_rounding_error(by_class: list[list[float]]) -> list[Any]:
+    """Probabilities computed in 32 bits sum to 1 too loosely for scikit-learn's metrics, which then warn."""
+    probabilities = np.array(by_class, float)
+    sums = probabilities.sum(axis=0)
+    return list(probabilities / np.where(abs(sums - 1) < _ROUNDING_ERROR, sums, 1))
 
 
 def _is_label(value: object) -> bool:

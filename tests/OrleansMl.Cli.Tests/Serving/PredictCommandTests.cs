@@ -46,6 +46,22 @@ public sealed class PredictCommandTests
         );
     }
 
+    [Theory]
+    [InlineData("predict churn --row age=41 --explain", "--explain")]
+    [InlineData("predict churn --row age=41 --explain lime", "lime")]
+    [InlineData("predict churn --file", "--file")]
+    [InlineData("model alias churn champion two", "two")]
+    public async Task A_missing_or_malformed_value_is_a_usage_error(string line, string named)
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+
+        var run = await CliRun.Of(gateway, line.Split(' '));
+
+        Assert.Equal(ExitCodes.BadInput, run.Code);
+        Assert.Contains(named, run.Error);
+        Assert.Empty(gateway.Requests);
+    }
+
     [Fact]
     public async Task An_explanation_is_asked_for_and_its_largest_contribution_comes_first()
     {

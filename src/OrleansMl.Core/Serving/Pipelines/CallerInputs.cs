@@ -23,11 +23,21 @@ internal sealed class CallerInputs(
         {
             builder.AddInput(name, type);
             var takers = uses[name].ToList();
-            signatures.Add(
-                type.ToSignature(name, takers.Count > 0 && takers.TrueForAll(t => t.AllowsMissing))
+            var signature = type.ToSignature(
+                name,
+                takers.Count > 0 && takers.TrueForAll(t => t.AllowsMissing)
             );
+            var packed = takers.Find(t =>
+                t.Columns is not null && t.Shape.SequenceEqual(signature.Shape)
+            );
+            signatures.Add(signature with { Columns = packed?.Columns });
         }
-        return signatures;
+
+        // A request cannot name a column that belongs to two inputs.
+        var names = signatures.SelectMany(input => input.Columns ?? [input.Name]).ToList();
+        return names.Distinct().Count() == names.Count
+            ? signatures
+            : [.. signatures.Select(input => input with { Columns = null })];
     }
 
     private IEnumerable<(string Input, TensorSignature Takes)> Uses()

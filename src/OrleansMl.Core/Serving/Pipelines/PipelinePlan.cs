@@ -41,4 +41,27 @@ public sealed class PipelinePlan
     internal int Decisions { get; }
 
     internal int RowSets { get; }
+
+    /// <summary>Returns the plan with the columns that callers were given when the pipeline was saved. Its models' aliases may have moved since.</summary>
+    internal PipelinePlan WithColumnsOf(ModelSignature saved)
+    {
+        var inputs = Signature.Inputs.Select(input =>
+            saved.Inputs.FirstOrDefault(each => each.Name == input.Name)
+                is { Columns: not null } packed
+                ? packed
+                : input
+        );
+        return new(
+            Document,
+            Signature with
+            {
+                Inputs = [.. inputs],
+            },
+            Nodes,
+            Outputs,
+            Slots,
+            Decisions,
+            RowSets
+        );
+    }
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 
@@ -49,7 +50,38 @@ public static class PackedInputs
             );
             next += count;
         }
+
+        // What remains are the optional inputs that the caller sent.
+        tensors.AddRange(columns.Skip(next));
         return tensors;
+    }
+
+    /// <summary>Rearranges tensors that were packed for other inputs into the column order of a version. Inputs without column names stay as they are.</summary>
+    /// <exception cref="InvalidInputException">The version needs a column that the tensors lack.</exception>
+    public static IReadOnlyList<InferenceTensor> Repack(
+        IReadOnlyList<InferenceTensor> tensors,
+        IReadOnlyList<TensorSignature> packedFor,
+        ModelSignature version
+    )
+    {
+        ArgumentNullException.ThrowIfNull(version);
+        return [.. tensors.Select(Rearrange)];
+
+        InferenceTensor Rearrange(InferenceTensor tensor)
+        {
+            var given = packedFor.FirstOrDefault(input => input.Name == tensor.Name)?.Columns;
+            var wanted = version.Inputs.FirstOrDefault(input => input.Name == tensor.Name)?.Columns;
+            if (given is null || wanted is null || given.SequenceEqual(wanted))
+                return tensor;
+            if (wanted.Except(given).FirstOrDefault() is { } missing)
+                throw new InvalidInputException(
+                    $"Input '{tensor.Name}' needs the column '{missing}', but was filled from {string.Join(", ", given)}."
+                );
+
+            var columns = Unpack(version with { Inputs = packedFor }, tensor);
+            var byName = given.Zip(columns).ToDictionary();
+            return Join(tensor.Name, [.. wanted.Select(name => byName[name])]);
+        }
     }
 
     /// <summary>Returns the columns of a packed input's tensor, or any other tensor as it is.</summary>

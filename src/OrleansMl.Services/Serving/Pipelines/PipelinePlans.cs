@@ -44,6 +44,7 @@ public sealed class PipelinePlans(IModelSource source)
                 throw new UnavailableException(
                     $"Pipeline {version} is no longer compatible with its models: {Text(errors)} Save the pipeline again, or point the models' aliases back at their previous versions."
                 );
+            plan = plan.WithColumnsOf(record.Signature);
         }
         if (_plans.Count >= MaxRemembered)
             _plans.Clear();

@@ -122,6 +122,7 @@ internal sealed class PipelineRun(
                     Parameters = Parameters(node.Step),
                     Memory = request.Memory,
                 },
+                PackedFor(node),
                 cancellationToken
             );
             for (var i = 0; i < node.ModelOutputs.Count; i++)
@@ -136,6 +137,28 @@ internal sealed class PipelineRun(
             // The caller's pipeline is there; that a model of it is gone is not the caller's doing.
             throw new UnavailableException($"step '{node.Step}': {error.Message}", error);
         }
+    }
+
+    /// <summary>Returns the model's inputs with the columns that this step's values hold, which may be in another order than the model's.</summary>
+    private IReadOnlyList<TensorSignature> PackedFor(PlannedNode node)
+    {
+        if (!node.ModelInputs.Any(input => input.Columns is not null))
+            return node.ModelInputs;
+
+        // The first slots hold the pipeline's own inputs.
+        var own = plan.Signature.Inputs;
+        return
+        [
+            .. node.ModelInputs.Select(
+                (input, i) =>
+                    own.ElementAtOrDefault(node.Inputs[i].Slot)?.Columns is { } columns
+                        ? input with
+                        {
+                            Columns = columns,
+                        }
+                        : input
+            ),
+        ];
     }
 
     private InferenceParameters Parameters(string step)

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Services.Serving.Caching;
 using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Routing;
@@ -66,6 +67,26 @@ public sealed class ModelPredictor(
         InferenceRequest request,
         CancellationToken cancellationToken
     ) => await PredictAsync(await RouteAsync(call, cancellationToken), request, cancellationToken);
+
+    /// <summary>Routes a request whose tensors were packed for the given inputs, and runs the selected version with its own column order.</summary>
+    internal async ValueTask<InferenceResponse> PredictAsync(
+        InferenceCall call,
+        InferenceRequest request,
+        IReadOnlyList<TensorSignature> packedFor,
+        CancellationToken cancellationToken
+    )
+    {
+        var route = await RouteAsync(call, cancellationToken);
+        if (signatures is not null && packedFor.Any(input => input.Columns is not null))
+        {
+            var signature = await signatures.GetAsync(route.Version, cancellationToken);
+            request = request with
+            {
+                Inputs = PackedInputs.Repack(request.Inputs, packedFor, signature),
+            };
+        }
+        return await PredictAsync(route, request, cancellationToken);
+    }
 
     /// <summary>Runs the routed version, bypassing the response cache.</summary>
     internal ValueTask<InferenceResponse> RunAsync(

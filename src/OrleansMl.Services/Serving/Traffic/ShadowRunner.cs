@@ -1,7 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Traffic;
 
@@ -12,7 +15,8 @@ public sealed partial class ShadowRunner(
     IVersionPredictor predictor,
     IOptions<TrafficOptions> options,
     TimeProvider time,
-    ILogger<ShadowRunner> logger
+    ILogger<ShadowRunner> logger,
+    ModelSignatures? signatures = null
 )
 {
     private long _failures;
@@ -32,12 +36,9 @@ public sealed partial class ShadowRunner(
             var counts = counters.Shadow(call.Stage, call.Version, call.Shadow.Version);
             try
             {
+                var request = await RequestForShadowAsync(call, cancellationToken);
                 var started = time.GetTimestamp();
-                var answer = await predictor.PredictAsync(
-                    call.Shadow,
-                    call.Request,
-                    cancellationToken
-                );
+                var answer = await predictor.PredictAsync(call.Shadow, request, cancellationToken);
                 var seconds = time.GetElapsedTime(started).TotalSeconds;
                 var found = OutputComparison.Compare(call.Response.Outputs, answer.Outputs);
                 answer.Release();
@@ -59,6 +60,26 @@ public sealed partial class ShadowRunner(
                 queue.Done(call);
             }
         }
+    }
+
+    // The request was packed in the column order of the version that served it.
+    private async Task<InferenceRequest> RequestForShadowAsync(
+        ShadowCall call,
+        CancellationToken cancellationToken
+    )
+    {
+        if (signatures is null)
+            return call.Request;
+
+        var served = await signatures.GetAsync(
+            new(call.Shadow.Name, call.Version),
+            cancellationToken
+        );
+        var shadow = await signatures.GetAsync(call.Shadow, cancellationToken);
+        return call.Request with
+        {
+            Inputs = PackedInputs.Repack(call.Request.Inputs, served.Inputs, shadow),
+        };
     }
 
     [LoggerMessage(

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Traffic;
@@ -145,6 +146,10 @@ public static class TrafficPolicyChecks
                 .FirstOrDefault(name => Form(first, name) != Form(other, name));
             if (differs is not null)
                 yield return $"traffic: expected versions that take the same inputs, got '{differs}' as {Form(first, differs)} in version {first.Id.Version} and as {Form(other, differs)} in version {other.Id.Version}.";
+            else if (
+                SignatureChanges.FindOtherColumns(first.Signature, other.Signature) is { } change
+            )
+                yield return $"traffic: expected versions that take the same inputs, but compared with version {first.Id.Version}, version {other.Id.Version} {change}.";
         }
     }
 
@@ -176,7 +181,7 @@ public static class TrafficPolicyChecks
 
     private static string Form(ModelVersionSnapshot version, string name) =>
         version.Signature.Inputs.FirstOrDefault(input => input.Name == name) is { } input
-            ? $"{input.Datatype} [{string.Join(", ", input.Shape)}]"
+            ? $"{input.Datatype} [{string.Join(", ", input.Shape)}]{(input.Columns is null ? "" : " with named columns")}"
             : "no input";
 
     private static string? Missing(ModelSnapshot model, string reference)
