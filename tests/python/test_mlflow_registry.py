@@ -1,7 +1,10 @@
 """MLflow's unchanged client against the cluster: artifacts, logged models, the registry and invocations."""
 
+import contextlib
 import http.client
 import json
+import re
+import sqlite3
 import urllib.parse
 from pathlib import Path
 from types import SimpleNamespace
@@ -33,6 +36,22 @@ def fitted():
     model = LogisticRegression().fit(rows, (rows["age"] > rows["monthly fee"]).astype(int))
     graph = skl2onnx.to_onnx(model, rows.to_numpy()[:1])
     return SimpleNamespace(rows=rows.head(20), model=model, graph=graph, labels=model.predict(rows.head(20)).tolist())
+
+
+@pytest.fixture(scope="module")
+def console(silo):
+    """Returns a function that reads a page as a signed-in administrator."""
+    with pytest.importorskip("requests").Session() as browser:
+        form = browser.get(silo.url + "/console/sign-in").text
+        fields = dict(re.findall(r'type="hidden" name="([^"]+)" value="([^"]*)"', form))
+        browser.post(silo.url + "/console/sign-in", {**fields, "key": silo.key}).raise_for_status()
+
+        def read(path):
+            page = browser.get(f"{silo.url}/console/{path}", allow_redirects=False)
+            assert page.status_code == 200, path
+            return page.text
+
+        yield read
 
 
 def log_onnx(fitted, name):
@@ -119,6 +138,7 @@ def test_artifacts_count_towards_the_projects_quota(silo, project_key):
     assert "stores 600 bytes" in rejected.text
     assert send(silo, "DELETE", root + "/a", key=key).status == 200
     assert send(silo, "PUT", root + "/b", "b" * 600, key).status == 200
+    assert [send(silo, "PUT", f"{root}/{n}", f"{n}" * 100, key).status for n in range(5)] == [200] * 4 + [409]
 
 
 def test_logged_models_load_back_and_are_searched_by_their_metrics(client, fitted):
@@ -133,6 +153,8 @@ def test_logged_models_load_back_and_are_searched_by_their_metrics(client, fitte
 
     assert search("metrics.auc > 0.75", order_by=[{"field_name": "metrics.auc", "ascending": False}]) == ids[1:]
     assert search("params.depth = '1' AND tags.team = 'a'") == ids[:1]
+    by_param = mlflow.search_logged_models(None, "params.depth = '2'", output_format="list")
+    assert [metric.value for metric in by_param[0].metrics] == [0.9]
     logged = client.get_logged_model(ids[2])
     assert (logged.status, logged.source_run_id, logged.metrics[0].value) == ("READY", run.info.run_id, 0.8)
     with pytest.raises(MlflowException, match="Changing param values"):
@@ -229,6 +251,7 @@ def test_approval_applies_to_the_champion_and_to_the_stage_production(client, si
         lambda: client.delete_registered_model_alias("Risk", "champion"),
         lambda: client.delete_model_version("Risk", "1"),
         lambda: client.delete_registered_model("Risk"),
+        lambda: client.rename_registered_model("Risk", "Old"),
     ]:
         with pytest.raises(MlflowException, match="approv"):
             change()
@@ -296,3 +319,124 @@ def test_a_model_trained_in_the_cluster_loads_in_mlflow_and_predicts_the_same(cl
     served = json.loads(answer.text)["predictions"]
     assert set(served) == {"gone", "stays"}
     assert mlflow.pyfunc.load_model("models:/native@champion").predict(rows).tolist() == served
+
+
+def test_a_default_flavor_is_aliased_loaded_shown_in_the_console_and_deleted(client, console, fitted):
+    logged = log_sklearn(fitted, "everyday")
+    mlflow.register_model(logged.model_uri, "everyday")
+    client.set_registered_model_alias("everyday", "champion", "1")
+
+    assert mlflow.pyfunc.load_model("models:/everyday@champion").predict(fitted.rows).tolist() == fitted.labels
+    assert "not served" in console("models")
+    assert "everyday@2</a>" in console("models/everyday")
+    assert "sklearn" in console("models/everyday/versions/1")
+    client.delete_model_version("everyday", "1")
+    client.delete_registered_model("everyday")
+
+
+def test_a_stored_version_cannot_take_over_requests_without_a_version(client, silo, console, fitted):
+    log_onnx(fitted, "mixed")
+    log_sklearn(fitted, "mixed")
+    stored = "/api/v1/models/mixed/versions/2"
+
+    with pytest.raises(MlflowException, match="without a version are served by version 1"):
+        client.set_registered_model_alias("mixed", "champion", "2")
+    client.set_registered_model_alias("mixed", "challenger", "2")
+    assert silo.http("POST", stored + "/propose", {})[0] == 200
+    status, error = silo.http("POST", stored + "/approve", {})
+    assert (status, "--keep-alias" in error["error"]) == (409, True)
+    assert silo.http("POST", stored + "/approve", {"keepsAlias": True})[0] == 200
+    assert invoke(silo, "mixed", fitted)[0] == 200
+    assert "mixed@2</a>" in console("models/mixed")
+
+
+def test_deleting_the_champion_does_not_send_its_callers_to_other_inputs(client, silo, fitted):
+    first = log_onnx(fitted, "heir")
+    log_onnx(SimpleNamespace(graph=fitted.graph, rows=fitted.rows[["calls", "age", "monthly fee"]]), "heir")
+
+    with pytest.raises(MlflowException, match="send its requests to version 2"):
+        client.delete_model_version("heir", "1")
+    mlflow.register_model(first.model_uri, "heir")
+    client.set_registered_model_alias("heir", "champion", "1")
+    with pytest.raises(MlflowException, match="version 3, which was rolled back"):
+        client.delete_model_version("heir", "1")
+
+    for _ in range(2):
+        mlflow.register_model(first.model_uri, "twin")
+    client.set_registered_model_alias("twin", "champion", "1")
+    client.delete_model_version("twin", "1")
+    assert invoke(silo, "twin", fitted) == (200, {"predictions": fitted.labels})
+
+
+def test_a_version_in_use_cannot_be_deleted(client, silo, oml, fitted):
+    logged = log_onnx(fitted, "used")
+    for _ in range(4):
+        mlflow.register_model(logged.model_uri, "used")
+    client.set_registered_model_alias("used", "nightly", "3")
+    fitted.rows.to_csv("used.csv", index=False)
+    oml("dataset", "import", "used", "used.csv")
+
+    def save(command, name, document):
+        Path("document.yaml").write_text(json.dumps(document))
+        oml(*command.split(), name, "document.yaml")
+
+    def pipeline(model):
+        return {"steps": [{"name": "a", "model": model}], "outputs": {"label": "a.output_label"}}
+
+    save("pipeline save", "chain", pipeline("used@1"))
+    save("feature save", "scores", {"model": "used@2"})
+    save("schedule set", "yearly", {"cron": "0 0 1 7 *", "batch": {"model": "used@nightly", "dataset": "used"}})
+    shadow = {"policy": {"traffic": {"shadow": {"version": "4", "share": 1}}}}
+    assert silo.http("PUT", "/api/v1/models/used/serving", shadow)[0] == 200
+
+    for version, user in enumerate(
+        ["pipeline 'chain@1'", "feature view 'scores@1'", "schedule 'yearly'", "traffic"], 1
+    ):
+        with pytest.raises(MlflowException, match=user):
+            client.delete_model_version("used", str(version))
+    assert silo.http("PUT", "/api/v1/models/used/serving", {"policy": {}})[0] == 200
+    with pytest.raises(MlflowException, match=r"chain@1.*scores@1.*yearly"):
+        client.delete_registered_model("used")
+
+    save("pipeline save", "chain", pipeline("used@5"))
+    for version in "1", "4":
+        client.delete_model_version("used", version)
+
+
+def test_only_complete_logged_models_are_registered_and_copies_do_not_need_them(client, silo):
+    logged = mlflow.initialize_logged_model("partial")
+    Path("weights.bin").write_text("first half")
+    client.log_model_artifact(logged.model_id, "weights.bin")
+
+    for status in "PENDING", "FAILED":
+        with pytest.raises(MlflowException, match=f"READY, got {status}"):
+            mlflow.register_model(logged.model_uri, "partial")
+        client.finalize_logged_model(logged.model_id, "FAILED")
+    client.finalize_logged_model(logged.model_id, "READY")
+    assert mlflow.register_model(logged.model_uri, "partial").version == "1"
+
+    copy = {"name": "partial", "source": "models:/partial/1", "model_id": "m-purged"}
+    assert silo.http("POST", "/api/2.0/mlflow/model-versions/create", copy)[0] == 200
+    assert Path(mlflow.artifacts.download_artifacts("models:/partial/2"), "weights.bin").read_text() == "first half"
+
+
+def test_an_interrupted_registration_is_reported_and_can_be_deleted(client, silo):
+    if silo.data is None:
+        pytest.skip("needs the silo's database")
+    client.create_registered_model("interrupted")
+    client.create_model_version("interrupted", "s3://bucket/model")
+    with contextlib.closing(sqlite3.connect(silo.data / "oml.db", timeout=60)) as database, database:
+        assert database.execute("DELETE FROM oml_registered_version WHERE model = 'interrupted'").rowcount == 1
+
+    assert client.get_model_version("interrupted", "1").status == "FAILED_REGISTRATION"
+    client.delete_model_version("interrupted", "1")
+    assert silo.http("GET", "/api/2.0/mlflow/model-versions/get?name=interrupted&version=1")[0] == 404
+
+
+def test_a_model_with_one_named_column_rejects_another_column(client, silo, fitted):
+    rows = fitted.rows[["age"]]
+    graph = skl2onnx.to_onnx(LogisticRegression().fit(rows, fitted.labels), rows.to_numpy()[:1])
+    log_onnx(SimpleNamespace(graph=graph, rows=rows), "single")
+
+    for column, status in [("age", 200), ("price", 400)]:
+        assert silo.http("POST", "/api/v1/models/single/invocations", {"dataframe_records": [{column: 3}]})[0] == status

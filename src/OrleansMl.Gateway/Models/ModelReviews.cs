@@ -17,9 +17,17 @@ internal sealed class ModelReviews(IGrainFactory grains, VersionWarmUp warmUp, M
     )
     {
         var grain = grains.GetGrain<IModelGrain>(version.Name);
-        var stored = (await grain.GetAsync(cancellationToken))?.StoredVersions;
-        if (!ask.KeepsAlias && stored?.ContainsKey(version.Version) != true)
+        var before = await grain.GetAsync(cancellationToken);
+        if (!ask.KeepsAlias && before?.StoredVersions?.ContainsKey(version.Version) == true)
+            ServedAliases.RequireNoOutage(
+                before,
+                PromotionPolicy.ChampionAlias,
+                version.Version,
+                $"To approve it without moving the champion, run 'oml model approve {version} --keep-alias'."
+            );
+        else if (!ask.KeepsAlias)
             await warmUp.WarmAsync(version, cancellationToken);
+
         var model = await grain.DecideAsync(
             version.Version,
             isApproved: true,

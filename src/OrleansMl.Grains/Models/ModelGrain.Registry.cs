@@ -69,6 +69,8 @@ internal sealed partial class ModelGrain
             throw new ConflictException(
                 $"{Name} requires approval, so its champion, version {champion}, can't be deleted. Approve another version first, or stop requiring approval."
             );
+        if (version is { } single)
+            await RequireSuccessorAsync(model, single, cancellationToken);
 
         var next = WithoutVersions(model, versions, by);
         // Caches, results and lineage identify a served version by its number, so only then must the numbers stay taken.
@@ -79,6 +81,58 @@ internal sealed partial class ModelGrain
         await _catalog.PublishAsync(BuildCatalogChange);
         await push.SendAsync(Name);
         await ReleaseDeletedAsync(cancellationToken);
+    }
+
+    /// <summary>Deleting the champion sends its requests to the newest remaining version, which must be fit to take them.</summary>
+    private async Task RequireSuccessorAsync(
+        ModelSnapshot model,
+        int version,
+        CancellationToken cancellationToken
+    )
+    {
+        var successor = model
+            .Versions()
+            .LastOrDefault(each => each != version && model.IsServable(each));
+        if (
+            successor == 0
+            || !model.IsServable(version)
+            || FindAlias(model.Aliases, PromotionPolicy.ChampionAlias) != version
+        )
+            return;
+
+        var objection = FindObjection(
+            model,
+            await ReadVersionAsync(version, cancellationToken),
+            await ReadVersionAsync(successor, cancellationToken)
+        );
+        if (objection is not null)
+            throw new ConflictException(
+                $"{Name}@{version} is the champion. Deleting it would send its requests to version {successor}, which {objection}. Move or delete the alias '{PromotionPolicy.ChampionAlias}' first."
+            );
+    }
+
+    private static string? FindObjection(
+        ModelSnapshot model,
+        ModelVersionSnapshot champion,
+        ModelVersionSnapshot successor
+    )
+    {
+        var number = successor.Id.Version;
+        if (SignatureChanges.Find(champion.Signature, successor.Signature) is { } change)
+            return change;
+        if (model.Proposals.Any(each => each.Version == number && each.IsApproved == false))
+            return "was declined";
+
+        var isNewer = number > champion.Id.Version;
+        if (model.StageOf(number) == VersionStage.Retired)
+            return isNewer ? "was rolled back" : null;
+
+        // A flow's comparison or a canary can reject a trained version without leaving a decision on it.
+        return
+            successor.Promotion is { Promoted: false }
+            || (isNewer && successor.Lineage.Run is not null)
+            ? "was not promoted"
+            : null;
     }
 
     private ModelState WithoutVersions(ModelSnapshot model, int[] versions, string by)

@@ -13,11 +13,13 @@ namespace OrleansMl.Services.Projects;
 public sealed class ProjectStorage(
     IProjects projects,
     IArtifactReferences references,
-    Lazy<IArtifactStore> store
+    Lazy<IArtifactStore> store,
+    TimeProvider time
 ) : IStorageUsage
 {
     private const int MaxCachedSizes = 500_000;
     private const int ConcurrentLookups = 16;
+    private static readonly TimeSpan EstimateLifetime = TimeSpan.FromSeconds(5);
 
     // Files of other tasks, such as uploads and search trials, are temporary and are not counted.
     private static readonly string[] CountedOwners =
@@ -33,6 +35,7 @@ public sealed class ProjectStorage(
 
     // An artifact is named by its content, so its size never changes.
     private readonly ConcurrentDictionary<ArtifactId, long> _sizes = new();
+    private readonly ConcurrentDictionary<string, Estimate> _estimates = new();
 
     /// <inheritdoc/>
     public async Task<long> GetStoredBytesAsync(
@@ -86,11 +89,35 @@ public sealed class ProjectStorage(
 
     /// <summary>Rejects files of a run or logged model that would exceed a project's quota.</summary>
     /// <exception cref="ConflictException">The files do not fit.</exception>
-    public Task RequireSpaceForFilesAsync(
+    public async Task RequireSpaceForFilesAsync(
         string project,
         IEnumerable<ArtifactId> files,
         CancellationToken cancellationToken
-    ) => RequireSpaceAsync(project, "the artifact", files, cancellationToken);
+    )
+    {
+        if (projects.QuotasOf(project).StoredBytes is not { } quota)
+            return;
+
+        // A folder is uploaded file by file, and counting the project for each file would take quadratic time.
+        HashSet<ArtifactId> distinct = [.. files];
+        if (!TryAddToEstimate(project, quota, await SumAsync(distinct, cancellationToken)))
+            await RequireSpaceAsync(project, "the artifact", distinct, cancellationToken);
+    }
+
+    /// <summary>Admits bytes without counting. Half of the free space is left for writes that the estimate misses, such as other silos'.</summary>
+    private bool TryAddToEstimate(string project, long quota, long bytes)
+    {
+        while (
+            _estimates.TryGetValue(project, out var known)
+            && time.GetElapsedTime(known.CountedAt) < EstimateLifetime
+            && known.Added + bytes <= (quota - known.Counted) / 2
+        )
+        {
+            if (_estimates.TryUpdate(project, known with { Added = known.Added + bytes }, known))
+                return true;
+        }
+        return false;
+    }
 
     private async Task RequireSpaceAsync(
         string project,
@@ -112,6 +139,8 @@ public sealed class ProjectStorage(
                 quota,
                 $"{subject}, which needs {added:N0} more, was not created"
             );
+
+        _estimates[project] = new(used + added, Added: 0, time.GetTimestamp());
     }
 
     private async Task<HashSet<ArtifactId>> ListAsync(
@@ -170,4 +199,7 @@ public sealed class ProjectStorage(
         new(
             $"Project '{project}' stores {used:N0} bytes and has a quota of {quota:N0} bytes, so {consequence}. Delete dataset versions that are no longer needed, or ask a cluster administrator to raise the quota."
         );
+
+    /// <summary>A project's last count, and the bytes that this silo has admitted since.</summary>
+    private sealed record Estimate(long Counted, long Added, long CountedAt);
 }

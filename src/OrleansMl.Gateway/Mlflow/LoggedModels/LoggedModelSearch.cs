@@ -9,6 +9,7 @@ internal static class LoggedModelSearch
 {
     private const int DefaultResults = 100;
     private const int MaxResults = 10_000;
+    private const int ModelsPerQuery = 16;
 
     public static async Task<object?> RunAsync(MlflowCall call)
     {
@@ -25,54 +26,94 @@ internal static class LoggedModelSearch
         ];
         var order = fields.Children("order_by").Select(ReadOrder).ToList();
         var (offset, limit) = (fields.Offset(), fields.MaxResults(DefaultResults, MaxResults));
-        var (models, metrics) = await LoadAsync(call);
+        var models = await ListAsync(call, filter);
 
-        var sorted = models
-            .Where(model => Matches(model, [.. metrics[model.Id]], filter, datasets))
-            .OrderBy(_ => 0);
-        foreach (var (key, dataset) in order)
+        // A model can have very many points, so they are read only if the search needs them, and only its sort keys are kept.
+        var needsMetrics =
+            datasets.Count > 0
+            || filter.Any(clause => clause.Field.Kind == FieldKind.Metric)
+            || order.Exists(each => each.Key.Field.Kind == FieldKind.Metric);
+        List<(Found Found, object?[] Keys)> matches = [];
+        foreach (var batch in models.Chunk(ModelsPerQuery))
+        {
+            var metrics = await ReadMetricsAsync(call, needsMetrics ? batch : []);
+            foreach (var found in batch)
+            {
+                var own = metrics[found.Model.Id];
+                if (MatchesMetrics([.. own], filter, datasets))
+                    matches.Add(
+                        (
+                            found,
+                            [
+                                .. order.Select(each =>
+                                    SortValue(found.Model, own, each.Key.Field, each.Dataset)
+                                ),
+                            ]
+                        )
+                    );
+            }
+        }
+
+        var sorted = matches.OrderBy(_ => 0);
+        foreach (var (index, (key, _)) in order.Index())
             sorted = sorted.ThenBy(
-                model =>
-                    key.Field.Kind == FieldKind.Metric
-                        ? Latest(metrics[model.Id], key.Field.Key, dataset)
-                        : ValueOf(model, key.Field),
+                match => match.Keys[index],
                 Comparer<object?>.Create(key.Compare)
             );
         var page = sorted
-            .ThenByDescending(model => model.CreatedAt)
-            .ThenBy(model => model.Id, StringComparer.Ordinal)
+            .ThenByDescending(match => match.Found.Model.CreatedAt)
+            .ThenBy(match => match.Found.Model.Id, StringComparer.Ordinal)
+            .Select(match => match.Found)
             .Page(offset, limit);
 
+        var shown = await ReadMetricsAsync(call, page.Items);
         List<object> results = [];
-        foreach (var model in page.Items)
-            results.Add(await LoggedModelJson.OfAsync(call, model, metrics[model.Id]));
+        foreach (var (model, _) in page.Items)
+            results.Add(await LoggedModelJson.OfAsync(call, model, shown[model.Id]));
         return new { Models = results, page.NextPageToken };
     }
 
-    private static async Task<(List<LoggedModel>, ILookup<string?, TrackedMetric>)> LoadAsync(
-        MlflowCall call
+    /// <summary>Lists the models that match the conditions on anything but metrics.</summary>
+    private static async Task<List<Found>> ListAsync(
+        MlflowCall call,
+        IReadOnlyList<SearchClause> filter
     )
     {
         if (call.Fields.Texts("experiment_ids") is not { Count: > 0 } ids)
             throw call.Fields.Missing("experiment_ids");
 
-        List<LoggedModel> models = [];
-        List<TrackedMetric> metrics = [];
+        var clauses = filter.Where(clause => clause.Field.Kind != FieldKind.Metric).ToList();
+        List<Found> models = [];
         foreach (var experiment in await call.Scope.ReadableAsync(ids))
         {
             var all = await call.Service<ILoggedModelStore>()
                 .ListAsync(experiment.Id, call.Aborted);
-            var active = all.Where(model => !model.IsDeleted).ToList();
-            models.AddRange(active);
+            models.AddRange(
+                all.Where(model => !model.IsDeleted)
+                    .Where(model =>
+                        clauses.TrueForAll(clause => clause.Matches(ValueOf(model, clause.Field)))
+                    )
+                    .Select(model => new Found(model, experiment.Project))
+            );
+        }
+        return models;
+    }
+
+    private static async Task<ILookup<string?, TrackedMetric>> ReadMetricsAsync(
+        MlflowCall call,
+        IEnumerable<Found> models
+    )
+    {
+        List<TrackedMetric> metrics = [];
+        foreach (var project in models.GroupBy(found => found.Project, found => found.Model.Id))
             metrics.AddRange(
                 await call.Scope.Store.ListModelMetricsAsync(
-                    experiment.Project,
-                    [.. active.Select(model => model.Id)],
+                    project.Key,
+                    [.. project],
                     call.Aborted
                 )
             );
-        }
-        return (models, metrics.ToLookup(metric => metric.ModelId));
+        return metrics.ToLookup(metric => metric.ModelId);
     }
 
     private static (SortKey Key, Dataset Dataset) ReadOrder(MlflowFields entry)
@@ -89,8 +130,7 @@ internal static class LoggedModelSearch
     }
 
     // As in MLflow, a condition on a metric holds if it holds for any of the model's values on the selected datasets.
-    private static bool Matches(
-        LoggedModel model,
+    private static bool MatchesMetrics(
         List<TrackedMetric> metrics,
         IReadOnlyList<SearchClause> filter,
         List<Dataset> datasets
@@ -100,14 +140,24 @@ internal static class LoggedModelSearch
             metrics.RemoveAll(metric => !datasets.Exists(dataset => dataset.Includes(metric)));
 
         return (datasets.Count == 0 || metrics.Count > 0)
-            && filter.All(clause =>
-                clause.Field.Kind == FieldKind.Metric
-                    ? metrics.Exists(metric =>
+            && filter
+                .Where(clause => clause.Field.Kind == FieldKind.Metric)
+                .All(clause =>
+                    metrics.Exists(metric =>
                         metric.Key == clause.Field.Key && clause.Matches(metric.Value)
                     )
-                    : clause.Matches(ValueOf(model, clause.Field))
-            );
+                );
     }
+
+    private static object? SortValue(
+        LoggedModel model,
+        IEnumerable<TrackedMetric> metrics,
+        SearchField field,
+        Dataset dataset
+    ) =>
+        field.Kind == FieldKind.Metric
+            ? Latest(metrics, field.Key, dataset)
+            : ValueOf(model, field);
 
     private static double? Latest(
         IEnumerable<TrackedMetric> metrics,
@@ -132,6 +182,8 @@ internal static class LoggedModelSearch
             { Key: "creation_timestamp" } => model.CreatedAt,
             _ => model.UpdatedAt,
         };
+
+    private sealed record Found(LoggedModel Model, string Project);
 
     /// <summary>Selects metrics by their dataset; null matches anything.</summary>
     private sealed record Dataset(string? Name, string? Digest)

@@ -2,7 +2,9 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Registry;
+using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Serving.Rollout;
@@ -76,15 +78,18 @@ internal static class AliasEndpoints
         var spelling = call.Fields.Text("alias");
         var alias = Validate(spelling);
         var (model, version) = await new RegistryReader(call).RequestedVersionAsync();
-        var state = model.State;
 
-        if (state.IsServable(version.Version))
+        ServedAliases.RequireNoOutage(
+            model.State,
+            alias,
+            version.Version,
+            alias == PromotionPolicy.ChampionAlias
+                ? "To only load it in Python, give it another alias."
+                : "To stop serving the alias, delete it first."
+        );
+        if (model.State.IsServable(version.Version))
             await call.Service<VersionWarmUp>()
                 .WarmAsync(new(model.Id, version.Version), call.Aborted);
-        else if (state.Aliases.TryGetValue(alias, out var current) && state.IsServable(current))
-            throw new ConflictException(
-                $"Requests for '{alias}' are served by version {current}, and would fail after this change. {state.ExplainNotServable(version.Version)} To stop serving the alias, delete it first."
-            );
 
         await MoveAsync(call, model, alias, version.Version);
         if (spelling != model.Record.AliasSpellings.GetValueOrDefault(alias, alias))

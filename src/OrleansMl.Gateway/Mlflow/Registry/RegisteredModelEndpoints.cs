@@ -138,6 +138,11 @@ internal static class RegisteredModelEndpoints
             throw new InvalidInputException(
                 $"The model belongs to project '{project}', but the name '{name}' belongs to project '{call.Scope.ProjectOf(name)}'. Models cannot move between projects; copy its versions instead."
             );
+        // Services outside the cluster load models by name, and an unreviewed model could take a name that became free.
+        if (fullName != model.Record.Name && model.State.Review.IsRequired)
+            throw new ConflictException(
+                $"{model.Id} requires approval, so it cannot be renamed: another model could then take its name. Ask an administrator to stop requiring approval first."
+            );
         if (fullName != model.Record.Name)
             await RequireUnusedAsync(call, name);
 

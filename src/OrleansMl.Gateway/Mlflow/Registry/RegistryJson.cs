@@ -62,10 +62,8 @@ internal static class RegistryJson
             Source = Source(version),
             version.RunId,
             version.RunLink,
-            Status = "READY",
-            StatusMessage = model.State.IsServable(version.Version)
-                ? $"Served as {model.Id}@{version.Version}."
-                : model.State.ExplainNotServable(version.Version),
+            Status = IsIncomplete(model, version) ? "FAILED_REGISTRATION" : "READY",
+            StatusMessage = StatusMessage(model, version),
             Tags = version.Tags.Sorted(),
             Aliases = model
                 .Aliases()
@@ -74,4 +72,18 @@ internal static class RegistryJson
                 .ToList(),
             ModelId = version.LoggedModelId.Length > 0 ? version.LoggedModelId : null,
         };
+
+    // Only versions that were trained or imported in OrleansMl have no source, and those are served.
+    private static bool IsIncomplete(RegistryModel model, RegisteredVersionRecord version) =>
+        version.Source is null && model.State.StoredVersions?.ContainsKey(version.Version) == true;
+
+    private static string StatusMessage(RegistryModel model, RegisteredVersionRecord version)
+    {
+        if (IsIncomplete(model, version))
+            return "The registration was interrupted. Delete this version and register the model again.";
+
+        return model.State.IsServable(version.Version)
+            ? $"Served as {model.Id}@{version.Version}."
+            : model.State.ExplainNotServable(version.Version);
+    }
 }

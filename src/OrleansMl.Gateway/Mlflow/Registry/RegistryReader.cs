@@ -153,6 +153,9 @@ internal sealed class RegistryReader(MlflowCall call)
             && await Grain(model.Id).GetVersionAsync(number, call.Aborted) is { } version
         )
             return Native(version.Id, version.CreatedAt, version.RegisteredBy, version.Lineage.Run);
+        // The silo failed before it stored the row. The number is taken, so the version must be visible enough to be deleted.
+        if (state.HasVersion(number))
+            return new(model.Id, number, model.Record.UpdatedAt, model.Record.UpdatedAt);
 
         throw new NotFoundException(
             $"Model Version (name={call.Scope.DisplayName(model.Record.Name)}, version={number}) not found."
@@ -207,11 +210,8 @@ internal sealed class RegistryReader(MlflowCall call)
             RunId = run is { } training ? MirroredRunIds.OfTrainingRun(training.Value) : "",
         };
 
-    private async Task<List<T>> ReadCatalogAsync<T>(
-        string kind,
-        string? prefix,
-        NameFilter? visible
-    )
+    /// <summary>Reads all summaries of a kind. A null filter does not check access.</summary>
+    public async Task<List<T>> ReadCatalogAsync<T>(string kind, string? prefix, NameFilter? visible)
     {
         List<T> summaries = [];
         while (true)

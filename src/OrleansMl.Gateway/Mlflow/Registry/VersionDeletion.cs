@@ -18,8 +18,11 @@ internal static class VersionDeletion
     {
         await call.RequireUpgradeAsync();
         var routes = call.Service<ModelRoutes>();
-        if (model.State.LatestVersion > 0)
+        if (model.State.IsServable(version ?? model.State.LatestVersion))
+        {
             await RequireNoTrafficAsync(routes, model.Id, version, call.Aborted);
+            await new VersionDependents(call, model.State, version).RequireNoneAsync();
+        }
 
         var grain = call.Context.Grain<IModelGrain>(model.Id);
         await grain.DeleteAsync(version, Caller.Name(call.Context), call.Aborted);
@@ -29,11 +32,13 @@ internal static class VersionDeletion
         var store = call.Service<IRegistryStore>();
         var rows = await store.ListVersionsAsync([model.Id], CancellationToken.None);
         var remaining = await grain.GetAsync(CancellationToken.None);
-        foreach (var row in rows.Where(row => remaining?.HasVersion(row.Version) != true))
+        // An interrupted registration can have left files without a row.
+        var numbers = rows.Select(row => row.Version).Union(model.State.Versions());
+        foreach (var number in numbers.Where(number => remaining?.HasVersion(number) != true))
         {
             await call.Service<ITrackedFiles>()
-                .DeleteAsync(FileRoot.OfVersion(model.Id, row.Version), "", CancellationToken.None);
-            await store.DeleteAsync(model.Id, row.Version, CancellationToken.None);
+                .DeleteAsync(FileRoot.OfVersion(model.Id, number), "", CancellationToken.None);
+            await store.DeleteAsync(model.Id, number, CancellationToken.None);
         }
         if (version is null)
             await store.DeleteAsync(model.Id, version: null, CancellationToken.None);
@@ -48,9 +53,9 @@ internal static class VersionDeletion
     {
         routes.Invalidate(model);
         var route = await routes.GetAsync(model, cancellationToken);
-        var used = route.Traffic?.Versions.FirstOrDefault(each =>
-            version is null || each == version
-        );
+        var used = route
+            .Traffic?.Versions.Append(route.Traffic.Shadow ?? 0)
+            .FirstOrDefault(each => version is null || each == version);
         if (used > 0)
             throw new ConflictException(
                 $"The traffic policy of '{model}' sends requests to version {used}, so it cannot be deleted. Change the policy first: see 'oml model traffic {model}'."

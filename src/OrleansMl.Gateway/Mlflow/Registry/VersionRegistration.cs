@@ -18,7 +18,7 @@ namespace OrleansMl.Gateway.Mlflow.Registry;
 
 /// <summary>
 /// Registers a version: the model's grain assigns the number, then the files and the metadata are stored. If the silo fails in
-/// between, nothing was acknowledged: an ONNX version appears like an imported one, and any other leaves a gap in the numbers.
+/// between, nothing was acknowledged: an ONNX version appears like an imported one, and any other as a failed registration.
 /// </summary>
 internal sealed class VersionRegistration(MlflowCall call)
 {
@@ -115,11 +115,13 @@ internal sealed class VersionRegistration(MlflowCall call)
     {
         var grain = call.Context.Grain<IModelGrain>(model);
         var description = await ReadDescriptionAsync(source.Files);
+
+        // The grain calls ignore a disconnect: the grain could commit anyway, and the version would lack its files and metadata.
         if (source.Copied is null && description?.OnnxPath is null)
             return await grain.RegisterStoredVersionAsync(
                 _commandId,
                 description?.Flavor ?? (source.Files.Count == 0 ? "external" : "unknown"),
-                call.Aborted
+                CancellationToken.None
             );
 
         // The same rule as for 'oml model import': a new servable version can receive traffic at once.
@@ -129,7 +131,7 @@ internal sealed class VersionRegistration(MlflowCall call)
             );
 
         var version = source.Copied is { } copied
-            ? await grain.RegisterVersionAsync(CopyOf(copied, model), call.Aborted)
+            ? await grain.RegisterVersionAsync(CopyOf(copied, model), CancellationToken.None)
             : await ImportAsync(model, source.Files, description!, origin);
         return version.Id.Version;
     }
@@ -177,7 +179,7 @@ internal sealed class VersionRegistration(MlflowCall call)
                 Columns = description.Columns,
             };
             return await call.Service<ModelImports>()
-                .ImportAsync(model, upload, folder.NextFile(), options, call.Aborted);
+                .ImportAsync(model, upload, folder.NextFile(), options, CancellationToken.None);
         }
         finally
         {

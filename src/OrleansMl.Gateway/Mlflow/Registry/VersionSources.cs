@@ -17,12 +17,10 @@ internal sealed class VersionSources(MlflowCall call)
 
     public async Task<VersionSource> ResolveAsync(string source, string runId, string loggedModelId)
     {
-        var logged =
-            loggedModelId.Length == 0
-                ? null
-                : (
-                    await LoggedModelEndpoints.FindAsync(call, loggedModelId, allowDeleted: true)
-                ).Model;
+        var isCopy =
+            source.StartsWith(Models, StringComparison.Ordinal)
+            && source[Models.Length..].Trim('/').IndexOfAny(['/', '@']) >= 0;
+        var logged = await FindLoggedAsync(loggedModelId, isCopy);
 
         // MLflow's server responds to this one mistake with 500 instead of 400, and its REST tests require that status.
         if (
@@ -52,7 +50,33 @@ internal sealed class VersionSources(MlflowCall call)
             _ when source.StartsWith(Runs, StringComparison.Ordinal) => await OfRunAsync(source),
             _ => await OfUriAsync(source),
         };
-        return resolved with { Logged = resolved.Logged ?? logged };
+        logged = resolved.Logged ?? logged;
+        // A version's files never change, so a partial upload would stay partial.
+        if (
+            !isCopy
+            && resolved.Files.Count > 0
+            && logged is { Status: not LoggedModelStatus.Ready }
+        )
+            throw new InvalidInputException(
+                $"Logged model '{logged.Id}' may be incomplete: expected the status READY, got {logged.Status.ToString().ToUpperInvariant()}. Wait until log_model has finished, or log the model again. If you uploaded its files yourself, call mlflow.finalize_logged_model(\"{logged.Id}\", \"READY\")."
+            );
+        return resolved with { Logged = logged };
+    }
+
+    private async Task<LoggedModel?> FindLoggedAsync(string id, bool isCopy)
+    {
+        if (id.Length == 0)
+            return null;
+
+        try
+        {
+            return (await LoggedModelEndpoints.FindAsync(call, id, allowDeleted: true)).Model;
+        }
+        catch (NotFoundException) when (isCopy)
+        {
+            // The client repeats the original's logged model, which may be purged or in another project. The original has its own files.
+            return null;
+        }
     }
 
     private async Task<VersionSource> OfUriAsync(string uri, string below = "") =>

@@ -187,7 +187,8 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         )
             return false;
 
-        var hasNames = input.Columns is { Count: > 0 } || input.Kind is not null;
+        var hasNames =
+            input.Columns is { Count: > 0 } || input.Column is not null || input.Kind is not null;
         if (names.Index().All(column => column.Item == $"{column.Index}"))
             return input.Columns?.Contains("0") != true;
 
