@@ -145,6 +145,24 @@ def test_a_retry_gets_the_last_complete_checkpoint_and_never_a_half_written_file
     assert "restored complete\n" in task.log()
 
 
+def test_a_large_checkpoint_is_saved_while_the_script_locks_it(silo):
+    task = Task.submit(
+        silo,
+        """
+        import fcntl
+        state = Path(os.environ["OML_CHECKPOINT_DIR"], "state")
+        state.write_bytes(bytes(65 << 20))
+        locked = state.open()
+        fcntl.flock(locked, fcntl.LOCK_EX)
+        time.sleep(600)
+        """,
+    )
+
+    until(lambda: "checkpoint/state" in task.files(), "the checkpoint")
+    task.post("cancel")
+    assert task.wait()["files"][0]["bytes"] == 65 << 20
+
+
 def test_a_checkpoint_that_is_rewritten_many_times_a_second_is_saved(silo):
     task = Task.submit(
         silo,

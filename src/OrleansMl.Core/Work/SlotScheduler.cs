@@ -66,10 +66,17 @@ internal sealed class SlotScheduler(
     private IEnumerable<QueuedWork> Rank(IEnumerable<QueuedWork> ready, string slotKind)
     {
         var accelerator = Accelerators.OfKind(slotKind);
-        var leasesByOwner = leases.CountBy(lease => lease.Owner).ToDictionary();
+        var leasesByOwner = leases
+            .Where(lease => Accelerators.OfSlot(lease.Slot) == accelerator)
+            .CountBy(lease => lease.Owner)
+            .ToDictionary();
         return ready
             .Where(work =>
-                Accelerators.Accepts(work, slotKind) && projects.IsWithinQuota(work, accelerator)
+                Accelerators.Accepts(work, slotKind)
+                && (
+                    projects.IsWithinQuota(work, accelerator)
+                    || IsGroupThatFitsLater(work, slotKind)
+                )
             )
             .GroupBy(work => projects.ProjectOf(work))
             .OrderBy(project => projects.Held(project.Key, accelerator))
@@ -79,8 +86,15 @@ internal sealed class SlotScheduler(
                     .OrderByDescending(work => work.Priority)
                     .ThenBy(work => leasesByOwner.GetValueOrDefault(work.Owner))
                     .ThenBy(work => work.Ticket)
+                    .TakeWhile(work => projects.IsWithinQuota(work, accelerator))
             );
     }
+
+    /// <summary>Such a group holds back its project's later tasks, which would otherwise keep using the quota that it waits for.</summary>
+    private bool IsGroupThatFitsLater(PooledWork work, string slotKind) =>
+        work.SpansSilos
+        && work.Slots <= projects.Quota(projects.ProjectOf(work), Accelerators.OfKind(slotKind))
+        && work.Slots <= usable.Count(slot => slot.Kind == slotKind && slot.Suits(work));
 
     private int CountLike(LiveSlot slot) =>
         usable.Count(other => other.Silo.Silo == slot.Silo.Silo && other.Kind == slot.Kind);

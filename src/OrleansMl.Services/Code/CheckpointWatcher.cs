@@ -94,7 +94,10 @@ internal sealed class CheckpointWatcher
         var entries = List();
         if (!IsNew(entries))
             return null;
-        if (succeeded || (_node.HasExitedCleanly && _open.Count == 0))
+
+        // An exception in the middle of a save closes the truncated file.
+        var endedOnPurpose = _node.HasExitedCleanly && !_node.Session.Log.EndsWithTraceback();
+        if (succeeded || (endedOnPurpose && _open.Count == 0))
             return await TryStoreAsync(entries, CancellationToken.None);
 
         _node.Session.Log.Note(

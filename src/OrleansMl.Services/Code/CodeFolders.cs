@@ -1,10 +1,16 @@
 using System.IO.Enumeration;
+using System.Runtime.InteropServices;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
 
 namespace OrleansMl.Services.Code;
 
 /// <summary>An attempt's folders. A sandbox or container sees them under the same paths.</summary>
 public sealed class CodeFolders
 {
+    // O_RDONLY | O_NONBLOCK | O_CLOEXEC on Linux.
+    private const int ReadWithoutBlocking = 0x800 | 0x80000;
+
     private const UnixFileMode OwnerOnly =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
@@ -62,13 +68,18 @@ public sealed class CodeFolders
         if (file.Length == 0)
             return Stream.Null;
 
+        // Opening by path would lock the file, which makes HDF5 fail when the code rewrites it.
+        var descriptor = Open(Encoding.UTF8.GetBytes($"{path}\0"), ReadWithoutBlocking);
+        if (descriptor < 0)
+            throw new IOException(
+                $"'{path}' cannot be read: {Marshal.GetLastPInvokeErrorMessage()}"
+            );
+
         var stream = new FileStream(
-            path,
-            FileMode.Open,
-            FileAccess.Read,
-            FileShare.ReadWrite | FileShare.Delete
+            new SafeFileHandle(descriptor, ownsHandle: true),
+            FileAccess.Read
         );
-        if (GetRealPath(stream) == path)
+        if (stream.CanSeek && GetRealPath(stream) == path)
             return stream;
 
         stream.Dispose();
@@ -125,4 +136,10 @@ public sealed class CodeFolders
 
     private static bool IsLink(ref FileSystemEntry entry) =>
         entry.Attributes.HasFlag(FileAttributes.ReparsePoint);
+
+#pragma warning disable SYSLIB1054 // The generated marshalling needs unsafe code, which this project does not allow.
+    [DllImport("libc", EntryPoint = "open", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Open(byte[] path, int flags);
+#pragma warning restore SYSLIB1054
 }

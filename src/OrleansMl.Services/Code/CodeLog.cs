@@ -118,6 +118,14 @@ public sealed class CodeLog(int maxBytes)
         return line?[prefix.Length..Math.Min(line.Length, MaxLineLength)];
     }
 
+    /// <summary>Returns whether the end of the output shows an uncaught Python exception.</summary>
+    internal bool EndsWithTraceback()
+    {
+        var all = ToMemory().Span;
+        return all[Math.Max(0, all.Length - TailCharacters)..]
+                .IndexOf("Traceback (most recent call last)"u8) >= 0;
+    }
+
     private void Append(string text)
     {
         if (text.Length == 0)

@@ -96,7 +96,7 @@ internal sealed class CodeNode(
                 folder,
                 Files.List(folder),
                 CodeFiles.Outputs,
-                () => true,
+                isUnchanged: null,
                 CancellationToken.None
             )
         )!;

@@ -53,6 +53,10 @@ internal static class CodeVariables
         variables["CUDA_VISIBLE_DEVICES"] = string.Join(',', GetGpus(launch, silo.Name));
         if (launch.Parameters.Length <= MaxParametersLength)
             variables["OML_PARAMETERS"] = launch.Parameters;
+        else
+            session.Log.Note(
+                $"OML_PARAMETERS is not set, because the parameters exceed {MaxParametersLength:#,0} characters of JSON."
+            );
 
         if (launch.MasterAddress is not null)
             AddTorchrunVariables(variables, launch, rank, silo.Name);

@@ -7,6 +7,7 @@ namespace OrleansMl.Services.Code;
 internal sealed class FolderStore(CodeSession session, IArtifactStore store, int maxFiles)
 {
     private const long MaxBufferedBytes = 64 << 20;
+    private const int BufferBytes = 64 << 10;
 
     private readonly Dictionary<FolderEntry, WorkFile> _stored = [];
     private readonly HashSet<string> _reportedLinks = [];
@@ -43,14 +44,14 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
     /// <param name="folder">The folder.</param>
     /// <param name="entries">Its files.</param>
     /// <param name="prefix">The prefix of the names.</param>
-    /// <param name="isUnchanged">Called once all files have been read.</param>
+    /// <param name="isUnchanged">Called once all files have been read; null if the code has ended.</param>
     /// <param name="cancellationToken">Cancels the copy.</param>
     /// <returns>Null if the folder changed while it was read.</returns>
     public async Task<IReadOnlyList<WorkFile>?> StoreAsync(
         string folder,
         List<FolderEntry> entries,
         string prefix,
-        Func<bool> isUnchanged,
+        Func<bool>? isUnchanged,
         CancellationToken cancellationToken
     )
     {
@@ -58,36 +59,64 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
         foreach (var gone in _stored.Keys.Except(entries).ToList())
             _stored.Remove(gone);
 
-        // Small files are read first, so that code which rewrites them often need not pause for the upload.
         var changed = entries.FindAll(entry => !_stored.ContainsKey(entry));
-        var buffers =
-            changed.Sum(entry => entry.Bytes) <= MaxBufferedBytes
-                ? changed.ToDictionary(entry => entry, Read)
-                : null;
-        if (buffers is not null && !isUnchanged())
-            return null;
-
-        foreach (var entry in changed)
+        Dictionary<FolderEntry, Stream> copies = [];
+        try
         {
-            await using var content = buffers?[entry] ?? session.Folders.OpenRead(entry.Path);
-            var stored = await store.PutAsync(content, cancellationToken);
-            _stored[entry] = new WorkFile
+            // Files that may still change are copied first, so that the code need not pause for the upload.
+            var fitsInMemory = changed.Sum(entry => entry.Bytes) <= MaxBufferedBytes;
+            foreach (var entry in isUnchanged is null ? [] : changed)
             {
-                Name = prefix + Path.GetRelativePath(folder, entry.Path),
-                Artifact = stored.Id,
-                Bytes = stored.Bytes,
-            };
+                var copy = copies[entry] = fitsInMemory ? new MemoryStream() : CreateStagingFile();
+                await CopyAsync(entry, copy, cancellationToken);
+            }
+            if (isUnchanged?.Invoke() is false)
+                return null;
+
+            foreach (var entry in changed)
+            {
+                await using var content =
+                    copies.GetValueOrDefault(entry) ?? session.Folders.OpenRead(entry.Path);
+                var stored = await store.PutAsync(content, cancellationToken);
+                var name = prefix + Path.GetRelativePath(folder, entry.Path);
+                _stored[entry] = new WorkFile
+                {
+                    Name = name,
+                    Artifact = stored.Id,
+                    Bytes = stored.Bytes,
+                };
+            }
+            return entries.ConvertAll(entry => _stored[entry]);
         }
-        return buffers is not null || isUnchanged()
-            ? entries.ConvertAll(entry => _stored[entry])
-            : null;
+        finally
+        {
+            foreach (var copy in copies.Values)
+                await copy.DisposeAsync();
+        }
     }
 
-    private MemoryStream Read(FolderEntry entry)
+    private FileStream CreateStagingFile() =>
+        File.Create(
+            Path.Combine(session.Folders.Root, Path.GetRandomFileName()),
+            BufferBytes,
+            FileOptions.DeleteOnClose
+        );
+
+    /// <summary>Copies at most the listed length, because the file may be growing.</summary>
+    private async Task CopyAsync(
+        FolderEntry entry,
+        Stream copy,
+        CancellationToken cancellationToken
+    )
     {
-        using var file = session.Folders.OpenRead(entry.Path);
-        var bytes = new byte[entry.Bytes];
-        file.ReadExactly(bytes);
-        return new MemoryStream(bytes);
+        await using var file = session.Folders.OpenRead(entry.Path);
+        var buffer = new byte[Math.Min(BufferBytes, entry.Bytes)];
+        for (var left = entry.Bytes; left > 0; left -= buffer.Length)
+        {
+            var chunk = buffer.AsMemory(0, (int)Math.Min(left, buffer.Length));
+            await file.ReadExactlyAsync(chunk, cancellationToken);
+            await copy.WriteAsync(chunk, cancellationToken);
+        }
+        copy.Position = 0;
     }
 }

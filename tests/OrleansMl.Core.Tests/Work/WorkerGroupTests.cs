@@ -33,6 +33,20 @@ public sealed class WorkerGroupTests
         Assert.Equal("later", Assert.Single(_pool.Dispatch()).Work.Id);
     }
 
+    [Fact]
+    public void Later_tasks_of_its_project_do_not_take_the_quota_that_a_group_waits_for()
+    {
+        var pool = new SimulatedPool(["cpu:0", "cpu:1", "cpu:2"], Project("a", cpu: 2));
+        pool.Enqueue(Request("a.first"));
+        var first = Assert.Single(pool.Dispatch());
+        pool.Enqueue(Request("a.group") with { Slots = 2, SpansSilos = true }, Request("a.later"));
+
+        Assert.Empty(pool.Dispatch());
+
+        pool.End(first);
+        Assert.Equal("a.group", Assert.Single(pool.Dispatch()).Work.Id);
+    }
+
     private static PooledWork Group(int slots) =>
         Request("group") with
         {
