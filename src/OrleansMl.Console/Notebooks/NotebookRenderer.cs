@@ -12,14 +12,18 @@ internal static class NotebookRenderer
     private static readonly string[] ImageTypes = ["image/png", "image/jpeg", "image/gif", Svg];
 
     /// <summary>Returns the cells, without those that only mark a failure.</summary>
-    public static IReadOnlyList<RenderedCell> Render(JsonElement notebook) =>
+    public static IReadOnlyList<RenderedCell> Render(JsonElement notebook)
+    {
+        var budget = new AttachmentBudget(notebook);
+        return
         [
             .. Items(Find(notebook, "cells"))
                 .Where(cell => !HasTag(cell, "papermill-error-cell-tag"))
-                .Select(RenderCell),
+                .Select(cell => RenderCell(cell, budget)),
         ];
+    }
 
-    private static RenderedCell RenderCell(JsonElement cell)
+    private static RenderedCell RenderCell(JsonElement cell, AttachmentBudget budget)
     {
         var source = Text(Find(cell, "source"));
         switch (Text(Find(cell, "cell_type")))
@@ -29,7 +33,7 @@ internal static class NotebookRenderer
                     null,
                     string.IsNullOrWhiteSpace(source)
                         ? []
-                        : [SafeHtml.FromMarkdown(source, ReadAttachments(cell))]
+                        : [RenderMarkdown(source, ReadAttachments(cell), budget)]
                 );
             case not "code":
                 return new RenderedCell(null, [Preformatted(source)]);
@@ -43,6 +47,23 @@ internal static class NotebookRenderer
             Seconds = Number(Find(record, "duration")),
             IsInjected = HasTag(cell, "injected-parameters"),
         };
+    }
+
+    private static string RenderMarkdown(
+        string source,
+        Dictionary<string, string> images,
+        AttachmentBudget budget
+    )
+    {
+        var omitted = budget.Omitted;
+        var html = SafeHtml.FromMarkdown(
+            source,
+            name => budget.Take(images.GetValueOrDefault(name))
+        );
+        return budget.Omitted == omitted
+            ? html
+            : html
+                + "<p class=\"muted small\">This notebook repeats its images too often to show them all. Download it and open it in Jupyter.</p>";
     }
 
     private static string RenderOutput(JsonElement output) =>

@@ -35,11 +35,8 @@ internal static partial class SafeHtml
 
     /// <summary>Renders Markdown.</summary>
     /// <param name="markdown">The source.</param>
-    /// <param name="attachments">The cell's images as data URLs, by name.</param>
-    public static string FromMarkdown(
-        string markdown,
-        IReadOnlyDictionary<string, string>? attachments = null
-    )
+    /// <param name="attachments">Returns the data URL of one of the cell's images by its name, or null.</param>
+    public static string FromMarkdown(string markdown, Func<string, string?>? attachments = null)
     {
         try
         {
@@ -59,10 +56,7 @@ internal static partial class SafeHtml
     }
 
     /// <summary>Sanitizes HTML. Returns null if it is too large or too deep, or if nothing visible remains.</summary>
-    public static string? FromHtml(
-        string html,
-        IReadOnlyDictionary<string, string>? attachments = null
-    )
+    public static string? FromHtml(string html, Func<string, string?>? attachments = null)
     {
         if (html.Length > MaxLength)
             return null;
@@ -86,7 +80,7 @@ internal static partial class SafeHtml
         }
     }
 
-    private static HtmlSanitizer CreateSanitizer(IReadOnlyDictionary<string, string>? attachments)
+    private static HtmlSanitizer CreateSanitizer(Func<string, string?>? attachments)
     {
         var sanitizer = new HtmlSanitizer(
             new HtmlSanitizerOptions
@@ -135,12 +129,10 @@ internal static partial class SafeHtml
         );
     }
 
-    private static string? FilterImage(string url, IReadOnlyDictionary<string, string>? attachments)
+    private static string? FilterImage(string url, Func<string, string?>? attachments)
     {
         if (url.StartsWith(AttachmentScheme, StringComparison.Ordinal))
-            return attachments?.GetValueOrDefault(
-                Uri.UnescapeDataString(url[AttachmentScheme.Length..])
-            );
+            return attachments?.Invoke(Uri.UnescapeDataString(url[AttachmentScheme.Length..]));
         return EmbeddedImage().IsMatch(url) ? url : null;
     }
 

@@ -178,18 +178,27 @@ public sealed partial class StepInput
             var scalar => JsonSerializer.SerializeToElement(((ScalarNode)scalar).Text),
         };
 
-    // A double would round integers above 2^53, such as 64-bit ids.
-    private static JsonElement ToJsonNumber(string text, double number) =>
-        BigInteger.TryParse(
-            text,
-            NumberStyles.AllowLeadingSign,
-            CultureInfo.InvariantCulture,
-            out var integer
-        )
-            ? JsonSerializer.Deserialize<JsonElement>(
-                integer.ToString(CultureInfo.InvariantCulture)
+    private static JsonElement ToJsonNumber(string text, double number)
+    {
+        // A double would round integers above 2^53, such as 64-bit ids.
+        if (
+            BigInteger.TryParse(
+                text,
+                NumberStyles.AllowLeadingSign,
+                CultureInfo.InvariantCulture,
+                out var integer
             )
-            : JsonSerializer.SerializeToElement(number);
+        )
+            return JsonSerializer.Deserialize<JsonElement>(
+                integer.ToString(CultureInfo.InvariantCulture)
+            );
+
+        // Python distinguishes 1.0 from 1: as max_features, they mean all features and one feature.
+        var json = JsonSerializer.Serialize(number);
+        return JsonSerializer.Deserialize<JsonElement>(
+            json.AsSpan().ContainsAny('.', 'E') ? json : $"{json}.0"
+        );
+    }
 
     private static IEnumerable<string> NamesIn(string text) =>
         Place().Matches(text).Select(match => match.Groups["name"].Value);

@@ -138,13 +138,23 @@ public sealed class StepValues
                     $"parameters: the flow has no parameter '{name}'{NearestName.Hint(name, [.. values.Keys])}"
                 );
             var read = StepInput.Read(text);
-            // In the place of a text 007 is no number; a list may stand for a word, as for input_features: all.
+            // A string stays a string, even 007. A list may replace a word, as for input_features: all, unless user code receives it.
             values[name] =
                 before.ValueKind is JsonValueKind.String
-                && read.ValueKind is not JsonValueKind.Array
+                && (read.ValueKind is not JsonValueKind.Array || IsPassedToCode(plan, name))
                     ? JsonSerializer.SerializeToElement(text)
                     : read;
         }
         return JsonSerializer.SerializeToElement(values);
     }
+
+    private static bool IsPassedToCode(FlowPlan plan, string parameter) =>
+        plan
+            .Steps.Where(step => step.Document.Do is "notebook" or "script" or "code-search")
+            .SelectMany(step => step.Document.With?.Names ?? [])
+            .Select(name => name.Split('.'))
+            .Any(path =>
+                path[0] is "values" or FlowPlan.Parameters
+                && (path.Length == 1 || AreAlike(parameter, path[1]))
+            );
 }

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Search;
 /// <summary>Decides which trials may become the final model.</summary>
 internal static class Finalists
 {
-    /// <summary>Returns the complete trials, the best first, behind any unfinished trial that beats them all on its folds.</summary>
+    /// <summary>Returns the complete trials, the best first, behind any unfinished trial that clearly beats them all on its folds.</summary>
     /// <param name="state">The search.</param>
     /// <param name="hasConstraints">Whether there are constraints, which are only measured for complete trials.</param>
     public static List<SearchTrial> Of(SearchState state, bool hasConstraints)
@@ -20,18 +20,45 @@ internal static class Finalists
         if (hasConstraints || state.Metrics is not [var metric])
             return complete;
 
+        var spread = StandardDeviation(complete[0].FoldScores);
         return ranked.Find(Leads) is { } leader ? [leader, .. complete] : complete;
 
-        // The only evidence on a family counts as it is. A variant of a known family must lead by more than noise.
+        // A leader also displaces the ensemble, so a lucky fold must not suffice. A variant of a known family needs two folds.
         bool Leads(SearchTrial trial)
         {
             if (trial.IsDone || trial.IsPruned)
                 return false;
 
             var scores = new FoldRival(metric, trial.FoldScores);
-            return complete.Exists(other => other.Space == trial.Space)
-                ? scores.ClearlyBeats(complete[0].FoldScores)
-                : scores.Beats(complete[0].FoldScores);
+            if (!complete.TrueForAll(other => scores.Beats(other.FoldScores, spread)))
+                return false;
+
+            return !complete.Exists(other => other.Space == trial.Space)
+                || scores.ClearlyBeats(complete[0].FoldScores);
         }
+    }
+
+    /// <summary>Adds a note for each chosen trial that was not scored on all folds.</summary>
+    public static SearchState NoteUnfinished(SearchState state, IEnumerable<SearchTrial> chosen) =>
+        state with
+        {
+            Notes =
+            [
+                .. state.Notes,
+                .. chosen
+                    .Where(trial => !trial.IsDone)
+                    .Select(trial =>
+                        $"Trial {trial.Number} ({trial.Space}) was chosen although it was scored on only {trial.Folds} of {state.Folds} folds, so its trial score is less certain. Increase the budget to compare it on all folds."
+                    ),
+            ],
+        };
+
+    private static double StandardDeviation(IReadOnlyList<double> scores)
+    {
+        if (scores.Count < 2)
+            return double.PositiveInfinity;
+
+        var mean = scores.Average();
+        return Math.Sqrt(scores.Sum(score => (score - mean) * (score - mean)) / (scores.Count - 1));
     }
 }

@@ -22,8 +22,9 @@ public sealed record FoldRival(string Metric, IReadOnlyList<double> Scores)
         return mean > StandardErrors * Math.Sqrt(variance / leads.Count);
     }
 
-    /// <summary>Returns whether the rival leads on average over the folds that both have.</summary>
-    public bool Beats(IEnumerable<double> scores) => LeadsOver(scores).Sum() > 0;
+    /// <summary>Returns whether the rival leads by more than a margin, on average over the folds that both have.</summary>
+    public bool Beats(IEnumerable<double> scores, double margin) =>
+        LeadsOver(scores) is { Count: > 0 } leads && leads.Average() > margin;
 
     private List<double> LeadsOver(IEnumerable<double> scores)
     {

@@ -67,6 +67,7 @@ public sealed class SearchFinalizer(
                 ],
             };
 
+        state = Finalists.NoteUnfinished(state, chosen.Select(choice => choice.Trial));
         var members = chosen
             .Select(choice => (SpaceOf(choice.Trial), choice.Trial, choice.Weight))
             .ToList();

@@ -87,6 +87,25 @@ public sealed class NotebookRendererTests
     }
 
     [Fact]
+    public void A_repeated_attachment_cannot_multiply_the_size_of_the_page()
+    {
+        var html = Render(
+            new
+            {
+                cell_type = "markdown",
+                source = string.Concat(Enumerable.Repeat("![](attachment:a) ", 200)),
+                attachments = new
+                {
+                    a = new Dictionary<string, string> { ["image/png"] = new('A', 50_000) },
+                },
+            }
+        );
+
+        Assert.InRange(html.Length, 50_000, 1_500_000);
+        Assert.Contains("repeats its images too often", html, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Terminal_colors_become_classes_and_a_progress_bar_shows_its_last_state() =>
         Assert.Equal(
             "100%\n<span class=\"ansi-1\">&lt;Error&gt;</span> x",

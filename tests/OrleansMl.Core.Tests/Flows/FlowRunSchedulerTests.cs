@@ -172,6 +172,39 @@ public sealed class FlowRunSchedulerTests
         Assert.Equal($"of: {text}\n", last.Step.Document.With!.Write(last.Values.Find));
     }
 
+    [Theory]
+    [InlineData("notebook", "1.0", null, "1.0")]
+    [InlineData("notebook", "0.5", "2.0", "2.0")]
+    [InlineData("notebook", "0.5", "2", "2")]
+    [InlineData("notebook", "x", "[draft]", "\"[draft]\"")]
+    [InlineData("script", "x", "[a, b]", "\"[a, b]\"")]
+    [InlineData("train", "all", "[a, b]", "[\"a\",\"b\"]")]
+    public void A_parameter_reaches_code_with_its_type(
+        string kind,
+        string usual,
+        string? given,
+        string expected
+    )
+    {
+        var text =
+            "{ parameters: { p: "
+            + usual
+            + " }, steps: { a: { do: "
+            + kind
+            + ", with: { v: '${parameters.p}' } } } }";
+        Assert.True(FlowDocument.TryParse(text, out var plan, out _));
+
+        var values = StepValues.Of(
+            plan,
+            given is null ? null : new Dictionary<string, string> { ["p"] = given }
+        );
+
+        Assert.Equal(
+            expected,
+            plan.Steps[0].Document.With!.ToJson(values.Find).GetProperty("v").GetRawText()
+        );
+    }
+
     [Fact]
     public void A_value_that_is_given_for_a_text_stays_one()
     {

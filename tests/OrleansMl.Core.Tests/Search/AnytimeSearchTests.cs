@@ -91,10 +91,12 @@ public sealed class AnytimeSearchTests
 
     [Theory]
     [InlineData("trees", new[] { 1.5 }, 2)]
+    [InlineData("trees", new[] { 1.8 }, 1)]
+    [InlineData("trees", new[] { 1.9, 0.9 }, 1)]
     [InlineData("trees", new[] { 2.1, 1.1 }, 1)]
     [InlineData("linear", new[] { 1.5 }, 1)]
     [InlineData("linear", new[] { 1.5, 0.5 }, 2)]
-    public void A_trial_that_ran_out_of_time_wins_if_it_leads_on_the_same_folds(
+    public void A_trial_that_ran_out_of_time_wins_if_it_clearly_leads_on_the_same_folds(
         string space,
         double[] scores,
         int winner
@@ -104,6 +106,20 @@ public sealed class AnytimeSearchTests
 
         Assert.Equal(winner, Finalists.Of(state, hasConstraints: false)[0].Number);
         Assert.Equal(1, Finalists.Of(state, hasConstraints: true)[0].Number);
+    }
+
+    [Fact]
+    public void A_winner_that_was_scored_on_fewer_folds_is_reported()
+    {
+        var state = State(Trial(1, "linear", 2, 1, 1, 1, 1), Trial(2, "trees", 1.5));
+
+        var note = Assert.Single(Finalists.NoteUnfinished(state, state.Trials).Notes);
+
+        Assert.StartsWith(
+            "Trial 2 (trees) was chosen although it was scored on only 1 of 5 folds",
+            note,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

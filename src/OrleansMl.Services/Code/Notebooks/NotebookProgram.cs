@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using OrleansMl.Contracts.Code;
 using OrleansMl.Core.Code;
 
 namespace OrleansMl.Services.Code.Notebooks;
@@ -37,10 +36,7 @@ internal sealed class NotebookProgram(NotebookDocument document) : ICodeProgram
         var job = new JsonObject
         {
             ["notebook"] = document.Entry,
-            ["output"] = Path.Combine(
-                session.Folders.Outputs,
-                NotebookTasks.ExecutedFile[CodeFiles.Outputs.Length..]
-            ),
+            ["output"] = ExecutedNotebook.PathIn(session.Folders.Outputs),
             ["error_file"] = GetErrorFile(session),
             ["parameters"] = document.Parameters?.DeepClone(),
             ["kernel"] = document.Kernel,
@@ -54,6 +50,7 @@ internal sealed class NotebookProgram(NotebookDocument document) : ICodeProgram
 
     public async Task<string?> FinishAsync(CodeSession session, int? exitCode)
     {
+        ExecutedNotebook.DeletePartial(session.Folders.Outputs);
         if (exitCode is 0 or null)
             return null;
 
