@@ -135,7 +135,7 @@ internal static class OnnxTensors
         {
             if (dimension < 0 || (dimension > 0 && elements > int.MaxValue / dimension))
                 throw new InvalidInputException(
-                    $"input '{tensor.Name}': expected dimensions of 0 or more and at most {int.MaxValue:N0} elements, got the shape [{string.Join(", ", tensor.Shape)}]."
+                    $"input '{tensor.Name}': the shape [{string.Join(", ", tensor.Shape)}] is invalid. A tensor must have dimensions of 0 or more, and can hold at most {int.MaxValue:N0} elements."
                 );
             elements *= dimension;
         }

@@ -111,7 +111,7 @@ internal sealed partial class TrainingRunGrain
         {
             DeactivateAsStale(error, attempt);
             throw new UnavailableException(
-                $"This activation of run '{Id}' is out of date: a newer attempt has begun; try again.",
+                $"Run '{Id}' has restarted, and this request reached its previous attempt. Retry the request.",
                 error
             );
         }

@@ -71,7 +71,9 @@ public static class RoundCombiner
                 );
             if (strategy.Sums > 1 || noise is not null)
                 throw new ArgumentException(
-                    $"Robust aggregation cannot be combined with noise added to sums, or with a strategy that needs a second set of tensors. The strategy is {strategy.Name}.",
+                    noise is not null
+                        ? "Robust aggregation cannot be combined with differential privacy noise."
+                        : $"Robust aggregation cannot be combined with the strategy {strategy.Name}, which sends extra tensors with each update.",
                     nameof(rule)
                 );
             return;
