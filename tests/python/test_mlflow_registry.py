@@ -420,6 +420,20 @@ def test_only_complete_logged_models_are_registered_and_copies_do_not_need_them(
     assert Path(mlflow.artifacts.download_artifacts("models:/partial/2"), "weights.bin").read_text() == "first half"
 
 
+def test_a_prompt_is_rejected_and_registers_nothing(client):
+    message = "does not support MLflow's prompts. Log the text as an artifact"
+    client.create_registered_model("no-prompt")
+
+    with pytest.raises(MlflowException, match=message):
+        client.register_prompt("greeting", "Hello, {{name}}")
+    with pytest.raises(MlflowException, match=message):
+        client.set_registered_model_tag("no-prompt", "mlflow.prompt.is_prompt", "true")
+
+    with pytest.raises(MlflowException, match="RESOURCE_DOES_NOT_EXIST"):
+        client.get_registered_model("greeting")
+    assert client.get_registered_model("no-prompt").tags == {}
+
+
 def test_an_interrupted_registration_is_reported_and_can_be_deleted(client, silo):
     if silo.data is None:
         pytest.skip("needs the silo's database")

@@ -209,3 +209,55 @@ def test_a_backfill_runs_the_pinned_notebook_once_for_each_day(silo, oml, tmp_pa
     for command in (["set", "notebooks-other", tmp_path / "flow.yaml"], ["run", "notebooks-daily"]):
         assert "developer" in oml("flow", *command, key=denied["secret"], check=False).stderr
     oml("flow", "rm", "notebooks-daily")
+
+
+def test_a_flow_searches_a_notebook_whose_trials_only_their_project_sees_in_the_console(silo, project_key, tmp_path):
+    key, other = project_key("tuner", role="admin"), project_key("onlooker", role="admin")
+    html = "<b onclick='steal()'>bold</b><script>steal()</script>"
+    write_notebook(
+        tmp_path / "fit.ipynb",
+        ("depth = 0", "parameters"),
+        "import json, os\njson.dump({'gain': depth * 10}, open(os.environ['OML_RESULTS_FILE'], 'w'))",
+        f"from IPython.display import HTML\nHTML({html!r})",
+    )
+    (tmp_path / "flow.yaml").write_text(
+        """
+        steps:
+          tune:
+            do: code-search
+            with:
+              notebook: { code: fit.ipynb, parameters: { depth: { choices: [2, 4] } } }
+              metric: gain
+              direction: maximize
+              trials: 2
+          use:
+            do: script
+            with:
+              entry: use.py
+              source: "import sys; print(*sys.argv[1:])"
+              parameters: { depth: "${tune.parameters.depth}", gain: "${tune.best.score}" }
+        """
+    )
+
+    silo.oml("flow", "set", "tuner.search", tmp_path / "flow.yaml", key=key)
+    run = json.loads(silo.oml("flow", "run", "tuner.search", "--json", key=key).stdout)
+
+    tasks = {step["name"]: step["by"].removeprefix("work/") for step in run["result"]["steps"]}
+    search = silo.http("GET", f"/api/v1/work/{tasks['tune']}", key=key)[1]["result"]
+    assert sorted((trial["values"]["depth"], trial["score"]) for trial in search["trials"]) == [("2", 20), ("4", 40)]
+    assert silo.http("GET", f"/api/v1/work/{tasks['use']}/logs")[1]["text"] == "--depth 4 --gain 40\n"
+    # Only the trials have parameter values.
+    inputs = silo.http("GET", f"/api/v1/lineage/work/{tasks['tune']}")[1]["steps"][0]["inputs"]
+    assert [node.split("/")[0] for node in inputs] == ["file", "environment"]
+
+    path = f"/console/work/{search['best']['task']}/notebook"
+    status, page = silo.http("GET", path, key=key)
+    assert status == 200
+    assert b"depth = 4" in page
+    assert b"<b>bold</b>" in page
+    assert b"<script>steal" not in page
+
+    status, download = silo.http("GET", f"{path}/download", key=key)
+    assert status == 200
+    assert nbformat.reads(download.decode(), as_version=4).cells[-1].outputs[0].data["text/html"] == html
+    assert [silo.http("GET", each, key=other)[0] for each in (path, f"{path}/download")] == [403, 403]

@@ -12,7 +12,7 @@ import urllib.request
 
 import pytest
 from script_tasks import Task, document, processes_with, until
-from silos import Silo
+from silos import ROOT, Silo
 
 pytestmark = pytest.mark.skipif(not shutil.which("bwrap"), reason="needs bubblewrap")
 
@@ -59,6 +59,20 @@ def local(folder):
     silo.stop()
 
 
+@pytest.fixture(scope="module")
+def predict(local):
+    """Returns a function that checks one prediction of a model that the silo serves."""
+    local.oml("model", "import", "points", ROOT / "tests/OrleansMl.Cases.Tests/Cases/docs/points.onnx")
+
+    def check():
+        request = {"inputs": [{"name": "x", "datatype": "FP32", "shape": [1, 2], "data": [1, 2]}]}
+        status, response = local.http("POST", "/v2/models/points/infer", request)
+        assert status == 200, response
+        assert response["outputs"][0]["data"] == [3.5]
+
+    return check
+
+
 def test_a_sandboxed_script_cannot_read_the_data_folder_or_another_task(local, folder):
     other = Task.submit(local, "print(Path('main.py').resolve()); time.sleep(600)")
     paths = [str(folder / "data/oml.db"), other.wait_for_output("\n").strip(), __file__]
@@ -89,8 +103,17 @@ def test_a_sandboxed_script_cannot_read_the_data_folder_or_another_task(local, f
         ("Path('/tmp/large').write_bytes(bytes(9 << 20))", {}, "exceeded the limit of 8 MiB"),
     ],
 )
-def test_a_script_that_exceeds_a_limit_is_ended_with_a_clear_message(local, source, keys, message):
-    task = Task.submit(local, f"{source}\ntime.sleep(600)", environment="box", **keys).wait()
+def test_a_script_that_exceeds_a_limit_is_ended_with_a_clear_message_while_predictions_continue(
+    local, predict, source, keys, message
+):
+    submitted = Task.submit(local, f"{source}\ntime.sleep(600)", environment="box", **keys)
+
+    def predict_and_find_end():
+        task = submitted.get()
+        predict()
+        return task.get("endedAt") and task
+
+    task = until(predict_and_find_end, "the end of the script")
 
     assert (task["phase"], task["attempt"]) == ("failed", 1)
     assert message in task["error"]

@@ -1,5 +1,6 @@
 """Scripts as tasks, on the shared silo with API keys."""
 
+import hashlib
 import json
 import os
 import secrets
@@ -50,16 +51,17 @@ def test_the_code_gets_its_datasets_and_parameters_and_they_become_its_lineage(s
     parquet = pytest.importorskip("pyarrow.parquet")
     silo.oml("dataset", "import", "script-parcels", ROOT / "examples/parcels.csv")
 
-    task = Task.submit(
-        silo,
-        """
+    source = """
         Path(os.environ["OML_OUTPUT_DIR"], "copy").write_bytes(Path(os.environ["OML_DATA_DIR"], "rows.parquet").read_bytes())
         json.dump({"argv": sys.argv[1:], "gpus": os.environ["CUDA_VISIBLE_DEVICES"]}, open(os.environ["OML_RESULTS_FILE"], "w"))
-        """,
-        datasets={"rows": "script-parcels"},
-        split_column="part",
-        parameters={"rate": 1.0, "shift": -2, "note": TEXTS[3], "sizes": [1, 2]},
-    )
+        """
+    parameters = {"rate": 1.0, "shift": -2, "note": TEXTS[3], "sizes": [1, 2]}
+
+    def inputs_of(task):
+        task.result()
+        return silo.http("GET", f"/api/v1/lineage/work/{task.id}")[1]["steps"][0]["inputs"]
+
+    task = Task.submit(silo, source, datasets={"rows": "script-parcels"}, split_column="part", parameters=parameters)
 
     result = task.result()
     argv = ["--rate", "1.0", "--shift=-2", "--note", TEXTS[3], "--sizes", "[1,2]"]
@@ -68,8 +70,13 @@ def test_the_code_gets_its_datasets_and_parameters_and_they_become_its_lineage(s
     table = parquet.read_table(pytest.importorskip("pyarrow").BufferReader(task.read("outputs/copy")))
     assert table.num_rows == len((ROOT / "examples/parcels.csv").read_text().splitlines()) - 1
     assert "train" in table["part"].to_pylist()
-    inputs = silo.http("GET", f"/api/v1/lineage/work/{task.id}")[1]["steps"][0]["inputs"]
-    assert inputs == ["data/script-parcels@1", "environment/default"]
+    *inputs, values = inputs_of(task)
+    code = hashlib.sha256(document(source)["source"].encode()).hexdigest()
+    assert inputs == ["data/script-parcels@1", f"file/{code}", "environment/default"]
+    assert values.startswith("parameters/")
+    assert values in inputs_of(Task.submit(silo, "pass", parameters=dict(reversed(parameters.items()))))
+    assert values not in inputs_of(Task.submit(silo, "pass", parameters={**parameters, "shift": 2}))
+    assert values not in inputs_of(Task.submit(silo, "pass", parameters=parameters, args=["a"]))
 
 
 def test_the_token_acts_for_its_owner_in_one_project_and_ends_with_the_task(silo):

@@ -1,4 +1,6 @@
 using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
@@ -21,10 +23,20 @@ public sealed class CodeInputs(
     private const string Data = "data/";
     private const int MaxFilesNamed = 10;
 
-    /// <summary>Checks a document, and returns its lineage: the datasets' versions in the document's order, the code and the environment.</summary>
+    /// <summary>Checks a document, and returns its lineage: the datasets' versions in the document's order, the code, the environment and the parameters.</summary>
     /// <exception cref="InvalidInputException">The document is inconsistent, or the code lacks the entry point.</exception>
     /// <exception cref="NotFoundException">The code or a dataset does not exist.</exception>
     public async Task<IReadOnlyList<string>> FindAsync(
+        CodeDocument document,
+        CancellationToken cancellationToken
+    )
+    {
+        var inputs = await FindWithoutParametersAsync(document, cancellationToken);
+        return HashParameters(document) is { } hash ? [.. inputs, $"parameters/{hash}"] : inputs;
+    }
+
+    /// <summary>Checks a document, and returns the lineage that all trials of a search over it share.</summary>
+    internal async Task<IReadOnlyList<string>> FindWithoutParametersAsync(
         CodeDocument document,
         CancellationToken cancellationToken
     )
@@ -41,6 +53,11 @@ public sealed class CodeInputs(
             await using var archive = await OpenAsync(code, cancellationToken);
             RequireEntry(archive, document.Entry);
             inputs.Add($"file/{CodeArchive.FindIds(code)[0].Hex}");
+        }
+        else
+        {
+            var hash = SHA256.HashData(Encoding.UTF8.GetBytes(document.Source!));
+            inputs.Add($"file/{Convert.ToHexStringLower(hash)}");
         }
 
         inputs.Add($"environment/{document.Environment}");
@@ -136,6 +153,19 @@ public sealed class CodeInputs(
                 error
             );
         }
+    }
+
+    // Values can be long and contain any character, so the node is their hash and the task's document keeps them.
+    private static string? HashParameters(CodeDocument document)
+    {
+        var arguments = (document as ScriptDocument)?.Args ?? [];
+        var parameters = (document.Parameters ?? [])
+            .OrderBy(entry => entry.Key, StringComparer.Ordinal)
+            .SelectMany(entry => new[] { entry.Key, entry.Value?.ToJsonString() ?? "null" })
+            .ToList();
+        return arguments.Count + parameters.Count == 0
+            ? null
+            : Derivations.HashOf([$"{arguments.Count}", .. arguments, .. parameters]);
     }
 
     private static string NewFile(string folder, string name)

@@ -64,10 +64,17 @@ internal static class CodeVariables
     }
 
     /// <summary>Lists the GPUs of the attempt's slots on a silo. All its workers there see all of them, because scripts select theirs by <c>LOCAL_RANK</c>.</summary>
-    public static List<string> GetGpus(CodeLaunch launch, string silo)
+    public static List<string> GetGpus(CodeLaunch launch, string silo) =>
+        GetGpus(launch, silo, Environment.GetEnvironmentVariable("CUDA_VISIBLE_DEVICES"));
+
+    /// <summary>Lists those GPUs for a given value of the silo's own <c>CUDA_VISIBLE_DEVICES</c>; null means that it is not set.</summary>
+    public static List<string> GetGpus(CodeLaunch launch, string silo, string? visibleDevices)
     {
-        // A slot's number counts among the devices that the silo itself can see.
-        var visible = Environment.GetEnvironmentVariable("CUDA_VISIBLE_DEVICES")?.Split(',');
+        // A slot's number counts among the devices that the silo itself can see. An empty or negative entry ends that list.
+        var visible = visibleDevices
+            ?.Split(',', StringSplitOptions.TrimEntries)
+            .TakeWhile(device => device is not ("" or ['-', ..]))
+            .ToList();
         return
         [
             .. from rank in launch.GetRanks(silo)

@@ -118,7 +118,8 @@ public sealed class ProjectsSilo : IAsyncLifetime
             "--",
             $"--Gateway:ImportRoots:0={Inbox}",
             $"--Security:ApiKeys=root:{Convert.ToHexStringLower(SHA256.HashData("the key of the projects test"u8))}",
-            "--Silo:GatewayPort=0"
+            "--Silo:GatewayPort=0",
+            "--Code:Enabled=true"
         );
         _http.BaseAddress = new Uri(up.Done().Json.GetProperty("url").GetString()!);
         Root = new ApiCaller(_http, "the key of the projects test");

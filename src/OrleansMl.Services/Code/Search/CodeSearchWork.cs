@@ -33,7 +33,7 @@ public sealed class CodeSearchWork(
     )
     {
         ArgumentNullException.ThrowIfNull(document);
-        return inputs.FindAsync(document.GetSpace().Example, cancellationToken);
+        return inputs.FindWithoutParametersAsync(document.GetSpace().Example, cancellationToken);
     }
 
     /// <inheritdoc/>
