@@ -70,7 +70,7 @@ internal static class DatasetChecks
         var split = manifest.Statistics.Sum(statistics => statistics.Rows);
         if (split != manifest.Rows)
             throw new InvalidInputException(
-                $"dataset '{manifest.Id.Name}': its shards have {manifest.Rows} rows, but its split statistics count {split}."
+                $"dataset '{manifest.Id.Name}': its shards have {manifest.Rows} rows, but the row counts of its splits add up to {split}."
             );
     }
 
@@ -82,7 +82,7 @@ internal static class DatasetChecks
             && !replaced.Select(s => s.Rows).SequenceEqual(parent.Shards.Select(s => s.Rows))
         )
             throw new InvalidInputException(
-                $"dataset {parent.Id}: expected one replacement with the same number of rows for each of its {parent.Shards.Count} shards."
+                $"dataset {parent.Id}: expected a replacement for each of its {parent.Shards.Count} shards. Each replacement must have as many rows as the shard it replaces."
             );
 
         if (parent.Schema.Count != commit.Schema.Count)

@@ -138,7 +138,7 @@ internal sealed partial class DatasetGrain(
             || hold.Holder.Length > CommandIds.MaxLength + 10
         )
             throw new InvalidInputException(
-                $"hold on dataset '{Name}': expected a holder name, got '{hold.Holder}'."
+                $"Cannot protect dataset '{Name}' from deletion: expected the name of the task or model version that needs it, got '{hold.Holder}'."
             );
 
         var state = _state.Current;
@@ -354,7 +354,7 @@ internal sealed partial class DatasetGrain(
         var manifest = await GetVersionAsync(previous.Version, cancellationToken);
         if (manifest is null)
             throw new ConflictException(
-                $"Command '{previous.CommandId}' created {Name}@{previous.Version}, which has since been deleted; choose a new id to import again."
+                $"Command '{previous.CommandId}' created {Name}@{previous.Version}, which has since been deleted; use a new command id to import again."
             );
 
         var hasSameShards = manifest

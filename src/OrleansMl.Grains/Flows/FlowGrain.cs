@@ -199,7 +199,7 @@ internal sealed class FlowGrain(
             : GetBackfillTimes(backfill);
         if (found.Count is 0 or > BackfillDocument.MostRuns)
             throw new InvalidInputException(
-                $"backfill: expected 1 to {BackfillDocument.MostRuns} dataset versions or schedule times, got {(found.Count == 0 ? "none" : "more")}."
+                $"backfill: the range must contain 1 to {BackfillDocument.MostRuns} dataset versions or schedule times, but it contains {(found.Count == 0 ? "none" : "more")}."
             );
 
         List<BackfillTrigger> runs =

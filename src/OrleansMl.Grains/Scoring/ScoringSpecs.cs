@@ -59,7 +59,7 @@ internal static class ScoringSpecs
             );
         if (spec.Prefix.Length > MaxPrefixLength || spec.SubmittedBy.Length > MaxSubmitterLength)
             throw new InvalidInputException(
-                $"job '{id}': expected a prefix of at most {MaxPrefixLength} and a submitter of at most {MaxSubmitterLength} characters."
+                $"job '{id}': the prefix or the submitter's name is too long. The prefix can have at most {MaxPrefixLength} characters. The submitter's name can have at most {MaxSubmitterLength} characters."
             );
     }
 

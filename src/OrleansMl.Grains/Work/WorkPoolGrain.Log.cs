@@ -44,7 +44,7 @@ internal sealed partial class WorkPoolGrain
 
     [LoggerMessage(
         LogLevel.Information,
-        "Task {Work} was {Phase} but unknown to the pool; resuming it."
+        "Task {Work} was {Phase} but the scheduler had no record of it; resuming the task."
     )]
     private partial void LogRepaired(WorkKey work, WorkPhase phase);
 

@@ -89,7 +89,7 @@ internal sealed partial class WorkPoolGrain
                 await EndAttemptAsLostAsync(
                     work,
                     current.Attempt,
-                    "the pool has no lease for this attempt"
+                    "the scheduler has no compute slot reserved for this attempt"
                 );
             }
         }

@@ -243,7 +243,7 @@ internal sealed partial class WorkPoolGrain(
             await EndAttemptAsLostAsync(
                 work,
                 attempt,
-                "the lease was lost before the attempt started"
+                "the compute slot's lease was lost before the attempt started"
             );
             return;
         }

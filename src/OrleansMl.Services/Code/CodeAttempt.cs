@@ -160,7 +160,7 @@ internal sealed class CodeAttempt(
                 // An outage of the store or the database must not end a long training.
                 if (reported != error.Message)
                     Log.Note(
-                        $"The checkpoint and output could not be saved, and will be tried again: {error.Message}"
+                        $"The checkpoint and output could not be saved; will retry: {error.Message}"
                     );
                 reported = error.Message;
             }
@@ -208,7 +208,7 @@ internal sealed class CodeAttempt(
             )
         )
             Log.Note(
-                $"Workers on several silos wrote {versions.Key}; the file of the lowest rank is kept."
+                $"Workers on several silos wrote {versions.Key}; only the copy from the lowest-ranked worker is kept."
             );
         return byName.ConvertAll(files => files.First());
     }

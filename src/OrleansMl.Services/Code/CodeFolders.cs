@@ -83,7 +83,9 @@ public sealed class CodeFolders
             return stream;
 
         stream.Dispose();
-        throw new IOException($"'{path}' was replaced, or is reached through a symbolic link.");
+        throw new IOException(
+            $"'{path}' cannot be read: the file was replaced while it was being opened, or its path contains a symbolic link."
+        );
     }
 
     /// <summary>Returns the path of an open file as the kernel resolved it.</summary>

@@ -42,7 +42,7 @@ public sealed class CodeLog(int maxBytes)
 
             if (!_isFull)
                 Note(
-                    $"The output exceeds {ByteSize.Format(maxBytes)} (Code:MaxLogBytes). Only its last lines follow, when the code ends."
+                    $"The output exceeds {ByteSize.Format(maxBytes)} (Code:MaxLogBytes). Further output is omitted, except for the last lines, which are shown when the code ends."
                 );
             _isFull = true;
             _tail.Append(text);

@@ -69,7 +69,7 @@ internal sealed partial class FeatureNotices(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The staleness change of feature view {View} could not be published; will retry."
+        "Feature view {View} became stale or fresh again, but the alert could not be published; will retry."
     )]
     private partial void LogNotTold(Exception error, string view);
 }

@@ -71,7 +71,7 @@ public sealed class FeatureViews(
         IReadOnlyList<string> keys = ask.Keys.Count > 0 ? ask.Keys : view.Keys;
         if (keys.Count != view.Keys.Count)
             throw new InvalidInputException(
-                $"The view {view.Id} has {(view.Keys.Count == 0 ? "no keys" : $"the keys {string.Join(", ", view.Keys)}")}, got {string.Join(", ", keys)}."
+                $"The view {view.Id} has {(view.Keys.Count == 0 ? "no keys" : $"the keys {string.Join(", ", view.Keys)}")}, but the join specifies a different number of key columns: {string.Join(", ", keys)}."
             );
         foreach (var key in keys)
         {
@@ -292,7 +292,7 @@ public sealed class FeatureViews(
             return depth < MaxDepth
                 ? Derive(id, view, await FindAsync(other, pins, depth + 1, cancellationToken))
                 : throw new InvalidInputException(
-                    $"view: {other} is derived from itself, or through a chain of {MaxDepth} or more views."
+                    $"view: {other} is derived from itself, or its chain of source views is too long ({MaxDepth} or more views)."
                 );
         // Resolving a topic stores its new events, which must stop when the topic is no longer shared.
         var table =

@@ -192,7 +192,7 @@ public sealed class TopicTables(
     )
     {
         foreach (var column in widened)
-            yield return $"'{column.Name}' changed from integer to number to hold an event's value.";
+            yield return $"'{column.Name}' changed from integer to number, because an event has a value that is not an integer.";
         if (values.Unread > 0)
             yield return $"{values.Unread:N0} values could not be parsed and are treated as missing; the first is {values.FirstUnread}.";
     }
@@ -263,7 +263,10 @@ public sealed class TopicTables(
                 Splits = latest.Splits,
                 Statistics = statistics,
                 Source = $"{latest.Id} with {names} as text",
-                Reading = [$"{names} changed from integer to text to hold an event's value."],
+                Reading =
+                [
+                    $"{names} changed from integer to text, because an event has a value that is not an integer.",
+                ],
             },
             cancellationToken
         );

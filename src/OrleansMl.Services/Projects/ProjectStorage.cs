@@ -137,7 +137,7 @@ public sealed class ProjectStorage(
                 project,
                 used,
                 quota,
-                $"{subject}, which needs {added:N0} more, was not created"
+                $"{subject}, which needs {added:N0} more bytes, was not created"
             );
 
         _estimates[project] = new(used + added, Added: 0, time.GetTimestamp());

@@ -44,7 +44,7 @@ internal sealed partial class ModelLoader(
     {
         if (engine is not { } runtime || artifacts is null)
             throw new UnavailableException(
-                $"This silo does not serve models (role '{SiloRoles.Serve}'); send requests for {version} to another silo."
+                $"This silo does not serve models (it lacks the role '{SiloRoles.Serve}'); send requests for {version} to another silo."
             );
         var record =
             await SiloFailures.RetryAsync(() =>

@@ -239,7 +239,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     {
         if (!Available)
             throw new UnavailableException(
-                $"This silo does not serve models (role '{SiloRoles.Serve}'); send requests for {version} to another silo."
+                $"This silo does not serve models (it lacks the role '{SiloRoles.Serve}'); send requests for {version} to another silo."
             );
 
         // Repeats if the model is evicted between its load and TryEnter.

@@ -81,7 +81,10 @@ internal sealed partial class WatchReporter(
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "The counts of {Version} could not be reported: {Error}")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The monitoring statistics of {Version} could not be reported: {Error}"
+    )]
     private partial void LogFailed(string error, string version);
 
     [LoggerMessage(LogLevel.Debug, "Model monitoring reports are stopping.")]

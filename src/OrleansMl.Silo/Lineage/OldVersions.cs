@@ -53,7 +53,7 @@ internal sealed partial class OldVersions(
 
     [LoggerMessage(
         LogLevel.Information,
-        "The lineage backfill for old versions could not be requested yet; trying again in a minute"
+        "The task that records the lineage of existing versions could not be submitted yet; trying again in a minute"
     )]
     private partial void LogFailed(Exception error);
 }

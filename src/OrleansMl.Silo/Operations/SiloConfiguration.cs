@@ -196,8 +196,8 @@ internal sealed class SiloConfiguration
         var https = Silo.Url.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
         if (https != !string.IsNullOrEmpty(Security.Tls.Certificate))
             yield return https
-                ? $"{section}:{nameof(Security.Tls)}:{nameof(Security.Tls.Certificate)}: expected a file for {SiloOptions.Section}:{nameof(Silo.Url)} {Silo.Url}, got none."
-                : $"{SiloOptions.Section}:{nameof(Silo.Url)}: expected https with {section}:{nameof(Security.Tls)}:{nameof(Security.Tls.Certificate)}, got '{Silo.Url}'.";
+                ? $"{section}:{nameof(Security.Tls)}:{nameof(Security.Tls.Certificate)}: expected a certificate file, got none. A certificate is required because {SiloOptions.Section}:{nameof(Silo.Url)} uses https ({Silo.Url})."
+                : $"{SiloOptions.Section}:{nameof(Silo.Url)}: expected https because {section}:{nameof(Security.Tls)}:{nameof(Security.Tls.Certificate)} is set, got '{Silo.Url}'.";
         if (Silo.GrpcUrl?.StartsWith("https:", StringComparison.OrdinalIgnoreCase) == true)
             yield return $"{SiloOptions.Section}:{nameof(Silo.GrpcUrl)}: expected http, got '{Silo.GrpcUrl}': with TLS, {nameof(Silo.Url)} also serves gRPC.";
         var cluster = Security.ClusterTls;

@@ -124,7 +124,7 @@ internal sealed class SiloOptions
         else if (!Kubernetes && !IPAddress.IsLoopback(advertised) && !TrustedNetwork && !clusterTls)
             yield return $"{Section}:{nameof(AdvertisedAddress)}: expected a loopback address, got '{AdvertisedAddress}'. Traffic between silos is not authenticated, so any other address requires mutual TLS (Security:ClusterTls). Alternatively, set {Section}:{nameof(TrustedNetwork)}=true to confirm that only this cluster's machines can reach the address.";
         if (Kubernetes && !TrustedNetwork && !clusterTls)
-            yield return $"{Section}:{nameof(TrustedNetwork)}: expected true with {Section}:{nameof(Kubernetes)}, got false. Set it to true to confirm that a network policy blocks other pods from the silo ports, or configure mutual TLS (Security:ClusterTls).";
+            yield return $"{Section}:{nameof(TrustedNetwork)}: expected true when {Section}:{nameof(Kubernetes)} is enabled, got false. Set it to true to confirm that a network policy blocks other pods from the silo ports, or configure mutual TLS (Security:ClusterTls).";
         if (GatewayPort is { } port && port != 0 && port == SiloPort)
             yield return $"{Section}:{nameof(GatewayPort)}: expected a different port from {nameof(SiloPort)}, got {GatewayPort} for both.";
         if (Labels.Count > 32)

@@ -185,7 +185,9 @@ internal sealed partial class AttemptReporter
             Weights = weights.Id,
             Signature =
                 outcome.Signature
-                ?? throw new WorkerProtocolException("The worker's outcome lacks a signature."),
+                ?? throw new WorkerProtocolException(
+                    "The training worker's result has no model signature (inputs and outputs)."
+                ),
             Evaluations = outcome.Evaluations,
             Progress =
                 outcome.Progress

@@ -26,7 +26,7 @@ internal sealed partial class AttemptSession
 
     [LoggerMessage(
         LogLevel.Error,
-        "Run {Run}, attempt {Attempt}: its outcome could not be reported; the pool will find the slot idle"
+        "Run {Run}, attempt {Attempt}: its outcome could not be reported; the scheduler will detect that the attempt has ended"
     )]
     private partial void LogUndelivered(Exception exception, TrainingRunId run, int attempt);
 

@@ -131,7 +131,7 @@ internal sealed partial class AttemptSession
                         return;
                     default:
                         throw new WorkerProtocolException(
-                            $"The worker sent {message.GetType().Name}, which only a silo sends."
+                            $"The worker sent an unexpected message of type {message.GetType().Name}. Only silos may send this type."
                         );
                 }
             }

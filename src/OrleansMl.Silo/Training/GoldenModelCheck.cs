@@ -25,7 +25,9 @@ internal sealed partial class GoldenModelCheck(
     {
         var signature =
             outcome.Signature
-            ?? throw new WorkerProtocolException("The worker's outcome lacks a signature.");
+            ?? throw new WorkerProtocolException(
+                "The training worker's result has no model signature (inputs and outputs)."
+            );
         var sample = GoldenSample.Parse(File.ReadAllBytes(outcome.GoldenPath));
         using var session = engine.Load(outcome.OnnxPath, signature);
         var difference = GoldenCheck.Verify(session, sample);

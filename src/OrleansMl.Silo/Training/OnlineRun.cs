@@ -106,7 +106,7 @@ internal sealed partial class OnlineRun(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Run {Run}: the version after {Events} events could not be registered"
+        "Run {Run}: the model version trained on {Events} events could not be registered"
     )]
     private partial void LogUnpublished(Exception exception, TrainingRunId run, long events);
 }

@@ -178,12 +178,12 @@ internal sealed partial class SqlConsumerGroups
         );
         if (found.Count == 0)
             throw new StaleAttemptException(
-                $"Group '{lease.Group}' no longer has partition {lease.Partition}."
+                $"Group '{lease.Group}' no longer has partition {lease.Partition}. The group or its topic may have been deleted."
             );
         var (position, tries, fence) = found[0];
         if (fence != lease.Fence)
             throw new StaleAttemptException(
-                $"Partition {lease.Partition} of group '{lease.Group}' has fencing token {fence}, got {lease.Fence}. Another consumer holds the partition, or the group's position was changed. Fetch again."
+                $"The lease on partition {lease.Partition} of group '{lease.Group}' is no longer valid (expected fencing token {fence}, got {lease.Fence}). Another consumer holds the partition, or the group's position was changed. Fetch again."
             );
         return (position, tries);
     }

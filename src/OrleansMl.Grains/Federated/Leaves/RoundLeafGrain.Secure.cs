@@ -204,9 +204,9 @@ internal sealed partial class RoundLeafGrain
             * Math.Sqrt(updates);
 
         if (quantizer.LargestWeight(updates, noise) < maxWeight)
-            return $"{updates} updates were received, more than a ring of {quantizer.RingBits} bits can hold. Use a smaller cohort, or set secure.ring_bits: 64.";
+            return $"{updates} updates were received, and their sum could overflow the {quantizer.RingBits}-bit integers used for secure aggregation. Use a smaller cohort, or set secure.ring_bits: 64.";
         if (weight < updates || weight > updates * maxWeight)
-            return $"the weights of {updates} updates add up to {weight}, expected {updates} to {updates * maxWeight}: a device sent a masked update that does not follow the plan.";
+            return $"the weights of {updates} updates add up to {weight}, expected {updates} to {updates * maxWeight}. At least one device sent an invalid masked update.";
         return null;
     }
 

@@ -38,7 +38,7 @@ internal static class SequenceRules
             return new(SequenceMove.Repeat, applied);
         if (applied is not null)
             throw new ConflictException(
-                $"{Name(state, request)}: step {applied.Step} already used this id or sequence_step with different content. Give each new request a unique id. A retry must have the same content as the original request."
+                $"{Name(state, request)}: step {applied.Step} already used this id or sequence_step, but that request had different content. Give each new request a unique id. A retry must have the same content as the original request."
             );
 
         if (state.Runs(now))

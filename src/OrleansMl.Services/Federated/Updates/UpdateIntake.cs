@@ -85,7 +85,7 @@ internal sealed class UpdateIntake(
         // The next buffer takes it.
         return buffered && answer.Refusal == UpdateRefusals.RoundClosed
             ? throw new UnavailableException(
-                $"Job '{task.Job}' has closed its update buffer and not yet opened the next one; send the update again."
+                $"Job '{task.Job}' is between two rounds and cannot accept updates right now; send the update again."
             )
             {
                 RetryAfter = BetweenBuffers,

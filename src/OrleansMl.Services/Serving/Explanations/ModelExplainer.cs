@@ -192,7 +192,7 @@ public sealed class ModelExplainer(
             );
         if (players > limits.MaxPlayers)
             throw new InvalidInputException(
-                $"explain: expected at most {limits.MaxPlayers} features, elements and patches per row ({ExplanationOptions.Section}:{nameof(limits.MaxPlayers)}), got {players}; use a larger patch."
+                $"explain: expected at most {limits.MaxPlayers} features per row, counting each tensor element or image patch as a feature ({ExplanationOptions.Section}:{nameof(limits.MaxPlayers)}), got {players}; use a larger patch."
             );
         var each =
             explain.Method == ExplanationMethod.Occlusion ? players + 2L

@@ -84,7 +84,7 @@ public sealed partial class ShadowRunner(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Shadow {Version} failed a request; only one in 1,000 further failures is logged."
+        "A request to shadow version {Version} failed; only one in 1,000 further failures is logged."
     )]
     private partial void LogFailed(Exception exception, string version);
 }

@@ -273,7 +273,9 @@ internal sealed class SqlParser
             : new SqlNode(SqlNodeKind.Function, name, arguments);
 
         static SqlExpressionException AcrossRows(string name) =>
-            new($"{name}() reads several rows here, and an expression sees only its own row");
+            new(
+                $"{name}() reads several rows when used as an aggregate or window function, but an expression sees only its own row"
+            );
     }
 
     private SqlNode ParseType(SqlNodeKind kind, SqlNode value)

@@ -134,7 +134,7 @@ internal static class Casts
             [_, { Value: long precision and >= 1 and <= MaxPrecision }, { Value: long scale }]
                 when scale >= 0 && scale <= precision => ((int)precision, (int)scale),
             _ => throw new SqlExpressionException(
-                $"DECIMAL needs a precision of 1 to {MaxPrecision} and a scale that is not larger"
+                $"DECIMAL needs a precision of 1 to {MaxPrecision} and a scale between 0 and the precision"
             ),
         };
 

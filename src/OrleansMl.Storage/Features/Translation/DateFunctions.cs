@@ -104,7 +104,7 @@ internal static class DateFunctions
         };
         if (enclosing is not { } modulus || !interval.Has(SqlTraits.Difference))
             throw new SqlExpressionException(
-                $"the part {SqlExpressionException.Show(part)} of this interval is not supported; use epoch() for its seconds, or date_diff()"
+                $"extracting {SqlExpressionException.Show(part)} from this interval is not supported; use date_diff(), or use epoch() to get the interval's length in seconds"
             );
 
         var length = SqlCalendar.LengthOf(part)!.Value;
