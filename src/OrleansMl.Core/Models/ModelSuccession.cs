@@ -56,7 +56,7 @@ public sealed record ModelSuccession(
             && promotion is not { Promoted: true, Alias: PromotionPolicy.ChampionAlias }
         )
             notes.Add(
-                $"Requests without a version fail, because the champion is version {unserved}, which cannot be served. To serve them, run: oml model alias {model.Name} champion {version}"
+                $"Requests that do not specify a version fail, because the champion (version {unserved}) cannot be served. To send these requests to the new version, run: oml model alias {model.Name} champion {version}"
             );
         if (model.LatestVersion == 0)
             return new(promotion, null, false, notes);

@@ -35,7 +35,7 @@ internal static class WaitingReasons
             .Distinct()
             .ToList();
         if (accelerators.Count == 0 && work.SpansSilos)
-            return $"The task needs {work.Slots} {wanted}s at the same time, and the cluster has {usable.CountBy(slot => slot.Kind).Max(kind => kind.Value)}. Add silos, or list more slots in Silo:Slots.";
+            return $"The task needs {work.Slots} {wanted}s at the same time, but the cluster has only {usable.CountBy(slot => slot.Kind).Max(kind => kind.Value)}. Add silos, or list more slots in Silo:Slots.";
         if (accelerators.Count == 0)
             return $"The task needs {work.Slots} slots on one silo, and no silo has that many available.";
 

@@ -207,10 +207,10 @@ public sealed record WorkStateMachine
         }
 
         if (DeviceErrors.SlotsOf(this).Count >= DeviceErrors.Limit)
-            return $"{DeviceErrors.Limit} attempts ended with a device error, which is the limit; the task itself may be the cause. Check the slots with 'oml status', then resume the task. Last error: {end.Error}";
+            return $"{DeviceErrors.Limit} attempts ended with a device error, so the task is no longer retried. The task itself may be causing these errors. Check the slots with 'oml status', then resume the task. Last error: {end.Error}";
 
         if (LostAttempts >= limits.MaxLostAttempts)
-            return $"{LostAttempts} attempts were lost because their silos failed or left, which is the limit. Last error ({end.Outcome}): {end.Error}";
+            return $"{LostAttempts} attempts were lost because their silos failed or left the cluster, so the task is no longer retried. Last error ({end.Outcome}): {end.Error}";
 
         return null;
     }

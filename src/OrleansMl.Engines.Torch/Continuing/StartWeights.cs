@@ -25,7 +25,7 @@ internal static class StartWeights
             start.Version,
             PlanFile.Find(onnx)
                 ?? throw new InvalidInputException(
-                    $"The network of {start.Version} was written by a later release; train with that release."
+                    $"The network of {start.Version} was saved by a newer release of OrleansMl. Upgrade to that release to warm-start from this version."
                 ),
             start.Dataset
         )

@@ -25,7 +25,7 @@ internal sealed class HoldoutCopies(TrainingPlan plan)
             ? []
             :
             [
-                $"{Removed:N0} rows were excluded from training because their inputs duplicate a held-out row. To train on them, remove the duplicates, or import the dataset with --group COLUMN so that they stay in one split.",
+                $"{Removed:N0} rows were excluded from training because their inputs duplicate a held-out row. To train on them, remove the duplicates, or import the dataset with --group COLUMN so that duplicates stay in the same split.",
             ];
 
     /// <summary>Rewords the warning on overlapping splits if the copies were removed, because the scores are then not inflated.</summary>
@@ -34,7 +34,7 @@ internal sealed class HoldoutCopies(TrainingPlan plan)
             ? warning with
             {
                 Message =
-                    $"Held-out rows also occur in training. Their {Removed:N0} copies were left out of training, so the scores are not inflated, but the model saw fewer rows. Remove the duplicates before importing, or import with --group COLUMN.",
+                    $"Some held-out rows have duplicates in the training split. These {Removed:N0} duplicates were left out of training, so the scores are not inflated, but the model saw fewer rows. Remove the duplicates before importing, or import with --group COLUMN.",
             }
             : warning;
 

@@ -52,7 +52,7 @@ internal sealed class TableLoader(IDatasetReader reader, TablePlacement? placeme
             (rows[1], rows[2]) = (0, 0);
         if (rows.Max() > int.MaxValue)
             throw new InvalidInputException(
-                $"{dataset.Id} has a split of {rows.Max():N0} rows; at most {int.MaxValue:N0} can be trained on."
+                $"{dataset.Id} has a split of {rows.Max():N0} rows, but training supports at most {int.MaxValue:N0} rows per split."
             );
 
         var spill = placement?.Decide(rows.Sum());

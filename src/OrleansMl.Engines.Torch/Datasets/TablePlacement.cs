@@ -55,15 +55,15 @@ internal sealed class TablePlacement(
 
         if (plan.CrossValidation is not null)
             throw new InvalidInputException(
-                $"{size}, but cross-validation, which searches use too, needs them in memory, within {100 * budget.DatasetShare:0.#}% of {budget}. Train without 'cross_validation' to stream the rows from disk and score on the validation split, use fewer rows or columns, or raise the limit."
+                $"{size}, which is too large for cross-validation (also used by hyperparameter searches). Cross-validation keeps all rows in memory and can use at most {100 * budget.DatasetShare:0.#}% of {budget}. Train without 'cross_validation' to stream the rows from disk and score on the validation split. Alternatively, use fewer rows or columns, or raise the limit."
             );
         if (plan.Continuation?.Replay > 0 && rows * ReplayBytesPerRow > budget.AvailableBytes)
             throw new InvalidInputException(
-                $"Replaying earlier rows among {rows:N0} rows needs {ByteSize.Format(rows * ReplayBytesPerRow)} for their order, which does not fit {budget}. Train on all rows instead of 'rows: new', or raise the limit."
+                $"The 'replay' setting needs an in-memory index of all {rows:N0} rows. The index takes {ByteSize.Format(rows * ReplayBytesPerRow)}, which does not fit within {budget}. Train on all rows instead of 'rows: new', or raise the limit."
             );
 
         _notes.Add(
-            $"{size}, too much to train on within {budget}, so they were streamed from disk."
+            $"{size}, too much to train on within {budget}, so the rows were streamed from disk."
         );
         _notes.Add(
             "Training rows that duplicate held-out rows were not removed, because the rows were streamed. The leakage checks still warn of such an overlap, based on a sample."

@@ -357,7 +357,7 @@ internal sealed class Trainer : TrainingAttempt
         // The order of a distributed run also changes with its number of slots.
         if (checkpoint.Header.BufferRows != BufferRows && _workers is null)
             AddNote(
-                "The run was resumed under another memory limit, which changed the order of the rows. Its weights differ from those of an uninterrupted run."
+                "The run was resumed under another memory limit, which changed the order of the training rows. The model's weights therefore differ from those of an uninterrupted run."
             );
 
         _step = checkpoint.Header.Step / _part.Of;

@@ -41,7 +41,9 @@ internal static partial class WorkerProcessControl
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            System.Console.Error.WriteLine($"Could not raise the value in {path}: {e.Message}");
+            System.Console.Error.WriteLine(
+                $"Could not raise the worker's out-of-memory kill priority in {path}: {e.Message}"
+            );
         }
     }
 

@@ -60,7 +60,7 @@ public static class SplitColumns
         if (namesColumnsOnly || own == WithoutBoundaries(kept))
             return kept;
         throw new InvalidInputException(
-            $"splits: an append cannot change how {parent.Id} is split ({Describe(kept)}), got {Describe(own)}. Omit the split options, or import all rows again."
+            $"splits: an append cannot change how {parent.Id} is split. Current split: {Describe(kept)}. Requested split: {Describe(own)}. Omit the split options, or import all rows again."
         );
     }
 

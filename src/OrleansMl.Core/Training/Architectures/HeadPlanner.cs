@@ -87,7 +87,7 @@ internal static class HeadPlanner
         if (column.Splits.Any(s => s.ValuesTruncated))
             return column.Refuse<HeadPlan>(
                 "column",
-                $"'{column.Name}' has too many distinct values to be used as classes (more than the {column.Train.Values.Count:N0} that dataset statistics record); if it is numeric, use type: number."
+                $"'{column.Name}' has too many distinct values to be used as classes (more than {column.Train.Values.Count:N0}); if it is numeric, use type: number."
             );
         var classes = Classes(column, then);
         if (head.IsOrdered && !TryOrder(classes, output, column))

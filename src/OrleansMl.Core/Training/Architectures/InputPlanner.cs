@@ -242,7 +242,7 @@ internal static class InputPlanner
         scaling.IsFinite
         || column.Refuse<bool>(
             "column",
-            $"'{column.Name}' has a mean or minimum of {scaling.Shift}; its values are too large to train on."
+            $"'{column.Name}' has values that are too large to normalize (the offset for scaling is {scaling.Shift}); rescale the column before importing it."
         );
 
     private static bool CheckMissing(InputFeatureConfig input, PlannedColumn column)

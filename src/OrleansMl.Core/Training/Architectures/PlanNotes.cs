@@ -25,7 +25,7 @@ internal static class PlanNotes
                 && columns.Peek(output.Column) is { Train.ValuesTruncated: true }
             )
                 notes.Add(
-                    $"'{output.Column}' has too many distinct tag lists for the dataset statistics, so the tag vocabulary was built from the most frequent lists."
+                    $"'{output.Column}' has too many distinct combinations of tags to count them all, so the tag vocabulary was built from the most frequent combinations."
                 );
         }
         var constant = config

@@ -186,7 +186,7 @@ internal static class TrainingConfigRules
             reading.ReportKey(
                 "",
                 key,
-                "this setting prevents forgetting when only new rows are used for training, but this run trains on all rows; add rows: new, or remove the setting."
+                "this setting prevents forgetting of earlier rows when a run trains only on new rows. This run trains on all rows, so the setting does not apply. Add 'rows: new', or remove the setting."
             );
     }
 

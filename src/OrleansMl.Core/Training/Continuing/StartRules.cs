@@ -24,7 +24,7 @@ internal static class StartRules
             reading.ReportKey(
                 "",
                 "start_from",
-                "warm-starting is only available in the cluster that stores the model version; remove this setting."
+                "a warm start needs the model registry of a cluster, which is not available to this run; remove this setting."
             );
             return;
         }
@@ -110,7 +110,7 @@ internal static class StartRules
             reading.ReportKey(
                 "",
                 config.Consolidation > 0 ? "consolidation" : "distillation",
-                $"this setting preserves the predictions of {start.Version}, but none of that version's outputs is reused; give an output the same name as in that version, or remove the setting."
+                $"this setting keeps the new model's predictions close to those of {start.Version}, but the new model reuses none of that version's outputs. Name an output as it is named in that version, or remove the setting."
             );
         return new Continuation(start, weights, rates)
         {
@@ -134,7 +134,7 @@ internal static class StartRules
             .ToList();
         if (lacking.Count > 0)
             Report(
-                $"the trees of {start.Version} also need the columns {Names(lacking.Select(input => input.Column))}, which this configuration lacks or reads as another type. Existing trees can't drop an input. Add the inputs, or remove start_from."
+                $"the trees of {start.Version} also need the columns {Names(lacking.Select(input => input.Column))}. In this configuration, those inputs are missing or have a different type. Add them with their original types, or remove start_from."
             );
 
         foreach (var head in model.Heads.Where(head => !weights.Heads.Contains(head.Name)))

@@ -62,7 +62,7 @@ internal static class ClassMarkers
                 )
                     continue;
 
-                return $"{marker.Condition} only where the target '{target.Column.Name}' is {target.Format(members.First())}: in {marker.Rows:N0} of {count:N0} such rows, and in none of the other {others:N0}";
+                return $"{marker.Condition} only where the target '{target.Column.Name}' is {target.Format(members.First())}: this holds in {marker.Rows:N0} of the {count:N0} rows of that class, and in none of the {others:N0} rows of other classes";
             }
         }
         return null;

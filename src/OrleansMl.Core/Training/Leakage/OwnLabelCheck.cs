@@ -127,7 +127,7 @@ internal static class OwnLabelCheck
     private static string? InFirstRows(InputView view, SampledTarget target, int[][] histories) =>
         TargetDependence.Find(view, target, [.. histories.Select(history => history[0])])
             is { } evidence
-            ? $"In the first row of each key, the feature {evidence}"
+            ? $"In the earliest row of each entity key, the feature {evidence}"
             : null;
 
     private static string? InChanges(InputView view, SampledTarget target, int[][] histories)

@@ -64,7 +64,7 @@ internal sealed class ThresholdRule : ValueRule
         reading.Report(
             node,
             path,
-            $"expected exactly one of value, maximize, recall, precision or the two costs, got {given}."
+            $"expected exactly one of these settings: 'value', 'maximize', 'recall', 'precision', or the pair of false positive and false negative costs; got {given} of them."
         );
         return null;
     }

@@ -95,7 +95,7 @@ internal static class ModelKindRules
         Refuse(
             config,
             ["trainer", "combiner"],
-            "an ensemble configures this per member; move the setting to the entries of 'members'",
+            "in an ensemble, each member has its own value for this setting; move the setting to the entries of 'members'",
             reading
         );
         for (var i = 0; i < config.Members.Count; i++)
