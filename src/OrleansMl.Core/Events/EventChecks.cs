@@ -95,7 +95,7 @@ public static class EventChecks
             NotNull(path, $"input.fields.{input}", "a string");
         if (spec.Input.Fields.Count > 0 && spec.Input.Format != EventInputFormat.Instance)
             throw new InvalidInputException(
-                "input.fields: only allowed with the format 'instance'."
+                "input.fields: only allowed when input.format is 'instance'."
             );
     }
 

@@ -260,13 +260,13 @@ public sealed record FeatureViewDocument : IUsesResources
         if (view is { Corrections: false, EventId.Count: > 0 })
             reading.ReportKey(
                 "event_id",
-                "this key identifies corrections, but corrections is false. Remove one of the two."
+                "this setting matches corrections to earlier events, but the setting corrections is false. Remove one of the two settings."
             );
         if (!view.IsStatic)
             return;
 
         const string NeedsTime =
-            "this key needs an event time, and a view without 'time' is a static lookup table; add 'time: COLUMN', or remove the key.";
+            "this setting needs an event time, and a view without 'time' is a static lookup table; add 'time: COLUMN', or remove the setting.";
         foreach (var (key, _) in TimeKeys(view).Where(key => key.IsGiven))
             reading.ReportKey(key, NeedsTime);
         foreach (var (i, feature) in view.Features.Index())

@@ -50,7 +50,7 @@ public static class FeatureViewNotes
             Rows(
                 "same_time",
                 file.SameTime ?? 0,
-                $"kept as separate events: they became available after another row with the same key and time, but differ from it in {Names(plan.Identity.Columns.Skip(1))}. If they are corrections, name the columns that identify an event in event_id."
+                $"kept as separate events: each has the same key and time as a row that arrived earlier, but differs from that row in {Names(plan.Identity.Columns.Skip(1))}. If they are corrections, set event_id to the columns that identify an event."
             ),
             Rows(
                 "duplicate_key",
@@ -70,7 +70,8 @@ public static class FeatureViewNotes
         var text =
             $"replaced by later corrections with the same key and {Names(identity.Columns)}.";
         if (identity.Rule is CorrectionRule.Inferred)
-            text += " If they are separate events, set event_id, or corrections: false.";
+            text +=
+                " If they are separate events, set event_id to the columns that identify an event, or set 'corrections: false'.";
         return Rows("corrected", count, text);
     }
 

@@ -78,7 +78,7 @@ public sealed partial class FlowPlan
             if (!Name().IsMatch(name) || Given.Contains(name))
                 reading.ReportKey(
                     $"steps.{name}",
-                    $"'{name}' is not a valid step name: expected at most 30 lower-case letters, digits and _, beginning with a letter, and not one of {string.Join(", ", Given)}."
+                    $"'{name}' is not a valid step name: expected at most 30 lower-case letters, digits and _, beginning with a letter. These names are reserved: {string.Join(", ", Given)}."
                 );
             steps.Add(Plan(name, step, document.Steps, reading));
         }

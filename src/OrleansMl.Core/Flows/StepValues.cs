@@ -127,7 +127,9 @@ public sealed class StepValues
     private static JsonElement Merge(FlowPlan plan, IReadOnlyDictionary<string, string>? given)
     {
         var usual = plan.Document.Parameters?.ToJson(name =>
-            throw new InvalidInputException($"parameters: '{name}' cannot be referenced here.")
+            throw new InvalidInputException(
+                $"parameters: '{name}' cannot be referenced here; a parameter's default must be a literal value."
+            )
         );
         var values =
             usual?.EnumerateObject().ToDictionary(value => value.Name, value => value.Value) ?? [];

@@ -118,7 +118,7 @@ public sealed class ClusterTokens(
             throw Unknown(token, id);
         if (entry is null || entry.Until <= time.GetUtcNow())
             throw new AccessRefusedException(
-                $"The secret of the API key '{subject}' ({id}), to which the token was issued, was replaced or has expired. Request a new token with the new secret."
+                $"The token was issued to the API key '{subject}' ({id}), whose secret was replaced or has expired. Request a new token with the new secret."
             );
     }
 

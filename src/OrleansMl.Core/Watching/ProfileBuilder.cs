@@ -144,7 +144,7 @@ public static class ProfileBuilder
         var (column, statistics) = known;
         if (isOutput && columns.IsTrainedHere)
             problems.Add(
-                $"Output '{tensor.Name}' is compared with the true values of '{column.Name}', because the version has no stored predictions for this reference; expect some drift even on the reference rows."
+                $"Output '{tensor.Name}' is compared with the true values of '{column.Name}' to measure drift, because this model version has no stored predictions for the reference dataset. Some drift may be reported even if the data has not changed."
             );
         var rows = statistics.Count + statistics.Missing;
         feature = feature with

@@ -44,7 +44,7 @@ internal static class OnnxErrors
             message.Contains("locale", StringComparison.OrdinalIgnoreCase)
             && graph.Nodes.Any(node => node.Type == "StringNormalizer")
         )
-            return $"its text locale is not installed. Install it on every silo, or convert the model with another one:\n  onx = to_onnx(model, X[:1], options={{TfidfVectorizer: {{\"locale\": \"{GraphRewrite.PortableLocale}\"}}}}){Details}";
+            return $"its text locale is not installed. Install that locale on every silo, or convert the model with another locale:\n  onx = to_onnx(model, X[:1], options={{TfidfVectorizer: {{\"locale\": \"{GraphRewrite.PortableLocale}\"}}}}){Details}";
 
         var isUnsupported = message.Contains(
             "Could not find an implementation",
@@ -68,7 +68,7 @@ internal static class OnnxErrors
             graph.Inputs.Count > 1
                 ? "X[:1].astype({c: \"float32\" for c in X.select_dtypes(\"float64\")})"
                 : "X[:1].astype(\"float32\")";
-        return $"it was converted from float64 data, and ONNX Runtime cannot run {step} in double precision. Convert it from float32; it needs no retraining:\n  onx = to_onnx(model, {sample}){Details}";
+        return $"it was converted from float64 data, and ONNX Runtime cannot run {step} in double precision. Convert the model again with float32 sample data; no retraining is needed:\n  onx = to_onnx(model, {sample}){Details}";
     }
 
     private static UnavailableException? OutOfMemory(OnnxRuntimeException error) =>

@@ -39,7 +39,7 @@ public sealed class Float32Codec : IUpdateCodec
         ArgumentNullException.ThrowIfNull(into);
         if (delta.Length != layout.Elements)
             throw new ArgumentException(
-                $"The update has {delta.Length} elements, but its layout has {layout.Elements}.",
+                $"The update has {delta.Length} elements, but the model has {layout.Elements}.",
                 nameof(delta)
             );
         var place = 0;

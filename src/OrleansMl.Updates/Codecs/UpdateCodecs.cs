@@ -48,7 +48,7 @@ public static class UpdateCodecs
         ArgumentNullException.ThrowIfNull(layout);
         if (elements != layout.Elements)
             throw new ArgumentException(
-                $"The update has {elements} elements, but its layout has {layout.Elements}.",
+                $"The update has {elements} elements, but the model has {layout.Elements}.",
                 nameof(elements)
             );
     }

@@ -23,7 +23,7 @@ public sealed class NeighbourGraph
             throw new ArgumentOutOfRangeException(
                 nameof(degree),
                 degree,
-                $"expected an even number below {count - 1}, or {count - 1} for all other devices"
+                $"the number of neighbours must be an even number below {count - 1}, or exactly {count - 1} (all other devices)"
             );
         Degree = degree;
         _neighbours = new int[count][];

@@ -31,7 +31,7 @@ public sealed class RingQuantizer
             throw new ArgumentOutOfRangeException(
                 nameof(range),
                 range,
-                $"{levels} levels over this range give a step of 2^{-ScaleBits}; expected a step from 2^-60 to 2^60"
+                $"{levels} quantization levels over this value range give a step of 2^{-ScaleBits}; expected a step from 2^-60 to 2^60"
             );
         _range = range;
         _scale = Math.ScaleB(1, ScaleBits);
@@ -103,7 +103,10 @@ public sealed class RingQuantizer
         {
             double value = values[i];
             if (!double.IsFinite(value))
-                throw new ArgumentException($"Value {i} is {value}.", nameof(values));
+                throw new ArgumentException(
+                    $"The value at index {i} is {value}; expected a finite number.",
+                    nameof(values)
+                );
             var level = Math.Round(Math.Clamp(value, -_range, _range) * _scale);
             ring[i] = T.CreateTruncating((long)level * weight);
         }

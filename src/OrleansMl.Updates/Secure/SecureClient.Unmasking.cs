@@ -111,7 +111,7 @@ public sealed partial class SecureClient
             || Array.BinarySearch(neighbours.Devices, _device) >= 0
         )
             throw new SecureFailedException(
-                $"The server assigned this device {count} neighbours in {_group.Name} and a threshold of {neighbours.Threshold}; expected at least {SecureGroup.Least - 1} neighbours and a threshold between {least} and the number of neighbours."
+                $"The server assigned this device {count} neighbours in {_group.Name} and a threshold of {neighbours.Threshold}; expected at least {SecureGroup.Least - 1} neighbours. The threshold must be between {least} and the number of neighbours."
             );
         if (!_group.Active)
             return;

@@ -60,7 +60,7 @@ public sealed class PeerCertificateCheck
         if (intermediates is not null)
             policy.ExtraStore.AddRange(intermediates);
         if (!chain.Build(certificate))
-            return $"certificate {certificate.Subject} of {certificate.Issuer}, valid {certificate.NotBefore.ToUniversalTime():u} to {certificate.NotAfter.ToUniversalTime():u}: {string.Join("; ", chain.ChainStatus.Select(status => $"{status.Status} ({status.StatusInformation.Trim()})").Distinct())}";
+            return $"certificate {certificate.Subject} issued by {certificate.Issuer}, valid {certificate.NotBefore.ToUniversalTime():u} to {certificate.NotAfter.ToUniversalTime():u}: {string.Join("; ", chain.ChainStatus.Select(status => $"{status.Status} ({status.StatusInformation.Trim()})").Distinct())}";
         if (roles.Count == 0)
             return null;
         var units = Units(certificate);
@@ -84,7 +84,7 @@ public sealed class PeerCertificateCheck
             )
         {
             throw new InvalidInputException(
-                $"The authority '{_authorityFile}' can't be read: {error.Message}",
+                $"The certificate authority file '{_authorityFile}' can't be read: {error.Message}",
                 error
             );
         }

@@ -32,12 +32,12 @@ internal static class ClusterRules
         if (spec.Strategy.Type is Scaffold.Type or FedNova.Type or QFedAvg.Type or FedBuff.Type)
             yield return new(
                 "strategy.type",
-                $"each of the {model.Clusters} models is updated with the example-weighted mean of its own devices' updates, but {spec.Strategy.Type} does not use that mean. Choose a mean-based strategy such as fedavg, or remove model.clusters."
+                $"model.clusters updates each of the {model.Clusters} models with the example-weighted mean of its devices' updates, but {spec.Strategy.Type} does not use a weighted mean of that kind. Choose a mean-based strategy such as fedavg, or remove model.clusters."
             );
         if (spec.Aggregation.Rule != RobustRules.Mean)
             yield return new(
                 "aggregation.rule",
-                $"with model.clusters, devices send zeros for the models that they did not train, and those zeros would outvote the real updates: expected {RobustRules.Mean}, got {spec.Aggregation.Rule}."
+                $"expected {RobustRules.Mean}, got {spec.Aggregation.Rule}. Robust aggregation cannot be combined with model.clusters: devices send zeros for the models that they did not train, and those zeros would outvote the real updates."
             );
         if (spec.Update.Encoding is UpdateEncoding.TopK)
             yield return new(
@@ -47,12 +47,12 @@ internal static class ClusterRules
         if (screening.MinCosine > -1)
             yield return new(
                 "screening.min_cosine",
-                "cannot be combined with model.clusters, because the previous round's result covers all models while an update covers only one; remove one of the two settings."
+                "cannot be combined with model.clusters, because this check compares an update to one model with the previous round's change to all models; remove one of the two settings."
             );
         if (screening.MaxLossRatio > 0)
             yield return new(
                 "screening.max_loss_ratio",
-                "cannot be combined with model.clusters, because the central dataset covers all clusters while a good update improves only one; remove one of the two settings."
+                "cannot be combined with model.clusters, because this check measures the loss on data from all clusters, while an update is trained for only one cluster; remove one of the two settings."
             );
     }
 }

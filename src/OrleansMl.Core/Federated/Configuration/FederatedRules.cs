@@ -95,7 +95,7 @@ public static class FederatedRules
         if (spec.Secure is not null)
             yield return new(
                 "secure.enabled",
-                $"{type} combines updates from different base weights, whose masks would not cancel out; choose another strategy or disable secure aggregation."
+                $"{type} cannot be combined with secure aggregation, because it mixes updates from different rounds and their masks would not cancel out; choose another strategy or disable secure aggregation."
             );
     }
 
@@ -109,7 +109,7 @@ public static class FederatedRules
         if (spec.Evaluation is { DevicesEvery: 0 } && !scored)
             yield return new(
                 "evaluation.dataset",
-                "expected a central dataset, or devices_every above 0, got neither."
+                "the job has nothing to evaluate on: expected a central dataset, or evaluation.devices_every above 0 to evaluate on the devices."
             );
         if (scored)
             yield break;
@@ -134,7 +134,7 @@ public static class FederatedRules
             else if (rule.TestsWarnings)
                 yield return new(
                     $"{section}.when[{i}]",
-                    $"'{rules[i]}': federated versions have no warnings, because the cluster never sees their rows. Test metrics only."
+                    $"'{rules[i]}': federated versions have no warnings to check, because the training data stays on the devices. Use only metrics in this condition."
                 );
             else if (section == "stop" && rules[i].Contains("champion.", StringComparison.Ordinal))
                 yield return new(

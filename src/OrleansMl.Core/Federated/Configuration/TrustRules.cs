@@ -54,7 +54,7 @@ internal static class TrustRules
         if (spec.Update.Encoding is not (UpdateEncoding.Float32 or UpdateEncoding.RandomMask))
             yield return new(
                 "update.encoding",
-                $"secure aggregation requires all updates to use the same positions and scale: expected float32 or random_mask, got {spec.Update.Encoding}."
+                $"secure aggregation supports only encodings that are identical on all devices: expected float32 or random_mask, got {spec.Update.Encoding}."
             );
         if (spec.Strategy.Type is QFedAvg.Type or FedNova.Type or Scaffold.Type)
             yield return new(
@@ -64,12 +64,12 @@ internal static class TrustRules
         if (spec.Durability is UpdateDurability.Memory)
             yield return new(
                 "durability",
-                "secure aggregation requires persisted updates, because a silo that loses masked updates cannot unmask the rest: expected group or each, got memory."
+                "expected group or each, got memory. With secure aggregation, updates must be persisted: if a silo loses some masked updates, it cannot unmask the sum of the others."
             );
         if (spec.Privacy?.Adaptive is not null)
             yield return new(
                 "privacy.adaptive",
-                $"{Blind} and cannot count the clipped ones; remove this setting or disable secure aggregation."
+                $"{Blind} and cannot count the clipped ones, as adaptive clipping requires; remove this setting or disable secure aggregation."
             );
         // The steps after the first one, and one to spare for a silo that dies meanwhile.
         var least = secure.StepTime * (secure.Mode is SecureMode.Active ? 6 : 5);
@@ -101,7 +101,7 @@ internal static class TrustRules
             if (on)
                 yield return new(
                     $"screening.{key}",
-                    $"{Blind}; remove this setting or disable secure aggregation."
+                    $"{Blind}, so it cannot screen them; remove this setting or disable secure aggregation."
                 );
     }
 

@@ -37,7 +37,7 @@ public static class SimulationDocument
             reading.ReportKey(
                 "partition",
                 "column",
-                "IDX files have no columns; expected data of type dataset."
+                "partitioning by column requires data of type dataset, because IDX files have no columns."
             );
         return spec;
     }

@@ -36,12 +36,12 @@ public sealed class UpdateScreen(ScreeningSpec spec)
         if (spec.OutlierFactor > 0 && medianNorm > 0 && norm > spec.OutlierFactor * medianNorm)
             return ScreenVerdict.Refuse(
                 UpdateRefusals.Norm,
-                $"The update's norm is {norm:G4}; expected at most {spec.OutlierFactor:G4} times the last round's median of {medianNorm:G4}."
+                $"The update's norm is {norm:G4}; expected at most {spec.OutlierFactor:G4} times the last round's median norm of {medianNorm:G4}."
             );
         if (spec.MinCosine > -1 && cosine < spec.MinCosine)
             return ScreenVerdict.Refuse(
                 UpdateRefusals.Cosine,
-                $"The update's cosine similarity with the last round's result is {cosine:G4}; expected at least {spec.MinCosine:G4}."
+                $"The update's cosine similarity with the last round's aggregated update is {cosine:G4}; expected at least {spec.MinCosine:G4}."
             );
         // Written so that a loss that is no number is refused too.
         if (spec.MaxLossRatio > 0 && lossRatio is { } ratio && !(ratio <= spec.MaxLossRatio))

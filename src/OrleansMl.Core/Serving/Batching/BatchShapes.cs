@@ -31,7 +31,7 @@ public static class BatchShapes
         {
             var other = ProbeShapes.NameOf(tensor, 0);
             if (name.Length > 0 && other.Length > 0 && other != name)
-                return $"the first dimension of '{first.Name}' is '{name}', but that of '{tensor.Name}' is '{other}'";
+                return $"the first dimension of '{first.Name}' is named '{name}', but the first dimension of '{tensor.Name}' is named '{other}'";
         }
         return null;
     }

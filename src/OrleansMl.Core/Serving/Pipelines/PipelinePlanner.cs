@@ -107,7 +107,7 @@ public static class PipelinePlanner
                 reading.ReportKey(
                     "outputs",
                     name,
-                    $"'{value.Name}' exists only for the rows that ran its step; add a merge step that supplies a value for the other rows."
+                    $"'{value.Name}' exists only for the rows that ran its step, which is conditional; add a merge step that supplies a value for the other rows."
                 );
         }
         return outputs;
@@ -130,7 +130,7 @@ public static class PipelinePlanner
             reading.ReportKey(
                 "",
                 "steps",
-                $"expected a chain of at most {PipelineLimits.MaxDepth} steps and decisions, got {builder.Depth}."
+                $"expected a chain of at most {PipelineLimits.MaxDepth} steps and conditions that depend on one another, got {builder.Depth}."
             );
     }
 

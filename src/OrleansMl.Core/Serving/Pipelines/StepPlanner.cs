@@ -119,7 +119,7 @@ internal sealed class StepPlanner(
                 return reading.Refuse<bool>(
                     stage.Path,
                     "inputs",
-                    "an input exists only for some rows; a stage needs its inputs for every row that reaches it."
+                    "an input of this cascade stage exists only for some rows, because it comes from a conditional step. Every row that reaches the stage must have all inputs."
                 );
             sets.Add(rows);
             var values = $"{name}#{i + 1}";

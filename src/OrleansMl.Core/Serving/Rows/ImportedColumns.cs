@@ -175,7 +175,7 @@ public static class ImportedColumns
             },
             width == 1
                 ? $"The column '{columns[0]}' was used for the model's only input '{input.Name}'."
-                : $"The model has no column names, so its input '{input.Name}' was filled in the order of {table.Name}: {Quote(columns)}. If it was trained on another order, import it with --columns."
+                : $"The model has no column names, so its input '{input.Name}' was filled in the order of {table.Name}: {Quote(columns)}. If it was trained on another order of columns, import the model with --columns."
         );
     }
 
@@ -184,7 +184,7 @@ public static class ImportedColumns
         if (columns.Count != width)
             return $"{table.Name} has {columns.Count}: {Quote(columns)}";
         if (columns.Find(NoFeatures.Contains) is { } suspect)
-            return $"the column '{suspect}' of {table.Name} does not look like one of them";
+            return $"the column '{suspect}' of {table.Name} does not look like a feature";
         return table.AllowsOrder ? null : "this operation does not match columns by their order";
     }
 }

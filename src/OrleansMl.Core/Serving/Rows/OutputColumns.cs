@@ -49,7 +49,7 @@ public sealed class OutputColumns
                 );
             if (tensor.Shape.Count == 0 || tensor.Shape[0] != rows)
                 throw new InvalidInputException(
-                    $"The model returned output '{name}' with shape [{string.Join(", ", tensor.Shape)}] for {rows} rows."
+                    $"The model returned output '{name}' with shape [{string.Join(", ", tensor.Shape)}] for {rows} rows; expected one output row per input row."
                 );
             columns[i] = Values(tensor, Columns[i], rows);
         }

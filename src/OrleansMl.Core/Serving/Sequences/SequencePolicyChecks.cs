@@ -78,7 +78,7 @@ public static class SequencePolicyChecks
                         ? long.MaxValue
                         : elements * dimension;
             if (elements > most)
-                yield return $"{key}.shape: expected dimensions of at least 1 and at most maxStateBytes ({most}) elements, got {Write(shape)}.";
+                yield return $"{key}.shape: {Write(shape)} is invalid. Each dimension must be at least 1, and the total number of elements must not exceed maxStateBytes ({most}).";
         }
         if (state.Initial is { } values)
         {

@@ -90,7 +90,7 @@ public static class FeedbackRules
             var at = DateTimeOffset.FromUnixTimeMilliseconds(prediction.Milliseconds);
             if (prediction.Experiment > experiment || at > now + ClockSkew)
                 throw new InvalidInputException(
-                    $"{place}.prediction: {prediction} does not belong to an experiment of this model, or its timestamp is in the future."
+                    $"{place}.prediction: {prediction} was not issued by this model: the ID does not belong to an experiment of the model, or its timestamp is in the future."
                 );
             return new FeedbackEntry(
                 outcome.Id ?? prediction.ToString(),
