@@ -127,7 +127,7 @@ internal sealed class EvaluationAccumulator(
         if (Output.Threshold is { } threshold)
             yield return ThresholdTuning.Describe(Output.Name, threshold);
         if (!HasTrainedBaseline)
-            yield return "This version stores no baseline, so the baseline predicts the most frequent class or the mean of the evaluated rows.";
+            yield return "This model version has no baseline from training. The baseline shown predicts the most frequent class or the mean of the evaluated rows.";
     }
 
     private static Dictionary<string, double> AccuracyOnly(double accuracy) =>

@@ -139,7 +139,7 @@ internal sealed class EvaluationReport
         {
             session.Note(
                 _reported.Count == 0
-                    ? "error: training reported no scores on this split to compare with."
+                    ? "error: --check has nothing to compare with, because training reported no scores on this split."
                     : $"error: {string.Join("; ", _reported.Where(m => !Matches(m.Key, m.Value)).Select(m => $"the served {m.Key} {_metrics[m.Key]:0.######} differs from the reported {m.Value:0.######}"))}."
             );
             code = ExitCodes.Failed;
@@ -153,7 +153,9 @@ internal sealed class EvaluationReport
         }
         if (accuracy >= minimum)
             return code;
-        session.Note($"error: the accuracy {accuracy:0.######} is below {minimum:0.######}.");
+        session.Note(
+            $"error: the accuracy {accuracy:0.######} is below {minimum:0.######} (--min-accuracy)."
+        );
         return ExitCodes.Failed;
     }
 

@@ -173,7 +173,7 @@ internal static class ProjectCommand
         session.Line(message);
         if (result.Unconfirmed.Count > 0)
             session.Note(
-                $"not confirmed yet by {string.Join(", ", result.Unconfirmed)}: the change takes effect there when the keys are next reloaded"
+                $"not confirmed yet by {string.Join(", ", result.Unconfirmed)}: the change takes effect on those silos when they next reload the API keys"
             );
     }
 

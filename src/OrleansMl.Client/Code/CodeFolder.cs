@@ -45,7 +45,7 @@ internal static class CodeFolder
         var files = List(new DirectoryInfo(folder), "", patterns).ToList();
         if (files.Sum(file => file.Info.Length) > MaxBytes)
             throw new InvalidInputException(
-                $"The folder '{folder}' holds more than 1 GiB. List data files in {IgnoreFile}; the largest are {string.Join(", ", files.OrderByDescending(file => file.Info.Length).Take(MaxFilesNamed).Select(file => file.Name))}."
+                $"The folder '{folder}' holds more than 1 GiB. Exclude data files by listing them in {IgnoreFile}. The largest files are {string.Join(", ", files.OrderByDescending(file => file.Info.Length).Take(MaxFilesNamed).Select(file => file.Name))}."
             );
 
         using var zip = new MemoryStream();

@@ -48,5 +48,5 @@ public sealed class DeviceWeights
         _places.TryGetValue(name, out var place) ? place : throw Unknown(name);
 
     private KeyNotFoundException Unknown(string name) =>
-        new($"The model has no tensor '{name}'; it has {string.Join(", ", Names)}.");
+        new($"The model has no tensor '{name}'. Available tensors: {string.Join(", ", Names)}.");
 }

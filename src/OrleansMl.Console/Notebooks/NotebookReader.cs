@@ -30,7 +30,7 @@ internal sealed class NotebookReader(IArtifactStore artifacts)
         var download = $"Download it with: oml work get {work.Id} {file.Name} executed.ipynb";
         if (file.Bytes > MaxBytes)
             throw new InvalidInputException(
-                $"The notebook has {DisplayFormat.Bytes(file.Bytes)}; the console shows at most {DisplayFormat.Bytes(MaxBytes)}. {download}"
+                $"The notebook's size is {DisplayFormat.Bytes(file.Bytes)}; the console shows at most {DisplayFormat.Bytes(MaxBytes)}. {download}"
             );
 
         await using var content = await artifacts.OpenReadAsync(

@@ -80,7 +80,7 @@ internal sealed class IdentityProviderSetup(
             JwtIssuerOptions.IsTrusted($"{request.RequestUri}")
                 ? base.SendAsync(request, cancellationToken)
                 : throw new HttpRequestException(
-                    $"The provider's discovery document names '{request.RequestUri}': expected an https address, or http on loopback."
+                    $"The identity provider's discovery document contains the insecure address '{request.RequestUri}': expected an https address, or http on loopback."
                 );
     }
 }

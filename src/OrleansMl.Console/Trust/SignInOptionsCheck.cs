@@ -34,7 +34,7 @@ internal sealed class SignInOptionsCheck(IOptions<SecurityOptions> security)
         if (!issuers.TryGetValue(options.Issuer ?? "", out var issuer))
             yield return $"{nameof(options.Issuer)}: expected the name of an issuer in {Issuers} ({names}), got '{options.Issuer}'.";
         else if (string.IsNullOrEmpty(issuer.Authority))
-            yield return $"{nameof(options.Issuer)}: expected an issuer with an {nameof(issuer.Authority)}, got '{options.Issuer}', which has none. Set {Issuers}:{options.Issuer}:{nameof(issuer.Authority)} instead of {nameof(issuer.KeysFile)}.";
+            yield return $"{nameof(options.Issuer)}: issuer '{options.Issuer}' has no {nameof(issuer.Authority)}, which console sign-in requires. Set {Issuers}:{options.Issuer}:{nameof(issuer.Authority)} instead of {nameof(issuer.KeysFile)}.";
 
         if (string.IsNullOrWhiteSpace(options.ClientId))
             yield return $"{nameof(options.ClientId)}: expected the console's client ID at the identity provider, got none.";

@@ -35,7 +35,7 @@ internal static class RowSources
         foreach (var (name, other) in formats)
             if (other != format)
                 throw new InvalidInputException(
-                    $"{name}: expected {format} like {first}, got {other}. All files of an import must have the same format."
+                    $"{name}: expected {format} (the format of {first}), got {other}. All files of an import must have the same format."
                 );
         return format;
     }

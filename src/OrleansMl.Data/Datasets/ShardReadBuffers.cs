@@ -198,5 +198,7 @@ internal sealed class ShardReadBuffers(int rows)
     private static int Advance(long read) =>
         read > 0
             ? (int)read
-            : throw new InvalidDataException("The shard ends before its row group's last row.");
+            : throw new InvalidDataException(
+                "A stored dataset file (shard) is damaged: it has fewer rows than its metadata declares."
+            );
 }

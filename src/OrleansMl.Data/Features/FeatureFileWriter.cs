@@ -226,7 +226,9 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         {
             var more = RandomAccess.Read(_spill!, bytes.AsSpan(read), at + read);
             if (more == 0)
-                throw new EndOfStreamException("Data written to the temporary folder is missing.");
+                throw new EndOfStreamException(
+                    "The feature data could not be written, because a temporary file is shorter than expected."
+                );
             read += more;
         }
         return bytes;

@@ -62,7 +62,7 @@ internal static class CodeEndpoints
     {
         if (Loopback.IsFromOtherOrigin(context))
             throw RequestException.Forbidden(
-                "A web page of another origin cannot upload code to a silo without API keys."
+                "Cross-origin code uploads are denied because no API keys are configured."
             );
 
         var name = QueryReading.Text(context.Request, "name");

@@ -89,7 +89,7 @@ internal static class MultipartUpload
                     fields.Add((key, await ReadTextAsync(section, limits, context.RequestAborted)));
                 else
                     throw RequestException.Invalid(
-                        $"The part '{key}' has no filename: expected files, the field '{OptionsField}', or one of {string.Join(", ", ImportKeys.Names)}."
+                        $"The part '{key}' has no filename. Send each file with a filename. Any other part must be named '{OptionsField}' or one of {string.Join(", ", ImportKeys.Names)}."
                     );
             }
         }

@@ -236,7 +236,7 @@ internal static class GroupEndpoints
         var selection = await RequestBodies.ReadJsonAsync<DeadLetterSelection>(context);
         if (selection.Ids is not { Count: <= EventChecks.MaxBatch })
             throw RequestException.Invalid(
-                $"ids: expected at most {EventChecks.MaxBatch}, got {selection.Ids?.Count}."
+                $"ids: expected at most {EventChecks.MaxBatch} dead letter IDs, got {selection.Ids?.Count}."
             );
         return [.. selection.Ids.Select(EventPosition.Parse)];
     }

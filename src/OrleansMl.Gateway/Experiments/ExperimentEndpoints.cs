@@ -67,7 +67,7 @@ internal static class ExperimentEndpoints
         );
         if (wantsAll && table.Next is not null)
             throw RequestException.Invalid(
-                $"More than {ExperimentReader.MaxRuns} runs match, which exceeds the limit of one file. Add a filter, or download parts with limit and offset."
+                $"More than {ExperimentReader.MaxRuns} runs match, which is too many for one download. Add a filter, or download the runs in pages with 'limit' and 'offset'."
             );
 
         return Results.Stream(

@@ -72,14 +72,14 @@ internal sealed class ExperimentReader(HttpContext context)
     {
         if (query.Runs.Count > MaxNamedRuns)
             throw new InvalidInputException(
-                $"run: expected at most {MaxNamedRuns} runs, got {query.Runs.Count}. Select more runs with a filter."
+                $"run: expected at most {MaxNamedRuns} runs, got {query.Runs.Count}. To compare more runs, use a filter instead."
             );
         if (
             query.Runs.Count > 0
             && query is not { Filter: null, OrderBy: [], Offset: 0, Limit: null }
         )
             throw new InvalidInputException(
-                "run cannot be combined with filter, orderBy, offset or limit: named runs are returned as given."
+                "The parameter 'run' cannot be combined with filter, orderBy, offset or limit, because it selects exactly the runs that you list."
             );
     }
 

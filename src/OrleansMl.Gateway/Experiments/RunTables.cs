@@ -108,7 +108,7 @@ internal static class RunTables
                 _ => true,
             };
             if (!isUsed)
-                yield return $"None of these runs has the {kind.ToString().ToLowerInvariant()} '{key}', so it does not affect their order.";
+                yield return $"None of these runs has the {kind.ToString().ToLowerInvariant()} '{key}', so sorting by it has no effect.";
         }
     }
 }

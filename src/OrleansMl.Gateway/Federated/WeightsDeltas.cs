@@ -44,7 +44,7 @@ internal sealed partial class WeightsDeltas(
     {
         if (!ArtifactId.TryParse(from, null, out var before))
             throw RequestException.Invalid(
-                $"from: expected the SHA-256 of weights that the device has, 64 lower-case hexadecimal digits, got '{from}'."
+                $"from: expected the SHA-256 of the device's current weights (64 lower-case hexadecimal digits), got '{from}'."
             );
         // Of nothing but the job's own weights: a difference tells both sides.
         return round.BaseBytes < WeightsDelta.LeastBytes || !round.Earlier.Contains(before)

@@ -38,13 +38,13 @@ internal sealed partial class LimitRenewals(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "This silo's share of the limit for {Subject} could not be renewed. The silo will retry, and keeps its share until the lease expires."
+        "This silo's share of the rate limits and quotas for {Subject} could not be renewed. The silo will retry, and keeps its share until the lease expires."
     )]
     private partial void LogNotRenewed(string subject, Exception error);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "This silo's share of the limit for {Subject} could not be returned: its lease will expire, and reserved quota counts as used."
+        "This silo's share of the rate limits and quotas for {Subject} could not be released. The share will expire, and any quota that the silo reserved counts as used."
     )]
     private partial void LogNotReleased(string subject, Exception error);
 }

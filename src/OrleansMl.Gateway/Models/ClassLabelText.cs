@@ -52,7 +52,7 @@ internal static class ClassLabelText
                     || labels[index] is not null
                 )
                     throw RequestException.Invalid(
-                        $"{part}: expected the class numbers 0 to {labels.Length - 1} with their names, got '{property.Name}'."
+                        $"{part}: expected a JSON object with each class number from 0 to {labels.Length - 1} as a key exactly once, got the key '{property.Name}'."
                     );
                 labels[index] = property.Value.ToString();
             }

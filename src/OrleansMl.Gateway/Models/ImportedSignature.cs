@@ -93,7 +93,7 @@ internal static class ImportedSignature
         {
             if (!CanMiss(found))
                 throw new InvalidInputException(
-                    $"missing: the input '{name}' is {found.Datatype}; expected FP16, BF16, FP32 or FP64 (where NaN marks a missing value), or BYTES (where an empty string does)."
+                    $"missing: the input '{name}' is {found.Datatype}, which cannot represent missing values. Only FP16, BF16, FP32 and FP64 inputs (as NaN) and BYTES inputs (as an empty string) can."
                 );
         }
         else if (name != All)

@@ -32,7 +32,7 @@ internal static class ImportedTable
         var widths = inputs.ConvertAll(WidthOf);
         if (widths.Sum() != columns.Count)
             throw new InvalidInputException(
-                $"columns: expected {widths.Sum()} names for the model's {(inputs.Count == 1 ? "input" : "inputs")} {ImportedColumns.Quote(inputs.ConvertAll(input => input.Name))}, got {columns.Count}. List the columns that it was trained on, in their order, without the target."
+                $"columns: expected {widths.Sum()} names for the model's {(inputs.Count == 1 ? "input" : "inputs")} {ImportedColumns.Quote(inputs.ConvertAll(input => input.Name))}, got {columns.Count}. List the columns that the model was trained on, in training order, without the target."
             );
 
         return signature with
@@ -79,7 +79,7 @@ internal static class ImportedTable
     private static long WidthOf(TensorSignature input) =>
         ImportedColumns.WidthOf(input)
         ?? throw new InvalidInputException(
-            $"columns: the input '{input.Name}' has the shape [{string.Join(", ", input.Shape)}]; expected [N] or [N, k], where N is any number of rows or 1."
+            $"columns: the input '{input.Name}' has the shape [{string.Join(", ", input.Shape)}]; expected [N] or [N, k], where the batch dimension N is dynamic or 1."
         );
 
     private static IEnumerable<TensorSignature> Assign(

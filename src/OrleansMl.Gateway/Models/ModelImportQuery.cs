@@ -89,6 +89,6 @@ internal static class ModelImportQuery
         names.Count <= MaxNames
             ? names
             : throw RequestException.Invalid(
-                $"{option}: expected at most {MaxNames}, got {names.Count}."
+                $"{option}: expected at most {MaxNames} names, got {names.Count}."
             );
 }

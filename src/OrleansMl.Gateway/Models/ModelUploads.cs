@@ -96,7 +96,7 @@ internal static class ModelUploads
             else
             {
                 throw RequestException.Invalid(
-                    $"The part '{part}' has no filename: expected the model's files and, optionally, the parts '{LabelsPart}', '{ColumnsPart}' and '{SamplePart}'."
+                    $"The part '{part}' has no filename. Send each model file with a filename. Any other part must be named '{LabelsPart}', '{ColumnsPart}' or '{SamplePart}'."
                 );
             }
         }

@@ -88,7 +88,7 @@ internal static class RawInferenceRequest
         return known == elements
             ? shape
             : throw Invalid(
-                $"input '{input.Name}': expected the {input.Datatype} elements of one row of shape [{string.Join(", ", input.Shape)}], got {elements}."
+                $"input '{input.Name}': the body has {elements} {input.Datatype} elements, which does not match one row of shape [{string.Join(", ", input.Shape)}]."
             );
     }
 

@@ -21,13 +21,13 @@ internal static class RunComparer
         var unscored = scored.Where(item => item.Score is null).ToList();
         if (unscored.Count > 0)
             throw RequestException.NotComparable(
-                $"Not scored on the split '{split}': {string.Join("; ", unscored.Select(item => $"{item.Run.Id} ({item.Run.Phase}, scored on {Splits(item.Run)})"))}."
+                $"These runs were not scored on the split '{split}': {string.Join("; ", unscored.Select(item => $"{item.Run.Id} ({item.Run.Phase}, scored on {Splits(item.Run)})"))}."
             );
         // The same split of the same version has the same rows, unless a run passed over some.
         var sizes = scored.GroupBy(item => item.Score!.Examples).ToList();
         if (sizes.Count > 1)
             throw RequestException.NotComparable(
-                $"The runs scored different numbers of rows of '{split}': {string.Join("; ", sizes.Select(group => $"{group.Key}: {string.Join(", ", group.Select(item => item.Run.Id))}"))}."
+                $"The runs scored different numbers of rows in the split '{split}': {string.Join("; ", sizes.Select(group => $"{group.Key}: {string.Join(", ", group.Select(item => item.Run.Id))}"))}."
             );
         return new RunComparison
         {

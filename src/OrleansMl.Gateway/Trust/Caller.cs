@@ -142,6 +142,6 @@ internal sealed class Caller(AccessGrant grant, string? keyId = null)
     /// <summary>Creates the 403 for a model that the caller's patterns do not include.</summary>
     public RequestException DenyModel(string model) =>
         RequestException.InsufficientScope(
-            $"'{Id}' is not allowed to use model '{model}', only {Models}. Ask an administrator for a key with access to '{model}'."
+            $"'{Id}' is not allowed to use model '{model}'. Allowed models: {Models}. Ask an administrator for a key with access to '{model}'."
         );
 }

@@ -50,7 +50,7 @@ internal static class ClusterTokenEndpoints
         var caller = Caller.Of(context);
         if (caller.Task is not null)
             throw RequestException.Forbidden(
-                "A task's token cannot be exchanged for a cluster token, which could outlive the task."
+                "A task's token cannot be exchanged for a cluster token, because the cluster token could stay valid after the task ends."
             );
 
         var lifetime = request.LifetimeSeconds ?? options.Value.LifetimeSeconds;

@@ -29,7 +29,7 @@ internal static class Submissions
         var qualified = projects.Qualify(project, id);
         if (qualified != id && qualified.Length > ResourceName.MaxLength)
             throw RequestException.Invalid(
-                $"The ID '{id}' is too long for project '{project}': expected at most {ResourceName.MaxLength} characters with the prefix '{project}.', got {qualified.Length}."
+                $"The ID '{id}' is too long for project '{project}': expected at most {ResourceName.MaxLength} characters including the prefix '{project}.', got {qualified.Length}."
             );
 
         Caller.Require(context, ResourceKind.Task, qualified);

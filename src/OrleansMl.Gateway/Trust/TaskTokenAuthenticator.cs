@@ -27,7 +27,7 @@ internal sealed class TaskTokenAuthenticator(
             || await TaskTokens.VerifyAsync(grains, token, cancellationToken) is not { } owner
         )
             throw RequestException.BadToken(
-                "The task token is not valid. It works only while its attempt is running."
+                "The task token is not valid. A task token expires when the task ends or restarts."
             );
 
         try

@@ -138,7 +138,7 @@ public sealed class ParquetImportTests : IDisposable
         var result = await _import.RunAsync(request);
         Assert.Equal([1.0, null], _import.Rows(result).Select(r => r[0]));
         Assert.Equal(
-            "t.parquet: column 'a' must be Boolean, got Integer.",
+            "t.parquet: column 'a' cannot be read as the requested type Boolean, because its type in the file is Integer.",
             await _import.RefusalAsync(
                 request with
                 {

@@ -47,7 +47,7 @@ internal static class GrpcMessages
     {
         if (message.RawOutputContents.Count != message.Outputs.Count)
             throw new FormatException(
-                $"expected raw contents of {message.Outputs.Count} outputs, got {message.RawOutputContents.Count}"
+                $"expected one raw_output_contents entry for each of the {message.Outputs.Count} outputs, got {message.RawOutputContents.Count}"
             );
         var outputs = new InferenceTensor[message.Outputs.Count];
         for (var i = 0; i < outputs.Length; i++)

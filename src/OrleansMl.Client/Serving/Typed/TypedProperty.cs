@@ -71,7 +71,7 @@ internal sealed record TypedProperty(
         var tensor =
             Find(tensors)
             ?? throw new InvalidInputException(
-                $"{Place}: {name} has no {kind} '{Tensor ?? Property.Name}', it {verb} {ModelText.Of(tensors)}; map the property with [Tensor(\"…\")] or exclude it with [Tensor(Ignore = true)]."
+                $"{Place}: {name} has no {kind} '{Tensor ?? Property.Name}'. The model {verb} {ModelText.Of(tensors)}. Map the property with [Tensor(\"…\")] or exclude it with [Tensor(Ignore = true)]."
             );
         return tensor.Datatype == Datatype
             ? tensor

@@ -118,10 +118,10 @@ internal sealed class ParquetFile : IDisposable
 
         if (index.Length != Reader.FileMetaData.NumRows)
             _leftOut[index.Name] =
-                $"it is a pandas index of {index.Length} values, and the file has {Reader.FileMetaData.NumRows} rows";
+                $"it is a pandas index of {index.Length} values, but the file has {Reader.FileMetaData.NumRows} rows";
         else if (columns.Count >= _options.MaxColumns)
             _leftOut[index.Name] =
-                $"it is a pandas index, and the file already has {_options.MaxColumns} columns";
+                $"it is a pandas index, and the file already has the maximum of {_options.MaxColumns} columns";
         else
             columns.Add(index.ToColumn());
         return columns;

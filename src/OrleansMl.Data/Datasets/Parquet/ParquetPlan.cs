@@ -107,7 +107,7 @@ internal sealed class ParquetPlan
             column =
                 column.As(asked)
                 ?? throw new InvalidInputException(
-                    $"{file.Name}: column '{name}' must be {asked}, got {DatasetSchemas.Describe(column.Column)}."
+                    $"{file.Name}: column '{name}' cannot be read as the requested type {asked}, because its type in the file is {DatasetSchemas.Describe(column.Column)}."
                 );
         else if (KnownKind(name) is { } known)
             column = column.As(known) ?? column;

@@ -212,7 +212,7 @@ internal sealed class TextSource : IRowSource
                 );
             if (kind is ColumnKind.Image or ColumnKind.Vector)
                 throw new InvalidInputException(
-                    $"Column '{name}': expected the kind Number, Integer, Boolean, Date or Text for a text file, got {kind}; import images from IDX and vectors from Parquet."
+                    $"Column '{name}': expected the kind Number, Integer, Boolean, Date or Text for a text file, got {kind}. Import images from IDX and vectors from Parquet."
                 );
         }
     }

@@ -80,7 +80,7 @@ internal sealed class NewFiles(Derivations derivations, IArtifactStore store, Ti
             var isIncomplete = scan?.CompleteBytes < file.Bytes;
             if (isIncomplete)
                 notes.Add(
-                    $"the last line of {file.Name} is incomplete and is left for a later run"
+                    $"the last line of {file.Name} is incomplete and is left for a later run to import"
                 );
 
             var whole = file with { Bytes = scan?.CompleteBytes ?? file.Bytes };

@@ -137,7 +137,7 @@ internal sealed class DeviceGrpcService(
                     || request.Offset > (request.From.Length > 0 ? 0 : round.BaseBytes)
                 )
                     throw RequestException.Invalid(
-                        $"offset: expected 0 to {round.BaseBytes} (the size of the weights), or 0 if 'from' is set; got {request.Offset}."
+                        $"offset: expected 0 to {round.BaseBytes} (the size of the weights), got {request.Offset}. If 'from' is set, the offset must be 0."
                     );
                 if (
                     request.From.Length > 0

@@ -35,7 +35,7 @@ internal static class TypedContents
         {
             if (other != field && count > 0)
                 throw new InvalidInputException(
-                    $"input '{name}': expected the elements of {datatype} in {field}, got {count} in {other}."
+                    $"input '{name}': {datatype} values must be sent in the field {field}, but the request has {count} in the field {other}."
                 );
         }
         var given = Counts(contents).First(counted => counted.Field == field).Count;
@@ -146,7 +146,7 @@ internal static class TypedContents
         {
             if (dimension < 0 || (dimension > 0 && elements > int.MaxValue / dimension))
                 throw new InvalidInputException(
-                    $"input '{name}': expected non-negative dimensions and at most {int.MaxValue} elements, got shape [{string.Join(", ", shape)}]."
+                    $"input '{name}': shape [{string.Join(", ", shape)}] is invalid. Dimensions must be non-negative, and the tensor can have at most {int.MaxValue} elements."
                 );
             elements *= dimension;
         }

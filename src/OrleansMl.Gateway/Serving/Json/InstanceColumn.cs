@@ -68,7 +68,7 @@ internal sealed class InstanceColumn
         }
         if (_written - before != _expected)
             throw new InvalidInputException(
-                $"instances[{index}].{Name}: expected {_expected} values of shape [{string.Join(", ", _inner!)}], got {_written - before}."
+                $"instances[{index}].{Name}: expected {_expected} values for shape [{string.Join(", ", _inner!)}], got {_written - before}."
             );
     }
 

@@ -50,7 +50,7 @@ internal ref struct TensorJsonReader
             // An element takes a byte and a comma at least: what is larger than the body can't be there, and is not allocated.
             if (dimension > 0 && _expected > (bodyBytes / 2 + 1) / dimension)
                 throw new InvalidInputException(
-                    $"input '{name}': shape {Write(shape)} has more elements than the body has bytes."
+                    $"input '{name}': shape {Write(shape)} requires more elements than the request body contains."
                 );
             _expected *= dimension;
         }

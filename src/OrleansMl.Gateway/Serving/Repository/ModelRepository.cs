@@ -76,7 +76,7 @@ internal sealed class ModelRepository(
     {
         if (parameter is not "version" && !(parameter is "unload_dependents" && isFalse))
             throw new InvalidInputException(
-                $"failed to load: the parameter '{parameter}' is not supported with this value. Model files and configuration are loaded only from the registry, and dependent models must be unloaded by name. Import a version, or set /api/v1/models/MODEL/serving."
+                $"failed to load: the parameter '{parameter}' is not supported with this value. To change a model's files, import a new version into the registry. To change its configuration, use /api/v1/models/MODEL/serving. To unload dependent models, unload each one by name."
             );
     }
 

@@ -80,7 +80,7 @@ public sealed class JwtIssuerOptions
         if (IssuerName.Length == 0)
             yield return $"{nameof(Issuer)}: expected the value of the iss claim, got none.";
         if (Audiences.Count == 0 || Audiences.Any(string.IsNullOrWhiteSpace))
-            yield return $"{nameof(Audiences)}: expected one or more, got '{string.Join(", ", Audiences)}'.";
+            yield return $"{nameof(Audiences)}: expected one or more non-empty audiences, got '{string.Join(", ", Audiences)}'.";
         foreach (var algorithm in Algorithms.Where(algorithm => !Known.Contains(algorithm)))
             yield return $"{nameof(Algorithms)}: expected {string.Join(", ", Known)}, got '{algorithm}'.";
         if (Algorithms.Count == 0)

@@ -61,6 +61,6 @@ public sealed class JwtOptions : ICheckedOptions
                 .GroupBy(issuer => issuer.Value.IssuerName, StringComparer.Ordinal)
                 .Where(group => group.Key.Length > 0 && group.Count() > 1)
         )
-            yield return $"{nameof(Issuers)}: expected each issuer once, got '{twice.Key}' as {string.Join(" and ", twice.Select(issuer => issuer.Key))}.";
+            yield return $"{nameof(Issuers)}: the issuer '{twice.Key}' may be configured only once, but it appears under {string.Join(" and ", twice.Select(issuer => issuer.Key))}.";
     }
 }

@@ -168,7 +168,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
         await Check(
             r => r.Inputs[0].Shape[0] = -1,
             StatusCode.InvalidArgument,
-            "expected non-negative dimensions"
+            "Dimensions must be non-negative"
         );
         await Check(
             r => r.Inputs[0].Shape.AddRange(new long[100]),
@@ -178,7 +178,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
         await Check(
             r => r.Inputs[0].Contents.IntContents.Add(1),
             StatusCode.InvalidArgument,
-            "expected the elements of FP32 in fp32_contents, got 1 in int_contents"
+            "FP32 values must be sent in the field fp32_contents, but the request has 1 in the field int_contents"
         );
         await Check(r => r.Inputs[0].Datatype = "FP33", StatusCode.InvalidArgument, "'FP33'");
         await Check(
