@@ -257,12 +257,19 @@ def test_html_shows_names_as_text(client):
 
 
 @pytest.fixture
-def proxy():
-    """Starts a server that handles each POST with a function, and returns its address."""
+def proxy(silo):
+    """Starts a server that forwards each GET to the silo and handles each POST with a function; returns its address."""
     servers = []
 
+    def forward(request):
+        with urlopen(Request(silo.url + request.path, headers=dict(request.headers))) as response:
+            request.send_response(response.status)
+            request.end_headers()
+            request.wfile.write(response.read())
+
     def start(handle):
-        servers.append(ThreadingHTTPServer(("127.0.0.1", 0), type("H", (BaseHTTPRequestHandler,), {"do_POST": handle})))
+        handler = type("Handler", (BaseHTTPRequestHandler,), {"do_GET": forward, "do_POST": handle})
+        servers.append(ThreadingHTTPServer(("127.0.0.1", 0), handler))
         threading.Thread(target=servers[-1].serve_forever, daemon=True).start()
         return f"http://127.0.0.1:{servers[-1].server_port}"
 

@@ -262,7 +262,7 @@ def test_approval_applies_to_the_champion_and_to_the_stage_production(client, si
     monkeypatch.setenv("MLFLOW_TRACKING_TOKEN", trainer)
     with pytest.raises(MlflowException, match="PERMISSION_DENIED"):
         mlflow.register_model(logged.model_uri, "Risk")
-    monkeypatch.setenv("MLFLOW_TRACKING_TOKEN", project_key("rival"))
+    monkeypatch.setenv("MLFLOW_TRACKING_TOKEN", project_key("other-bank"))
     assert client.search_registered_models() == client.search_model_versions() == []
     with pytest.raises(MlflowException, match="PERMISSION_DENIED"):
         client.get_registered_model("bank.Risk")

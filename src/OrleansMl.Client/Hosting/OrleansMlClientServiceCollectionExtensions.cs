@@ -63,6 +63,7 @@ public static class OrleansMlClientServiceCollectionExtensions
         AddPart(client => client.Features);
         AddPart(client => client.Runs);
         AddPart(client => client.Experiments);
+        AddPart(client => client.Code);
         AddPart(client => client.Models);
         AddPart(client => client.Pipelines);
         AddPart(client => client.Topics);

@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.Data.Sqlite;
 
 namespace OrleansMl.Silo.Tests.Federated;
 
@@ -70,8 +71,7 @@ public sealed class FullDiskTests
     [Fact]
     public async Task What_a_database_without_room_accepted_counts_and_what_it_refused_may_come_again()
     {
-        // More than its log has room for.
-        const int Many = 60;
+        const int Many = 20;
         await using var disk = await SmallDisk.MountAsync(mebibytes: 48);
         var database = Path.Combine(disk.Path, "oml.db");
         await using var silo = await FederatedSilo.StartAsync(
@@ -88,9 +88,13 @@ public sealed class FullDiskTests
         {
             for (var number = 1; number <= Many; number++)
                 devices.Add(await silo.BeginAsync("rows"));
-            disk.Fill();
             for (var number = 1; number <= Many; number++)
             {
+                if (number == Many / 2)
+                {
+                    TruncateLog(database);
+                    disk.Fill();
+                }
                 using var answer = await devices[number - 1].SendAsync(DeviceUpdate.Of(number));
                 if (answer.IsSuccessStatusCode)
                     continue;
@@ -108,6 +112,16 @@ public sealed class FullDiskTests
         {
             devices.ForEach(device => device.Dispose());
         }
+    }
+
+    /// <summary>SQLite reuses the space of its write-ahead log, which would hide a full disk.</summary>
+    private static void TruncateLog(string database)
+    {
+        using var connection = new SqliteConnection($"Data Source={database};Pooling=false");
+        connection.Open();
+        using var command = connection.CreateCommand();
+        command.CommandText = "PRAGMA busy_timeout = 30000; PRAGMA wal_checkpoint(TRUNCATE)";
+        command.ExecuteNonQuery();
     }
 
     private static async Task SendAsync(RawDevice device, int number)

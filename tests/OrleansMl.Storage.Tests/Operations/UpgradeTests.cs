@@ -91,7 +91,7 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
         {
             if (migration.Version <= Released || migration.Finishing)
                 continue;
-            foreach (var statement in Statements(migration.Sql))
+            foreach (var statement in Statements(RemoveHarmlessTriggers(migration.Sql)))
                 Assert.True(
                     Adding().IsMatch(statement) || ConcernsOwnTable(migration, statement),
                     $"{migration.Version:0000}-{migration.Name}: the last release may not work beside '{statement}'."
@@ -110,6 +110,18 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     [InlineData("UPDATE a SET b = 1", false)]
     public void A_statement_adds_when_the_last_release_works_beside_it(string sql, bool adds) =>
         Assert.Equal(adds, Adding().IsMatch(sql));
+
+    [Theory]
+    [InlineData("INSERT INTO own VALUES (1)", true)]
+    [InlineData("INSERT INTO old VALUES (1)", false)]
+    [InlineData("INSERT INTO own VALUES (1); DELETE FROM old", false)]
+    [InlineData("INSERT INTO own SELECT RAISE(ABORT, 'no')", false)]
+    public void A_trigger_may_only_insert_into_a_table_of_its_migration(string body, bool isAllowed)
+    {
+        var sql = $"CREATE TABLE own (a); CREATE TRIGGER t AFTER INSERT ON old BEGIN {body}; END;";
+
+        Assert.Equal(isAllowed, Statements(RemoveHarmlessTriggers(sql)).All(Adding().IsMatch));
+    }
 
     private static DatabaseMigrator Migrator(
         TestDatabase db,
@@ -132,10 +144,36 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
             StringComparison.Ordinal
         );
 
+    // The last release does not notice a trigger that only inserts into the migration's own tables.
+    private static string RemoveHarmlessTriggers(string sql)
+    {
+        bool IsHarmless(string statement) =>
+            statement == "RETURN NULL"
+            || (
+                statement.Split(' ') is ["INSERT", "INTO", var table, ..]
+                && sql.Contains($"CREATE TABLE {table} (", StringComparison.Ordinal)
+                && !statement.Contains("RAISE", StringComparison.Ordinal)
+            );
+
+        return Trigger()
+            .Replace(
+                Comment().Replace(sql, ""),
+                trigger =>
+                    Statements(trigger.Groups["body"].Value).All(IsHarmless) ? "" : trigger.Value
+            );
+    }
+
     private static string[] Statements(string sql) =>
         Comment()
             .Replace(sql, "")
             .Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    // PostgreSQL keeps a trigger's statements in a function, and SQLite in the trigger itself.
+    [GeneratedRegex(
+        @"CREATE (TRIGGER|FUNCTION)[^;]*?(EXECUTE FUNCTION \w+\(\)|BEGIN(?<body>.*?)END(\s*\$\$)?);",
+        RegexOptions.Singleline | RegexOptions.ExplicitCapture
+    )]
+    private static partial Regex Trigger();
 
     [GeneratedRegex("--.*")]
     private static partial Regex Comment();

@@ -84,7 +84,7 @@ internal sealed class FederatedDirectoryGrain(LongPoll polls, TimeProvider time)
             await polls.WaitAsync(_never.Task, left, cancellationToken);
             if (polls.IsOver)
                 throw new UnavailableException(
-                    "The directory of open rounds is moving to another silo; try again."
+                    "The list of open federated rounds is temporarily unavailable. Retry the request."
                 );
         }
 

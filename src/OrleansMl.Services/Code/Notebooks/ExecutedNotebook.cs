@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Code;
+using OrleansMl.Core.Code;
 
-namespace OrleansMl.Core.Code;
+namespace OrleansMl.Services.Code.Notebooks;
 
 /// <summary>The executed notebook in a task's output folder.</summary>
 public static class ExecutedNotebook

@@ -1,6 +1,6 @@
-using OrleansMl.Core.Code;
+using OrleansMl.Services.Code.Notebooks;
 
-namespace OrleansMl.Core.Tests.Code;
+namespace OrleansMl.Silo.Tests.Code;
 
 public sealed class ExecutedNotebookTests
 {
