@@ -96,9 +96,14 @@ def test_the_token_acts_for_its_owner_in_one_project_and_ends_with_the_task(silo
     task.post("cancel")
     task.wait()
     assert silo.http("GET", "/api/v1/work", key=token)[0] == 401
-    run = silo.http("GET", f"/api/2.0/mlflow/runs/get?run_id={created['run']['info']['run_id']}", key=owner)[1]
-    assert run["run"]["info"]["status"] == "KILLED"
-    assert {"key": "oml.task.environment", "value": "default"} in run["run"]["data"]["tags"]
+
+    def get_run():
+        return silo.http("GET", f"/api/2.0/mlflow/runs/get?run_id={created['run']['info']['run_id']}", key=owner)[1]
+
+    # A task can be reported as cancelled while its attempt is still being stopped.
+    until(lambda: get_run()["run"]["info"]["status"] == "KILLED", "the end of the run")
+    environment = {"key": "oml.task.environment", "value": "default"}
+    until(lambda: environment in get_run()["run"]["data"]["tags"], "the lineage tag")
 
 
 def test_every_way_to_start_code_needs_the_permission(silo):
@@ -207,7 +212,7 @@ def test_cancelling_ends_every_process_including_daemons(silo):
     task.post("cancel")
 
     assert task.wait()["phase"] == "cancelled"
-    assert processes_with(marker) == []
+    until(lambda: not processes_with(marker), "the end of both processes")
 
 
 @pytest.mark.parametrize(

@@ -26,16 +26,16 @@ internal sealed partial class OnnxInferenceEngine
         using var session = new OnnxInferenceSession(opened, signature, _options.MaxOutputBytes);
         using var limit = new Deadline(_time, _options.LoadTimeout, session.Terminate);
         var facts = outline.Facts;
-        var probe = ModelProbe.Find(session, facts, out var refusal);
+        var probe = ModelProbe.Find(session, facts, out var rejection);
         if (limit.Passed)
-            throw TooSlow("first run", refusal!);
+            throw TooSlow("first run", rejection!);
 
         signature = probe is null ? signature : OnnxSignature.Correct(signature, probe.Outputs);
         var model = new ForeignModel(
             path,
             signature,
             facts,
-            probe is null ? refusal!.Message : null
+            probe is null ? rejection!.Message : null
         );
         if (target.Length == 0)
             return model;

@@ -344,7 +344,8 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo) : IClassFix
     {
         var limited = await silo.CreateKeyAsync("limited --role shop:operator --model shop.mine*");
         var file = JsonSerializer.Serialize(new { paths = new[] { silo.Parcels } });
-        const string Reason = "which is an input to model 'shop.";
+        // Depending on the tests that ran before, the model may belong to another project.
+        const string Reason = "which is an input to ";
         (string Request, string? Body)[] changes =
         [
             ("POST datasets/shop.parcels/import-path", file),
