@@ -1,6 +1,7 @@
 namespace OrleansMl.Data.Tests.Datasets.Fuzzing;
 
-/// <summary>A short run of what scripts/fuzz does at length.</summary>
+/// <summary>A short run of what scripts/fuzz does at length. It measures the memory of the whole process, so it runs alone.</summary>
+[Collection(nameof(Alone))]
 public sealed class TableFuzzTests(ITestOutputHelper output)
 {
     [Fact]
