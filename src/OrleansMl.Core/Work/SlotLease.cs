@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansMl.Core.Work;
 
-/// <summary>Slots that do one piece of work, and nothing else.</summary>
+/// <summary>Slots that are reserved for one task.</summary>
 public sealed record SlotLease : PooledWork
 {
     /// <summary>For whoever reads what was kept.</summary>
