@@ -1,5 +1,6 @@
 """The text and HTML forms of results."""
 
+from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from html import escape
 
@@ -8,11 +9,12 @@ import pandas as pd
 _MAX_ROWS = 60
 
 
-class Displayed:
+class Displayed(ABC):
     """Shows a title, tables and notes: as HTML in Jupyter, otherwise as text."""
 
+    @abstractmethod
     def _title(self) -> str:
-        raise NotImplementedError
+        """Returns the first line of the result."""
 
     def _tables(self) -> Sequence[pd.DataFrame]:
         return []
