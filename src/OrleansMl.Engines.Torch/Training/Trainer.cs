@@ -9,6 +9,7 @@ using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Sharing;
+using OrleansMl.Engines.Torch.Training.Steps;
 using OrleansMl.Updates.Numbers;
 using TorchSharp;
 
@@ -32,6 +33,7 @@ internal sealed class Trainer : TrainingAttempt
     private readonly HeadLoss _loss;
     private readonly Consolidation? _consolidation;
     private readonly Distillation? _distillation;
+    private readonly StepExtensions _extensions;
     private readonly TrainingPart _part;
     private readonly WorkersConfig? _workers;
     private readonly LeadingRounds? _rounds;
@@ -83,6 +85,7 @@ internal sealed class Trainer : TrainingAttempt
             _consolidation = new(Network, tables.Earlier, strength, Device, observer.Stop);
         if (_continuation is { Distillation: > 0 })
             _distillation = new(Network, _continuation, Device);
+        _extensions = new(new StepContext(job, plan, tables, _length, Network, _loss, batcher));
         if (rounds is not null && _workers is not null && !_part.Follows)
             _rounds = new LeadingRounds(
                 rounds,
@@ -193,6 +196,7 @@ internal sealed class Trainer : TrainingAttempt
 
     public override void Dispose()
     {
+        _extensions.Dispose();
         _distillation?.Dispose();
         _consolidation?.Dispose();
         if (_loss != Loss)
@@ -205,16 +209,33 @@ internal sealed class Trainer : TrainingAttempt
     private void TakeStep()
     {
         using var scope = torch.NewDisposeScope();
-        var batch = _batches.Assemble(NextRows(), _step);
-        var there = batch.To(Device);
+        BeginEpoch();
         var random = SplitMix64.For(
             Config.Seed,
             RandomPurpose.Dropout,
             (_step * _part.Of) + _part.Place
         );
         long? seed = _hasDropout ? (long)(random.Next() >> 1) : null;
-        var (loss, outputs) = Batcher.Backward(Network, there, seed, all => Objective(all, there));
 
+        if (_extensions.PrivateGradients is { } gradients)
+        {
+            gradients.SetGradients(_step, seed);
+            // The size of a sampled batch is private, so the expected size is counted.
+            Update(Config.BatchSize);
+            return;
+        }
+
+        var batch = _batches.Assemble(NextRows(), _step);
+        var there = batch.To(Device);
+        there = _extensions.Transform?.Apply(there, _step) ?? there;
+        var (loss, outputs) = Batcher.Backward(Network, there, seed, all => Objective(all, there));
+        Update(batch.Rows);
+        _meter.Add(_step, loss, outputs, batch);
+    }
+
+    /// <summary>Applies the gradients of a batch.</summary>
+    private void Update(int rows)
+    {
         var rate = LearningRateSchedule.At(
             Config.Schedule,
             Config.Optimizer.LearningRate,
@@ -224,9 +245,8 @@ internal sealed class Trainer : TrainingAttempt
         // Who joined later begins with moments of 0, whatever the others' step.
         _optimizer.Step(rate, _step - _firstStep + 1);
         _step++;
-        _meter.Add(_step, loss, outputs, batch);
-        _learnt += batch.Rows;
-        Clock.Count(batch.Rows);
+        _learnt += rows;
+        Clock.Count(rows);
     }
 
     private (torch.Tensor Loss, torch.Tensor Cost) Objective(
@@ -278,22 +298,27 @@ internal sealed class Trainer : TrainingAttempt
 
     private int BufferRows => _buffer?.Table.Rows ?? 0;
 
-    private ReadOnlySpan<int> NextRows()
+    /// <summary>Shuffles the rows and sets the layers' learning rates if the next step is in another epoch.</summary>
+    private void BeginEpoch()
     {
         var epoch = _length.EpochOf(_step);
-        if (epoch != _orderedEpoch)
+        if (epoch == _orderedEpoch)
+            return;
+
+        // A shuffle buffer has an order of its own, and this one is empty.
+        EpochOrder.Write(Config.Seed, epoch, _order);
+        if (_rows is not null)
         {
-            // A shuffle buffer has an order of its own, and this one is empty.
-            EpochOrder.Write(Config.Seed, epoch, _order);
-            if (_rows is not null)
-            {
-                for (var i = 0; i < _order.Length; i++)
-                    _order[i] = _rows[_order[i]];
-            }
-            _orderedEpoch = epoch;
-            if (_continuation is not null)
-                _optimizer.SetShares(name => _continuation.Rates.Of(name, epoch));
+            for (var i = 0; i < _order.Length; i++)
+                _order[i] = _rows[_order[i]];
         }
+        _orderedEpoch = epoch;
+        if (_continuation is not null)
+            _optimizer.SetShares(name => _continuation.Rates.Of(name, epoch));
+    }
+
+    private ReadOnlySpan<int> NextRows()
+    {
         if (_buffer is not null)
             return _buffer.RowsOf(_step);
 

@@ -28,6 +28,9 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
     /// <summary>What it goes on from, and how; null: it begins with nothing.</summary>
     public Continuation? Continuation { get; init; }
 
+    /// <summary>Whether the training is checked for faults. The checks report exact statistics of the rows, so private training has none.</summary>
+    public bool Diagnoses { get; init; } = true;
+
     /// <summary>What was decided for the person who asked, a sentence each: defaults that the data chose, columns read in an unexpected way.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 

@@ -1,0 +1,19 @@
+namespace OrleansMl.Engines.Torch.Training.Steps;
+
+/// <summary>The extensions of the training loop that a configuration turns on.</summary>
+internal sealed class StepExtensions : IDisposable
+{
+    /// <summary>Creates the extensions that the context's plan configures.</summary>
+    public StepExtensions(StepContext context)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+    }
+
+    /// <summary>Changes each batch; null leaves batches as they are.</summary>
+    public IBatchTransform? Transform { get; }
+
+    /// <summary>Computes each step's gradients; null uses shuffled batches and plain backpropagation.</summary>
+    public IPrivateGradients? PrivateGradients { get; }
+
+    public void Dispose() => PrivateGradients?.Dispose();
+}
