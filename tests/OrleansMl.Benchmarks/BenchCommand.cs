@@ -23,7 +23,7 @@ internal static class BenchCommand
         if (Parse(args, benches.Keys) is not var (names, options))
         {
             await Console.Error.WriteLineAsync(
-                $"Usage: scripts/bench {string.Join('|', benches.Keys)}|{All} [--rounds N (at least 1, {BenchOptions.LeastRounds} to count)] [--data DIR] [--reference FILE] [--more YAML] [--scale FRACTION]"
+                $"Usage: scripts/bench {string.Join('|', benches.Keys)}|{All} [--rounds N (at least 1, {BenchOptions.LeastRounds} to count)] [--data DIR] [--reference FILE] [--more YAML] [--scale FRACTION] [--only PART] [--python PATH]"
             );
             return 2;
         }
@@ -72,6 +72,10 @@ internal static class BenchCommand
                 options = options with { Reference = value };
             else if (key == "--more")
                 options = options with { More = value };
+            else if (key == "--only")
+                options = options with { Only = value };
+            else if (key == "--python")
+                options = options with { Python = value };
             else
                 return null;
         }

@@ -11,8 +11,15 @@ internal sealed record BenchOptions(int Rounds, string Data)
     /// <summary>Keys that are added to each training's configuration.</summary>
     public string More { get; init; } = "";
 
-    /// <summary>The fraction of the full data size, for a quick check of the tracking and overhead benchmarks.</summary>
+    /// <summary>The fraction of the full data size, for a quick check of the tracking, overhead and reports benchmarks.</summary>
     public double Scale { get; init; } = 1;
+
+    /// <summary>The one part to run, of a benchmark that has several; null: all of them.</summary>
+    public string? Only { get; init; }
+
+    /// <summary>The Python that has the peers' packages. Default: <c>OML_PYTHON</c>, or else <c>python3</c>.</summary>
+    public string Python { get; init; } =
+        Environment.GetEnvironmentVariable("OML_PYTHON") is { Length: > 0 } path ? path : "python3";
 
     public const int LeastRounds = 5;
     public const string DefaultData = "/usr/share/datasets/fashion-mnist";

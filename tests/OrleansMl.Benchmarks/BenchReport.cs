@@ -76,5 +76,14 @@ internal sealed record BenchReport(string Machine, IReadOnlyList<BenchRow> Rows)
         : Digits(value);
 
     private static string Digits(double value) =>
-        value.ToString(Math.Abs(value) >= 100 ? "#,0" : "0.##", CultureInfo.InvariantCulture);
+        value.ToString(
+            Math.Abs(value) switch
+            {
+                >= 100 => "#,0",
+                >= 1 or 0 => "0.##",
+                >= 0.001 => "0.####",
+                _ => "0.#e0",
+            },
+            CultureInfo.InvariantCulture
+        );
 }

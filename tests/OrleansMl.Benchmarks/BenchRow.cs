@@ -110,6 +110,14 @@ internal sealed record BenchRow(
             Note = note,
         };
 
+    /// <summary>One measurement that must not exceed a limit, such as the largest difference from a peer's values.</summary>
+    public static BenchRow AtMost(string name, string unit, double ours, double limit) =>
+        new(name, unit, ours, null, null, FormattableString.Invariant($"≤ {limit}"), ours <= limit);
+
+    /// <summary>One measurement that must reach a limit, such as an accuracy.</summary>
+    public static BenchRow AtLeast(string name, string unit, double ours, double limit) =>
+        new(name, unit, ours, null, null, FormattableString.Invariant($"≥ {limit}"), ours >= limit);
+
     /// <summary>The middle value.</summary>
     public static double Median(IReadOnlyList<double> values)
     {

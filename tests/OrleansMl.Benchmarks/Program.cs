@@ -6,6 +6,7 @@ using OrleansMl.Benchmarks.Federated;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Benchmarks.Overhead;
 using OrleansMl.Benchmarks.Projects;
+using OrleansMl.Benchmarks.Reports;
 using OrleansMl.Benchmarks.Serving;
 using OrleansMl.Benchmarks.Tracking;
 using OrleansMl.Benchmarks.Training;
@@ -21,6 +22,7 @@ return await BenchCommand.RunAsync(
         ["validation"] = ValidationBench.RunAsync,
         ["projects"] = ProjectsBench.RunAsync,
         ["leakage"] = LeakageBench.RunAsync,
+        ["reports"] = ReportsBench.RunAsync,
         ["trees"] = TreesBench.RunAsync,
         ["learning"] = LearningOnBench.RunAsync,
         ["features"] = FeaturesBench.RunAsync,

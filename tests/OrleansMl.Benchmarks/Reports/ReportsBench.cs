@@ -1,0 +1,56 @@
+namespace OrleansMl.Benchmarks.Reports;
+
+/// <summary>Compares the computations of model reports with independent tools. <c>--only</c> selects one part, and <c>--scale</c> shrinks each.</summary>
+internal static class ReportsBench
+{
+    public static async Task<BenchReport> RunAsync(
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var parts = Parts();
+        if (options.Only is { } only && !parts.ContainsKey(only))
+            return new BenchReport(
+                BenchReport.DescribeMachine(),
+                [Failed(only, $"--only: expected one of {string.Join(", ", parts.Keys)}.")]
+            );
+
+        List<BenchRow> rows = [];
+        foreach (var (name, part) in parts.Where(part => (options.Only ?? part.Key) == part.Key))
+            rows.AddRange(await RunAsync(name, part, options, cancellationToken));
+        return new BenchReport(BenchReport.DescribeMachine(), rows);
+    }
+
+    private static SortedDictionary<string, ReportsPart> Parts()
+    {
+        var parts = new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal);
+        return parts;
+    }
+
+    /// <summary>Runs a part. A missing peer fails that part alone, so the others' results are not lost.</summary>
+    private static async Task<IReadOnlyList<BenchRow>> RunAsync(
+        string name,
+        ReportsPart part,
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var folder = Directory.CreateTempSubdirectory("oml-bench-");
+        try
+        {
+            return await part(options, folder.FullName, cancellationToken);
+        }
+        catch (Exception error)
+            when (error is InvalidOperationException or System.ComponentModel.Win32Exception)
+        {
+            return [Failed(name, $"inconclusive: {error.Message}")];
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    private static BenchRow Failed(string name, string reason) =>
+        new(name, "", null, null, null, "runs", Met: false) { Note = reason };
+}
