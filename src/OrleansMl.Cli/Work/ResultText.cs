@@ -72,6 +72,8 @@ internal static class ResultText
             session.Line($"{comparison.Model}: {imputed}");
         if (Imputations.Summarize(comparison.AgainstImputed ?? []) is { } othersImputed)
             session.Line($"{comparison.Against}: {othersImputed}");
+        if (comparison.LabelNote is { } labels)
+            session.Line(labels);
         if (comparison.Unanswered > 0)
             session.Line(
                 $"{TextFormat.Count(comparison.Unanswered)} rows were excluded because only {comparison.Against} could score them"

@@ -27,6 +27,9 @@ public sealed record ModelComparison
     /// <summary>The number of rows that the other version can score but this version cannot. They are excluded from all slices.</summary>
     public long Unanswered { get; init; }
 
+    /// <summary>Says which labels the scores use, if labeling functions labeled some rows; otherwise null.</summary>
+    public string? LabelNote { get; init; }
+
     /// <summary>The scores of each output: first on all rows, then on each slice.</summary>
     public required IReadOnlyList<SliceScore> Slices { get; init; }
 }

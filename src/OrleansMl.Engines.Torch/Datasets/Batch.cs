@@ -12,9 +12,15 @@ internal sealed record Batch(
     IReadOnlyList<torch.Tensor> Targets
 ) : IDisposable
 {
+    /// <summary>For each output, the probabilistic labels as float N×C, or null. Empty if all labels are hard.</summary>
+    public IReadOnlyList<torch.Tensor?> Probabilities { get; init; } = [];
+
+    /// <summary>All tensors.</summary>
+    public IEnumerable<torch.Tensor> Tensors => Features.Concat(Targets).Concat(Probabilities.OfType<torch.Tensor>());
+
     public void Dispose()
     {
-        foreach (var tensor in Features.Concat(Targets))
+        foreach (var tensor in Tensors)
             tensor.Dispose();
     }
 
@@ -26,5 +32,8 @@ internal sealed record Batch(
                 Rows,
                 [.. Features.Select(tensor => tensor.to(device))],
                 [.. Targets.Select(tensor => tensor.to(device))]
-            );
+            )
+            {
+                Probabilities = [.. Probabilities.Select(tensor => tensor?.to(device))],
+            };
 }

@@ -71,7 +71,11 @@ internal sealed class BatchAssembler : IDisposable
         for (var i = 0; i < _table.Features.Count; i++)
             Gather(i, rows, step, batch!.Features[i].bytes);
         for (var i = 0; i < _table.Targets.Count; i++)
+        {
             Gather(_table.Targets[i], _plan.Heads[i], rows, batch!.Targets[i].bytes);
+            if (_table.Targets[i].Probabilities is { } probabilities)
+                Gather(probabilities, rows, batch.Probabilities[i]!.bytes);
+        }
         return batch!;
     }
 
@@ -97,11 +101,16 @@ internal sealed class BatchAssembler : IDisposable
                     indices[i] = category.Index[rows[i]][0];
                 break;
             case FeatureColumn.Dense dense:
-                var values = MemoryMarshal.Cast<byte, float>(destination);
-                for (var i = 0; i < rows.Length; i++)
-                    dense.Values[rows[i]].CopyTo(values[(i * dense.Values.Width)..]);
+                Gather(dense.Values, rows, destination);
                 break;
         }
+    }
+
+    private static void Gather(RowStore<float> source, ReadOnlySpan<int> rows, Span<byte> destination)
+    {
+        var values = MemoryMarshal.Cast<byte, float>(destination);
+        for (var i = 0; i < rows.Length; i++)
+            source[rows[i]].CopyTo(values[(i * source.Width)..]);
     }
 
     private static void GatherImages(
@@ -169,8 +178,11 @@ internal sealed class BatchAssembler : IDisposable
                     )
                 ),
             ]
-        );
-        foreach (var tensor in batch.Features.Concat(batch.Targets))
+        )
+        {
+            Probabilities = [.. _table.ProbabilityWidths.Select(width => width == 0 ? null : torch.empty(rows, width))],
+        };
+        foreach (var tensor in batch.Tensors)
             tensor.DetachFromDisposeScope();
         return batch;
     }

@@ -20,6 +20,7 @@ internal sealed class TableFiller
     private readonly IReadOnlyList<long> _counted;
     private readonly RowChoice? _choice;
     private readonly TrainingPart _part;
+    private readonly ProbabilityLoader _probabilities;
     private readonly long[] _dealt = new long[2];
     private readonly int[] _filled;
     private readonly long[] _seen;
@@ -33,16 +34,18 @@ internal sealed class TableFiller
     /// <param name="counted">Rows of each split, by the dataset's statistics.</param>
     /// <param name="choice">Which training rows are kept; null: all.</param>
     /// <param name="part">Which of those are this slot's.</param>
+    /// <param name="probabilities">Loads the probabilistic labels, if there are any.</param>
     public TableFiller(
         ModelPlan plan,
         DatasetVersionId dataset,
         SplitTable[] tables,
         IReadOnlyList<long> counted,
         RowChoice? choice,
-        TrainingPart part
+        TrainingPart part,
+        ProbabilityLoader probabilities
     )
     {
-        (_counted, _choice, _part) = (counted, choice, part);
+        (_counted, _choice, _part, _probabilities) = (counted, choice, part, probabilities);
         _filled = new int[tables.Length];
         _seen = new long[counted.Count];
         _parts = [.. tables.Select(_ => new List<(int, int)>())];
@@ -99,7 +102,7 @@ internal sealed class TableFiller
                 return -1;
         }
         var number = (int)split;
-        if (split > 0 && _part.Follows)
+        if (split > 0 && (_part.Follows || _probabilities.Excludes(batch, row)))
             return -1;
         if (split == 0 && _choice is not null)
         {
@@ -116,6 +119,7 @@ internal sealed class TableFiller
         AddFeatures(table, index, batch.Columns, row);
         for (var i = 0; i < _heads.Count; i++)
             AddTarget(i, table.Targets[i], index, batch.Columns[_targets[i]], row);
+        _probabilities.Write(batch, row, table, index, _place);
         if (table.Times is { } times)
             times[index][0] = TableColumnWriter.TimeKey(
                 batch.Columns[table.Groups is null ? ^1 : ^2],

@@ -32,8 +32,9 @@ internal sealed class TablePlacement(
 
     /// <summary>Decides once for all members of an ensemble. Returns null if the rows fit in memory.</summary>
     /// <param name="rows">The rows of all splits that this worker loads.</param>
+    /// <param name="probabilities">The number of label probabilities in a row.</param>
     /// <exception cref="InvalidInputException">The rows do not fit, and this training cannot stream them.</exception>
-    public SpillDirectory? Decide(long rows)
+    public SpillDirectory? Decide(long rows, int probabilities = 0)
     {
         if (_isDecided)
             return Spill;
@@ -41,7 +42,7 @@ internal sealed class TablePlacement(
 
         ModelPlan[] models =
             plan.Members.Count > 0 ? [.. plan.Members.Select(m => m.Plan.Model)] : [plan.Model];
-        var bytes = rows * models.Sum(RowBytes);
+        var bytes = rows * models.Sum(model => RowBytes(model) + (sizeof(float) * probabilities));
         var size = $"The {rows:N0} rows of {job.Dataset.Id} take {ByteSize.Format(bytes)}";
         var isTooLarge = rows * models.Max(RowBytes) > budget.TableBytes;
         var isTight = bytes + (rows * WorkingBytesPerRow) > budget.AvailableBytes;

@@ -5,6 +5,9 @@ internal abstract record TargetColumn
 {
     private protected TargetColumn() { }
 
+    /// <summary>Probabilistic labels: a probability per class, or for false and true. Null for hard labels. Metrics always use the hard label.</summary>
+    public RowStore<float>? Probabilities { get; init; }
+
     /// <summary>The column's rows.</summary>
     public IRowStore Store =>
         this switch
@@ -18,29 +21,29 @@ internal abstract record TargetColumn
     public TargetColumn Then(TargetColumn more) =>
         (this, more) switch
         {
-            (Category a, Category b) => new Category(a.Classes.Then(b.Classes)),
+            (Category a, Category b) => (TargetColumn)new Category(a.Classes.Then(b.Classes)),
             (Binary a, Binary b) => new Binary(a.Flags.Then(b.Flags)),
             (Number a, Number b) => new Number(a.Values.Then(b.Values)),
             _ => throw new ArgumentException($"Expected {GetType()}.", nameof(more)),
-        };
+        } with { Probabilities = Probabilities?.Then(more.Probabilities!) };
 
     /// <summary>The first rows, in the same memory.</summary>
     public TargetColumn First(int rows) =>
         this switch
         {
-            Category category => new Category(category.Classes.First(rows)),
+            Category category => (TargetColumn)new Category(category.Classes.First(rows)),
             Binary binary => new Binary(binary.Flags.First(rows)),
             _ => new Number(((Number)this).Values.First(rows)),
-        };
+        } with { Probabilities = Probabilities?.First(rows) };
 
     /// <summary>Copies of some rows.</summary>
     public TargetColumn Take(int[] rows) =>
         this switch
         {
-            Category category => new Category(category.Classes.Take(rows)),
+            Category category => (TargetColumn)new Category(category.Classes.Take(rows)),
             Binary binary => new Binary(binary.Flags.Take(rows)),
             _ => new Number(((Number)this).Values.Take(rows)),
-        };
+        } with { Probabilities = Probabilities?.Take(rows) };
 
     /// <summary>A class index a row.</summary>
     public sealed record Category(RowStore<int> Classes) : TargetColumn;

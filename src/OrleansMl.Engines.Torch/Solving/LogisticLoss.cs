@@ -1,15 +1,14 @@
 namespace OrleansMl.Engines.Torch.Solving;
 
 /// <summary>The logistic loss of two classes by one score.</summary>
-/// <param name="classes">Of each row: 0 or 1.</param>
-/// <param name="shares">What a row of each class gives to both: its weight, spread when labels are smoothed.</param>
-internal sealed class LogisticLoss(Func<int, int> classes, double[][] shares) : RowLoss
+/// <param name="shares">Returns the weight that a row gives to each of the two classes.</param>
+internal sealed class LogisticLoss(Func<int, double[]> shares) : RowLoss
 {
     public override int Outputs => 1;
 
     public override double Slope(int row, Span<double> scores, Span<double> state)
     {
-        var share = shares[classes(row)];
+        var share = shares(row);
         var total = share[0] + share[1];
         var score = scores[0];
         // log(1 + e^s) without overflow.

@@ -1,19 +1,16 @@
 namespace OrleansMl.Engines.Torch.Solving;
 
 /// <summary>The cross-entropy of several classes, a score each.</summary>
-/// <param name="classes">Of each row.</param>
-/// <param name="shares">What a row of each class gives to all: its weight, spread when labels are smoothed.</param>
-internal sealed class SoftmaxLoss(Func<int, int> classes, double[][] shares) : RowLoss
+/// <param name="classes">The number of classes.</param>
+/// <param name="shares">Returns the weight that a row gives to each class.</param>
+/// <param name="totals">Returns the sum of those weights.</param>
+internal sealed class SoftmaxLoss(int classes, Func<int, double[]> shares, Func<int, double> totals) : RowLoss
 {
-    private readonly double[] _totals = [.. shares.Select(share => share.Sum())];
-
-    public override int Outputs => shares.Length;
+    public override int Outputs => classes;
 
     public override double Slope(int row, Span<double> scores, Span<double> state)
     {
-        var truth = classes(row);
-        var share = shares[truth];
-        var total = _totals[truth];
+        var (share, total) = (shares(row), totals(row));
         var highest = double.NegativeInfinity;
         foreach (var score in scores)
             highest = Math.Max(highest, score);
@@ -35,7 +32,7 @@ internal sealed class SoftmaxLoss(Func<int, int> classes, double[][] shares) : R
 
     public override void Curve(int row, Span<double> change, ReadOnlySpan<double> state)
     {
-        var total = _totals[classes(row)];
+        var total = totals(row);
         var mean = 0.0;
         for (var k = 0; k < change.Length; k++)
             mean += state[k] * change[k];
@@ -45,7 +42,7 @@ internal sealed class SoftmaxLoss(Func<int, int> classes, double[][] shares) : R
 
     public override void AddCurvature(int row, ReadOnlySpan<double> state, Span<double> sums)
     {
-        var total = _totals[classes(row)];
+        var total = totals(row);
         for (var k = 0; k < sums.Length; k++)
             sums[k] += total * state[k] * (1 - state[k]);
     }

@@ -91,21 +91,37 @@ internal sealed class SolvedHead
 
     private RowLoss LossOf(HeadPlan head, TargetColumn target)
     {
-        switch (target)
+        if (target is TargetColumn.Number number)
+            return new SquaredLoss(head, number);
+
+        var classes = target is TargetColumn.Binary ? [0, 1] : _present;
+        var shares = Shares(head, classes);
+        double[] totals = [.. shares.Select(share => share.Sum())];
+        var places = new int[classes[^1] + 1];
+        for (var k = 0; k < classes.Length; k++)
+            places[classes[k]] = k;
+        var mixed = new double[classes.Length];
+
+        if (target is TargetColumn.Binary || _paired)
+            return new LogisticLoss(SharesOf);
+        return new SoftmaxLoss(classes.Length, SharesOf, row => target.Probabilities is null ? totals[ClassOf(row)] : SharesOf(row).Sum());
+
+        int ClassOf(int row) =>
+            target is TargetColumn.Category category ? places[category.Classes[row][0]] : (int)((TargetColumn.Binary)target).Flags[row][0];
+
+        double[] SharesOf(int row)
         {
-            case TargetColumn.Number number:
-                return new SquaredLoss(head, number);
-            case TargetColumn.Binary binary:
-                return new LogisticLoss(row => (int)binary.Flags[row][0], Shares(head, [0, 1]));
-            default:
-                var classes = ((TargetColumn.Category)target).Classes;
-                var places = new int[_outputs];
-                for (var k = 0; k < _present.Length; k++)
-                    places[_present[k]] = k;
-                int ClassOf(int row) => places[classes[row][0]];
-                return _paired
-                    ? new LogisticLoss(ClassOf, Shares(head, _present))
-                    : new SoftmaxLoss(ClassOf, Shares(head, _present));
+            if (target.Probabilities is not { } labels)
+                return shares[ClassOf(row)];
+
+            // A probabilistic label mixes the rows of all classes. Off the diagonal, only label smoothing adds weight.
+            var probabilities = labels[row];
+            for (var k = 0; k < classes.Length; k++)
+            {
+                var (own, other) = (probabilities[classes[k]], (k + 1) % classes.Length);
+                mixed[k] = (own * shares[k][k]) + ((1 - own) * shares[other][k]);
+            }
+            return mixed;
         }
     }
 

@@ -65,6 +65,7 @@ public sealed class ModelComparer(
             document.Split != "all" && DatasetSplits.TryParse(document.Split, out var parsed)
                 ? parsed
                 : null;
+        var weakLabels = ProbabilisticLabels.FindAll(dataset, outputs.Select(output => output.Truth.Name));
         var (done, unanswered) = (0L, 0L);
         foreach (var shard in dataset.Shards)
         {
@@ -83,6 +84,8 @@ public sealed class ModelComparer(
                     batch.Rows
                 );
                 var wanted = batch.RowsOf(split is null ? null : document.Split);
+                foreach (var labels in document.Split == "test" ? weakLabels : [])
+                    wanted = [.. wanted.Where(row => labels.IsScored(columns[labels.Source], row))];
                 List<InputBatch> joined = [];
                 foreach (var side in sides)
                     joined.Add(
@@ -136,6 +139,7 @@ public sealed class ModelComparer(
                 Dataset = dataset.Id,
                 Unanswered = unanswered,
                 Slices = scores,
+                LabelNote = ProbabilisticLabels.Describe(weakLabels, document.Split),
             };
     }
 

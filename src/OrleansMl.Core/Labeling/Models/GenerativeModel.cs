@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Labeling.Models;
 /// </summary>
 internal sealed class GenerativeModel
 {
-    private const int MaxIterations = 100;
+    private const int MaxIterations = 200;
     private const double Tolerance = 2e-4;
 
     private readonly VoteFeatures _features;

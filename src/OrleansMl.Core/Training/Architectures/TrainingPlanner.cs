@@ -64,6 +64,7 @@ public static class TrainingPlanner
             ? AllInputs.List(config, dataset, reading, start?.InputNames())
             : (config, [], []);
         start = start is null ? null : FeatureMatching.Align(start, listed);
+        ProbabilisticTargets.CheckInputs(listed, dataset, reading);
         StartRules.Check(listed, dataset, start, reading);
         var (completed, chosen) = dataDecides
             ? AutomaticSettings.Decide(listed, dataset, start)
@@ -92,6 +93,7 @@ public static class TrainingPlanner
                 [
                     .. JoinedRows.Notes(config, dataset),
                     .. leftOut,
+                    .. completed.Members.Count > 0 ? [] : ProbabilisticTargets.Notes(plan.Model, dataset),
                     // Members look at the columns themselves.
                     .. completed.Members.Count > 0 ? plan.Notes : PlanNotes.Of(completed, columns),
                     .. start is null ? [] : StartNotes.Of(plan, start),

@@ -32,13 +32,19 @@ internal sealed unsafe class Booster : IDisposable
     {
         LightGbm.Check(LightGbm.LGBM_BoosterGetNumPredict(_handle, 0, out var count));
         var byClass = new double[count];
-        fixed (double* result = byClass)
-            LightGbm.Check(LightGbm.LGBM_BoosterGetPredict(_handle, 0, out _, result));
+        ReadTrainingScores(byClass);
         var rows = byClass.Length / classes;
         var answers = new float[byClass.Length];
         for (var i = 0; i < answers.Length; i++)
             answers[i] = (float)byClass[(i % classes * rows) + (i / classes)];
         return answers;
+    }
+
+    /// <summary>Writes the training rows' predictions as classes × rows. With a custom objective they are raw scores.</summary>
+    public void ReadTrainingScores(double[] scores)
+    {
+        fixed (double* result = scores)
+            LightGbm.Check(LightGbm.LGBM_BoosterGetPredict(_handle, 0, out _, result));
     }
 
     /// <summary>Reads trees that were written.</summary>
@@ -56,6 +62,16 @@ internal sealed unsafe class Booster : IDisposable
     public bool Learn()
     {
         LightGbm.Check(LightGbm.LGBM_BoosterUpdateOneIter(_handle, out var isFinished));
+        return isFinished == 0;
+    }
+
+    /// <summary>Adds an iteration for a custom objective's derivatives, as classes × rows; returns false if no split improves the loss.</summary>
+    public bool Learn(float[] gradients, float[] hessians)
+    {
+        int isFinished;
+        fixed (float* first = gradients)
+        fixed (float* second = hessians)
+            LightGbm.Check(LightGbm.LGBM_BoosterUpdateOneIterCustom(_handle, first, second, out isFinished));
         return isFinished == 0;
     }
 

@@ -24,6 +24,7 @@ internal sealed class TreeTarget
             Weights = [.. Values.Select(value => head.ClassWeights[(int)value])];
         Begin = head.Type switch
         {
+            _ when target.Probabilities is { } labels => SoftShares(head, labels, rows),
             FeatureType.Category when head.Classes.Count > 2 => ClassShares(head.Classes.Count),
             FeatureType.Category or FeatureType.Binary => [LogOdds()],
             _ => [head.Loss is LossKind.MeanSquared ? Mean() : At(head.Share ?? 0.5f)],
@@ -38,6 +39,20 @@ internal sealed class TreeTarget
 
     /// <summary>A number for each class; one where there are two, or none.</summary>
     public double[] Begin { get; }
+
+    private static double[] SoftShares(HeadPlan head, RowStore<float> labels, int rows)
+    {
+        var shares = new double[labels.Width];
+        for (var row = 0; row < rows; row++)
+        {
+            for (var k = 0; k < shares.Length; k++)
+                shares[k] += labels[row][k] * (head.ClassWeights.Count > 0 ? head.ClassWeights[k] : 1);
+        }
+
+        var all = shares.Sum();
+        double[] logs = [.. shares.Select(share => Math.Log(Math.Max(Least, share / all)))];
+        return logs is [var negative, var positive] ? [positive - negative] : logs;
+    }
 
     private double[] ClassShares(int classes)
     {

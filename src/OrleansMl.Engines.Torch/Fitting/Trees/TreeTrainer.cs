@@ -94,7 +94,8 @@ internal sealed class TreeTrainer(
         var first = IterationsOf(before);
         binned.SetBegin(before.AnswerByClass(rows));
         using var earlier = first > 0 ? Booster.Read(before.Text) : null;
-        var booster = new Booster(binned, parameters + TreeParameters.Of(head));
+        var soft = rows.Targets[index].Probabilities is { } labels ? new SoftLabelObjective(head, labels, rows.Rows) : null;
+        var booster = new Booster(binned, parameters + (soft?.Parameters ?? TreeParameters.Of(head)));
         var judged = judge is null ? null : new TreeValidationScorer(head, before, judge, index);
         // More trees must be better than those that are there.
         if (isNew && first > 0)
@@ -105,7 +106,7 @@ internal sealed class TreeTrainer(
         {
             if (TreeParameters.Drawn(plan.Model.Trees!, plan.Trainer.Seed, count) is { } drawn)
                 booster.Change(drawn);
-            if (!booster.Learn())
+            if (!(soft?.Boost(booster) ?? booster.Learn()))
                 break;
             (count, Done) = (count + 1, Done + 1);
             if (
@@ -116,7 +117,7 @@ internal sealed class TreeTrainer(
             if (
                 next(
                     () => Keep(booster, earlier, before, count - first),
-                    () => judged?.Loss ?? booster.Loss
+                    () => judged?.Loss ?? soft?.Loss ?? booster.Loss
                 )
             )
                 continue;
@@ -124,7 +125,7 @@ internal sealed class TreeTrainer(
             return null;
         }
         // Of streamed rows, only a sample is scored.
-        if (stop is null && rows.Spill is null)
+        if (stop is null && rows.Spill is null && soft is null)
             _learnt[index] = FittedTrees.AnswerLearnt(head, booster);
         if (earlier is not null)
             booster.Follow(earlier);
