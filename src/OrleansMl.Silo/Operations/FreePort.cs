@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -12,6 +13,8 @@ internal static class FreePort
     private const int Highest = 32_767;
     private const int Tries = 100;
 
+    private static readonly ConcurrentBag<Socket> Reservations = [];
+
     /// <summary>The port, or a free one for 0.</summary>
     public static int Resolve(int port, IPAddress address)
     {
@@ -21,14 +24,26 @@ internal static class FreePort
         {
             try
             {
-                return Listen(address, RandomNumberGenerator.GetInt32(Lowest, Highest + 1));
+                return Reserve(Listen(address, RandomNumberGenerator.GetInt32(Lowest, Highest + 1)));
             }
             catch (SocketException e) when (e.SocketErrorCode is SocketError.AddressAlreadyInUse)
             {
-                // Somebody's. The next one.
+                // The port is taken; try another.
             }
         }
         return Listen(address, 0);
+    }
+
+    /// <summary>
+    /// Seconds pass before the silo listens, and another silo that starts meanwhile could choose the same port. The UDP port of the same
+    /// number serves as a lock between silos: nothing is read from it, and the system releases it when the process ends.
+    /// </summary>
+    private static int Reserve(int port)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        Reservations.Add(socket);
+        socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+        return port;
     }
 
     private static int Listen(IPAddress address, int port)
