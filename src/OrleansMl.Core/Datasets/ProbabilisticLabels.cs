@@ -56,7 +56,8 @@ public sealed record ProbabilisticLabels
     public static string SourceColumn(string label) => $"{label}_source";
 
     /// <summary>Returns the name of a class's probability column.</summary>
-    public static string ProbabilityColumn(string label, string className) => $"{label}_probability_{className}";
+    public static string ProbabilityColumn(string label, string className) =>
+        $"{label}_probability_{className}";
 
     /// <summary>Finds the columns that accompany a label column; null if it has ordinary labels.</summary>
     public static ProbabilisticLabels? Find(DatasetManifest dataset, string label)
@@ -77,7 +78,10 @@ public sealed record ProbabilisticLabels
                 (split, value) => (split.Split, value.Value, value.Count)
             )
             .ToList();
-        if (probabilities.Count < 2 || counts.Exists(count => count.Value is not (Human or Functions)))
+        if (
+            probabilities.Count < 2
+            || counts.Exists(count => count.Value is not (Human or Functions))
+        )
             return null;
 
         return new ProbabilisticLabels
@@ -89,19 +93,26 @@ public sealed record ProbabilisticLabels
             HasFunctionRows = counts.Exists(count => count.Value is Functions),
         };
 
-        long TestRows(string value) => counts.Where(c => c.Split == "test" && c.Value == value).Sum(c => c.Count);
+        long TestRows(string value) =>
+            counts.Where(c => c.Split == "test" && c.Value == value).Sum(c => c.Count);
     }
 
     /// <summary>Finds the probabilistic labels among several label columns.</summary>
-    public static IReadOnlyList<ProbabilisticLabels> FindAll(DatasetManifest dataset, IEnumerable<string> labels) =>
-        [.. labels.Distinct().Select(label => Find(dataset, label)).OfType<ProbabilisticLabels>()];
+    public static IReadOnlyList<ProbabilisticLabels> FindAll(
+        DatasetManifest dataset,
+        IEnumerable<string> labels
+    ) => [.. labels.Distinct().Select(label => Find(dataset, label)).OfType<ProbabilisticLabels>()];
 
     /// <summary>Says which labels the metrics of a split use; null if people gave all of them.</summary>
     public static string? Describe(IEnumerable<ProbabilisticLabels> columns, string split)
     {
         var notes = columns
             .Where(labels => labels.HasFunctionRows)
-            .Select(labels => split == "test" ? labels.TestNote : $"Metrics of '{labels.Label}' include rows that labeling functions labeled, so they do not measure true accuracy.")
+            .Select(labels =>
+                split == "test"
+                    ? labels.TestNote
+                    : $"Metrics of '{labels.Label}' include rows that labeling functions labeled, so they do not measure true accuracy."
+            )
             .OfType<string>()
             .ToList();
         return notes.Count == 0 ? null : string.Join(' ', notes);
@@ -110,5 +121,6 @@ public sealed record ProbabilisticLabels
     /// <summary>Whether test metrics include a row of the test split.</summary>
     /// <param name="sources">Rows of <see cref="Source"/>.</param>
     /// <param name="row">The row.</param>
-    public bool IsScored(ColumnBatch sources, int row) => !TestsOnHumanLabels || sources.Texts![row] is Human;
+    public bool IsScored(ColumnBatch sources, int row) =>
+        !TestsOnHumanLabels || sources.Texts![row] is Human;
 }

@@ -16,7 +16,8 @@ internal sealed record Batch(
     public IReadOnlyList<torch.Tensor?> Probabilities { get; init; } = [];
 
     /// <summary>All tensors.</summary>
-    public IEnumerable<torch.Tensor> Tensors => Features.Concat(Targets).Concat(Probabilities.OfType<torch.Tensor>());
+    public IEnumerable<torch.Tensor> Tensors =>
+        Features.Concat(Targets).Concat(Probabilities.OfType<torch.Tensor>());
 
     public void Dispose()
     {

@@ -106,7 +106,11 @@ internal sealed class BatchAssembler : IDisposable
         }
     }
 
-    private static void Gather(RowStore<float> source, ReadOnlySpan<int> rows, Span<byte> destination)
+    private static void Gather(
+        RowStore<float> source,
+        ReadOnlySpan<int> rows,
+        Span<byte> destination
+    )
     {
         var values = MemoryMarshal.Cast<byte, float>(destination);
         for (var i = 0; i < rows.Length; i++)
@@ -180,7 +184,12 @@ internal sealed class BatchAssembler : IDisposable
             ]
         )
         {
-            Probabilities = [.. _table.ProbabilityWidths.Select(width => width == 0 ? null : torch.empty(rows, width))],
+            Probabilities =
+            [
+                .. _table.ProbabilityWidths.Select(width =>
+                    width == 0 ? null : torch.empty(rows, width)
+                ),
+            ],
         };
         foreach (var tensor in batch.Tensors)
             tensor.DetachFromDisposeScope();

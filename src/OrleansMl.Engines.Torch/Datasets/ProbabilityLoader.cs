@@ -19,8 +19,18 @@ internal sealed class ProbabilityLoader
     {
         var heads = plan.Predicting();
         _dataset = dataset.Id;
-        _labels = [.. ProbabilisticLabels.FindAll(dataset, heads.Select(head => head.Column)).Select(labels => (labels, Append(labels.Source)))];
-        _probabilities = [.. heads.Select(head => ProbabilisticTargets.ColumnsOf(head, dataset)?.Select(Append).ToArray())];
+        _labels =
+        [
+            .. ProbabilisticLabels
+                .FindAll(dataset, heads.Select(head => head.Column))
+                .Select(labels => (labels, Append(labels.Source))),
+        ];
+        _probabilities =
+        [
+            .. heads.Select(head =>
+                ProbabilisticTargets.ColumnsOf(head, dataset)?.Select(Append).ToArray()
+            ),
+        ];
 
         int Append(string column)
         {
@@ -56,7 +66,8 @@ internal sealed class ProbabilityLoader
             var (sum, isValid) = (0f, true);
             for (var k = 0; k < values.Length; k++)
             {
-                sum += values[k] = (float)TableColumnWriter.RawNumber(batch.Columns[columns[k]], row);
+                sum += values[k] = (float)
+                    TableColumnWriter.RawNumber(batch.Columns[columns[k]], row);
                 isValid &= values[k] is >= 0 and <= 1;
             }
             if (!isValid || sum == 0)

@@ -52,7 +52,9 @@ internal sealed class ShuffleBuffer
         );
         _fills = (length.StepsPerEpoch + batches - 1) / batches;
         _order = new int[Math.Min(length.Rows, batches * length.BatchSize)];
-        Table = TableLoader.Allocate(model, table.Split, _order.Length).WithProbabilities(table.ProbabilityWidths);
+        Table = TableLoader
+            .Allocate(model, table.Split, _order.Length)
+            .WithProbabilities(table.ProbabilityWidths);
         _stores = [.. table.Stores.Zip(Table.Stores)];
 
         _blockRows = Math.Max(1, _order.Length / BlocksPerFill);

@@ -25,19 +25,35 @@ internal sealed record SplitTable(
 
     /// <summary>The features' stores, then the targets'.</summary>
     public IEnumerable<IRowStore> Stores =>
-        Features.Select(column => column.Store).Concat(Targets.Select(column => column.Store)).Concat(Targets.Select(column => column.Probabilities).OfType<IRowStore>());
+        Features
+            .Select(column => column.Store)
+            .Concat(Targets.Select(column => column.Store))
+            .Concat(Targets.Select(column => column.Probabilities).OfType<IRowStore>());
 
     /// <summary>Where the rows are stored if they are on disk; null if they are in memory.</summary>
     public SpillDirectory? Spill => Features[0].Store.Spill;
 
     /// <summary>The number of label probabilities of each output; 0 for hard labels.</summary>
-    public IReadOnlyList<int> ProbabilityWidths => [.. Targets.Select(column => column.Probabilities?.Width ?? 0)];
+    public IReadOnlyList<int> ProbabilityWidths =>
+        [.. Targets.Select(column => column.Probabilities?.Width ?? 0)];
 
     /// <summary>Allocates the probabilistic labels of a new table.</summary>
     public SplitTable WithProbabilities(IReadOnlyList<int> widths, SpillDirectory? spill = null) =>
         this with
         {
-            Targets = [.. Targets.Zip(widths, (column, width) => width == 0 ? column : column with { Probabilities = new RowStore<float>(Rows, width, spill) })],
+            Targets =
+            [
+                .. Targets.Zip(
+                    widths,
+                    (column, width) =>
+                        width == 0
+                            ? column
+                            : column with
+                            {
+                                Probabilities = new RowStore<float>(Rows, width, spill),
+                            }
+                ),
+            ],
         };
 
     /// <summary>The first rows, in the same memory: others were counted on, and lacked what is to be predicted.</summary>

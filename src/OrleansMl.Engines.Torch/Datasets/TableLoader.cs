@@ -55,14 +55,19 @@ internal sealed class TableLoader(IDatasetReader reader, TablePlacement? placeme
                 $"{dataset.Id} has a split of {rows.Max():N0} rows, but training supports at most {int.MaxValue:N0} rows per split."
             );
 
-        List<string> columns = [.. plan.Inputs.Select(input => input.Column), .. TableFiller.TargetColumns(plan)];
+        List<string> columns =
+        [
+            .. plan.Inputs.Select(input => input.Column),
+            .. TableFiller.TargetColumns(plan),
+        ];
         var probabilities = new ProbabilityLoader(plan, dataset, columns);
         columns.AddRange(keys?.Names ?? []);
 
         var spill = placement?.Decide(rows.Sum(), probabilities.Widths.Sum());
         var tables = rows.Select(
                 (count, i) =>
-                    Allocate(plan, i < Splits.Length ? Splits[i] : Splits[0], count, spill).WithProbabilities(probabilities.Widths, spill)
+                    Allocate(plan, i < Splits.Length ? Splits[i] : Splits[0], count, spill)
+                        .WithProbabilities(probabilities.Widths, spill)
             )
             .Select(table =>
                 table with
@@ -76,7 +81,15 @@ internal sealed class TableLoader(IDatasetReader reader, TablePlacement? placeme
             .ToArray();
         var rawSplit = Math.Max(0, Array.FindLastIndex(Known(plan, dataset, rows), r => r > 0));
         var raw = new RawInputRecorder(plan, (int)Math.Min(RawRows, rows[rawSplit]));
-        var filler = new TableFiller(plan, dataset.Id, tables, counted, choice, part, probabilities);
+        var filler = new TableFiller(
+            plan,
+            dataset.Id,
+            tables,
+            counted,
+            choice,
+            part,
+            probabilities
+        );
         for (var i = 0; i < shards.Count; i++)
         {
             filler.Version = dataset.Shards[i].SinceVersion;

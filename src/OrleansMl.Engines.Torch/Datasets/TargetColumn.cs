@@ -25,7 +25,10 @@ internal abstract record TargetColumn
             (Binary a, Binary b) => new Binary(a.Flags.Then(b.Flags)),
             (Number a, Number b) => new Number(a.Values.Then(b.Values)),
             _ => throw new ArgumentException($"Expected {GetType()}.", nameof(more)),
-        } with { Probabilities = Probabilities?.Then(more.Probabilities!) };
+        } with
+        {
+            Probabilities = Probabilities?.Then(more.Probabilities!),
+        };
 
     /// <summary>The first rows, in the same memory.</summary>
     public TargetColumn First(int rows) =>
@@ -34,7 +37,10 @@ internal abstract record TargetColumn
             Category category => (TargetColumn)new Category(category.Classes.First(rows)),
             Binary binary => new Binary(binary.Flags.First(rows)),
             _ => new Number(((Number)this).Values.First(rows)),
-        } with { Probabilities = Probabilities?.First(rows) };
+        } with
+        {
+            Probabilities = Probabilities?.First(rows),
+        };
 
     /// <summary>Copies of some rows.</summary>
     public TargetColumn Take(int[] rows) =>
@@ -43,7 +49,10 @@ internal abstract record TargetColumn
             Category category => (TargetColumn)new Category(category.Classes.Take(rows)),
             Binary binary => new Binary(binary.Flags.Take(rows)),
             _ => new Number(((Number)this).Values.Take(rows)),
-        } with { Probabilities = Probabilities?.Take(rows) };
+        } with
+        {
+            Probabilities = Probabilities?.Take(rows),
+        };
 
     /// <summary>A class index a row.</summary>
     public sealed record Category(RowStore<int> Classes) : TargetColumn;

@@ -60,7 +60,12 @@ internal sealed class HeadLoss : IDisposable
             var loss =
                 _heads[i].Loss is LossKind.Contrastive
                     ? PairLoss.Of(_heads[i], outputs[i])
-                    : Of(i, outputs[i], batch.Targets[i], batch.Probabilities.ElementAtOrDefault(i));
+                    : Of(
+                        i,
+                        outputs[i],
+                        batch.Targets[i],
+                        batch.Probabilities.ElementAtOrDefault(i)
+                    );
             if (_heads[i].Weight != 1)
                 loss = loss.mul(_heads[i].Weight);
             total = total is null ? loss : total + loss;
@@ -68,7 +73,12 @@ internal sealed class HeadLoss : IDisposable
         return total!;
     }
 
-    private torch.Tensor Of(int index, torch.Tensor output, torch.Tensor target, torch.Tensor? probabilities)
+    private torch.Tensor Of(
+        int index,
+        torch.Tensor output,
+        torch.Tensor target,
+        torch.Tensor? probabilities
+    )
     {
         var head = _heads[index];
         var weights = _classWeights[index];
@@ -81,8 +91,17 @@ internal sealed class HeadLoss : IDisposable
         }
         return head.Loss switch
         {
-            LossKind.CrossEntropy when probabilities is not null => SoftCrossEntropy(head, output, probabilities, weights),
-            LossKind.BinaryCrossEntropy when probabilities is not null => SoftBinary(head, output.view(-1), probabilities),
+            LossKind.CrossEntropy when probabilities is not null => SoftCrossEntropy(
+                head,
+                output,
+                probabilities,
+                weights
+            ),
+            LossKind.BinaryCrossEntropy when probabilities is not null => SoftBinary(
+                head,
+                output.view(-1),
+                probabilities
+            ),
             LossKind.CrossEntropy => cross_entropy(
                 output,
                 target,
@@ -99,21 +118,37 @@ internal sealed class HeadLoss : IDisposable
     }
 
     /// <summary>The expected loss under the label's distribution, normalized by the weights as with hard labels.</summary>
-    private static torch.Tensor SoftCrossEntropy(HeadPlan head, torch.Tensor output, torch.Tensor probabilities, torch.Tensor? weights)
+    private static torch.Tensor SoftCrossEntropy(
+        HeadPlan head,
+        torch.Tensor output,
+        torch.Tensor probabilities,
+        torch.Tensor? weights
+    )
     {
-        var smoothed = probabilities.mul(1 - head.LabelSmoothing).add(head.LabelSmoothing / output.shape[1]);
+        var smoothed = probabilities
+            .mul(1 - head.LabelSmoothing)
+            .add(head.LabelSmoothing / output.shape[1]);
         var losses = log_softmax(output, 1).mul(smoothed).neg();
         return weights is null
             ? losses.sum() / probabilities.sum()
             : losses.mul(weights).sum() / probabilities.mul(weights).sum();
     }
 
-    private static torch.Tensor SoftBinary(HeadPlan head, torch.Tensor output, torch.Tensor probabilities)
+    private static torch.Tensor SoftBinary(
+        HeadPlan head,
+        torch.Tensor output,
+        torch.Tensor probabilities
+    )
     {
-        var (negative, positive) = head.ClassWeights is [var first, var second] ? (first, second) : (1f, 1f);
+        var (negative, positive) = head.ClassWeights is [var first, var second]
+            ? (first, second)
+            : (1f, 1f);
         var positives = probabilities.select(1, 1).mul(positive);
         var weight = probabilities.select(1, 0).mul(negative).add(positives);
-        var target = positives.div(weight.clamp_min(1e-12)).mul(1 - head.LabelSmoothing).add(head.LabelSmoothing / 2);
+        var target = positives
+            .div(weight.clamp_min(1e-12))
+            .mul(1 - head.LabelSmoothing)
+            .add(head.LabelSmoothing / 2);
         return binary_cross_entropy_with_logits(output, target, weight);
     }
 

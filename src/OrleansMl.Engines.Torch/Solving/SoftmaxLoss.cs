@@ -4,7 +4,8 @@ namespace OrleansMl.Engines.Torch.Solving;
 /// <param name="classes">The number of classes.</param>
 /// <param name="shares">Returns the weight that a row gives to each class.</param>
 /// <param name="totals">Returns the sum of those weights.</param>
-internal sealed class SoftmaxLoss(int classes, Func<int, double[]> shares, Func<int, double> totals) : RowLoss
+internal sealed class SoftmaxLoss(int classes, Func<int, double[]> shares, Func<int, double> totals)
+    : RowLoss
 {
     public override int Outputs => classes;
 

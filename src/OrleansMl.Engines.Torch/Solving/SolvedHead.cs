@@ -104,10 +104,16 @@ internal sealed class SolvedHead
 
         if (target is TargetColumn.Binary || _paired)
             return new LogisticLoss(SharesOf);
-        return new SoftmaxLoss(classes.Length, SharesOf, row => target.Probabilities is null ? totals[ClassOf(row)] : SharesOf(row).Sum());
+        return new SoftmaxLoss(
+            classes.Length,
+            SharesOf,
+            row => target.Probabilities is null ? totals[ClassOf(row)] : SharesOf(row).Sum()
+        );
 
         int ClassOf(int row) =>
-            target is TargetColumn.Category category ? places[category.Classes[row][0]] : (int)((TargetColumn.Binary)target).Flags[row][0];
+            target is TargetColumn.Category category
+                ? places[category.Classes[row][0]]
+                : (int)((TargetColumn.Binary)target).Flags[row][0];
 
         double[] SharesOf(int row)
         {

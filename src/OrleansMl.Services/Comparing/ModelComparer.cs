@@ -65,7 +65,10 @@ public sealed class ModelComparer(
             document.Split != "all" && DatasetSplits.TryParse(document.Split, out var parsed)
                 ? parsed
                 : null;
-        var weakLabels = ProbabilisticLabels.FindAll(dataset, outputs.Select(output => output.Truth.Name));
+        var weakLabels = ProbabilisticLabels.FindAll(
+            dataset,
+            outputs.Select(output => output.Truth.Name)
+        );
         var (done, unanswered) = (0L, 0L);
         foreach (var shard in dataset.Shards)
         {

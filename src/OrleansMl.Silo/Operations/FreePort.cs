@@ -24,7 +24,9 @@ internal static class FreePort
         {
             try
             {
-                return Reserve(Listen(address, RandomNumberGenerator.GetInt32(Lowest, Highest + 1)));
+                return Reserve(
+                    Listen(address, RandomNumberGenerator.GetInt32(Lowest, Highest + 1))
+                );
             }
             catch (SocketException e) when (e.SocketErrorCode is SocketError.AddressAlreadyInUse)
             {

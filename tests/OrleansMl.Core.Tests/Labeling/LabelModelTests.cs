@@ -15,18 +15,32 @@ public sealed class LabelModelTests
     [InlineData(0.02)]
     [InlineData(0.1)]
     [InlineData(0.5)]
-    public void Without_labels_independent_functions_are_combined_as_well_as_with_their_true_accuracies(double positives)
+    public void Without_labels_independent_functions_are_combined_as_well_as_with_their_true_accuracies(
+        double positives
+    )
     {
         var truth = Truth(positives);
         short[][] votes = [.. Accuracies.Select(accuracy => Votes(truth, accuracy))];
 
         var result = Fit(votes, Known(truth, 0));
 
-        var optimal = truth.Index().Count(row =>
-        {
-            var odds = Math.Log(positives / (1 - positives)) + votes.Zip(Accuracies, (v, a) => v[row.Index] < 0 ? 0 : ((2 * v[row.Index]) - 1) * Math.Log(a / (1 - a))).Sum();
-            return (odds > 0 ? 1 : 0) == row.Item;
-        });
+        var optimal = truth
+            .Index()
+            .Count(row =>
+            {
+                var odds =
+                    Math.Log(positives / (1 - positives))
+                    + votes
+                        .Zip(
+                            Accuracies,
+                            (v, a) =>
+                                v[row.Index] < 0
+                                    ? 0
+                                    : ((2 * v[row.Index]) - 1) * Math.Log(a / (1 - a))
+                        )
+                        .Sum();
+                return (odds > 0 ? 1 : 0) == row.Item;
+            });
         Assert.Equal(LabelModelKind.Generative, result.Chosen);
         Assert.Equal((double)optimal / Rows, Accuracy(result, truth), 0.01);
         Assert.Empty(result.Correlated);
@@ -37,7 +51,11 @@ public sealed class LabelModelTests
     {
         var truth = Truth(0.5);
         short[][] votes = [.. Accuracies.Select(accuracy => Votes(truth, accuracy))];
-        var copies = Enumerable.Range(0, 3).Select(_ => votes[6].Select(vote => _random.NextDouble() < 0.9 ? vote : (short)-1).ToArray());
+        var copies = Enumerable
+            .Range(0, 3)
+            .Select(_ =>
+                votes[6].Select(vote => _random.NextDouble() < 0.9 ? vote : (short)-1).ToArray()
+            );
 
         var result = Fit([.. votes, .. copies], Known(truth, 0));
 
@@ -49,8 +67,14 @@ public sealed class LabelModelTests
     [Fact]
     public void Functions_that_rarely_overlap_get_a_majority_vote_in_which_the_narrower_function_wins_a_tie()
     {
-        short[] broad = [.. Enumerable.Range(0, Rows).Select(row => (short)(row % 2 == 0 ? 0 : -1))];
-        short[] narrow = [.. Enumerable.Range(0, Rows).Select(row => (short)(row % 20 == 0 ? 1 : -1))];
+        short[] broad =
+        [
+            .. Enumerable.Range(0, Rows).Select(row => (short)(row % 2 == 0 ? 0 : -1)),
+        ];
+        short[] narrow =
+        [
+            .. Enumerable.Range(0, Rows).Select(row => (short)(row % 20 == 0 ? 1 : -1)),
+        ];
 
         var result = Fit([broad, narrow], Known(broad, 0));
 
@@ -64,13 +88,21 @@ public sealed class LabelModelTests
     {
         var truth = Truth(0.3);
         var decoy = Truth(0.5);
-        short[][] votes = [Votes(truth, 0.95, coverage: 1), .. Enumerable.Range(0, 4).Select(_ => Votes(decoy, 0.8))];
+        short[][] votes =
+        [
+            Votes(truth, 0.95, coverage: 1),
+            .. Enumerable.Range(0, 4).Select(_ => Votes(decoy, 0.8)),
+        ];
 
         var result = Fit(votes, Known(truth, 200));
 
         Assert.Equal(LabelModelKind.WeightedVote, result.Chosen);
         Assert.InRange(Accuracy(result, truth), 0.94, 0.96);
-        Assert.Equal(0.95, result.Scores.Single(score => score.Kind == result.Chosen).Accuracy, 0.04);
+        Assert.Equal(
+            0.95,
+            result.Scores.Single(score => score.Kind == result.Chosen).Accuracy,
+            0.04
+        );
     }
 
     [Fact]
@@ -84,16 +116,33 @@ public sealed class LabelModelTests
         Assert.Throws<InvalidInputException>(() => Fit([truth], none, LabelModelKind.WeightedVote));
     }
 
-    private static LabelModelResult Fit(short[][] votes, short[] known, LabelModelKind kind = LabelModelKind.Auto) =>
-        LabelModelSelection.Fit(new VoteMatrix(Rows, 2, votes), known, new LabelModelOptions(kind), TestContext.Current.CancellationToken);
+    private static LabelModelResult Fit(
+        short[][] votes,
+        short[] known,
+        LabelModelKind kind = LabelModelKind.Auto
+    ) =>
+        LabelModelSelection.Fit(
+            new VoteMatrix(Rows, 2, votes),
+            known,
+            new LabelModelOptions(kind),
+            TestContext.Current.CancellationToken
+        );
 
-    private static int Label(LabelModelResult result, int row) => result.Probabilities[(2 * row) + 1] > result.Probabilities[2 * row] ? 1 : 0;
+    private static int Label(LabelModelResult result, int row) =>
+        result.Probabilities[(2 * row) + 1] > result.Probabilities[2 * row] ? 1 : 0;
 
-    private static double Accuracy(LabelModelResult result, short[] truth) => truth.Index().Average(row => Label(result, row.Index) == row.Item ? 1.0 : 0);
+    private static double Accuracy(LabelModelResult result, short[] truth) =>
+        truth.Index().Average(row => Label(result, row.Index) == row.Item ? 1.0 : 0);
 
-    private static short[] Known(short[] truth, int count) => [.. truth.Select((label, row) => row < count ? label : (short)-1)];
+    private static short[] Known(short[] truth, int count) =>
+        [.. truth.Select((label, row) => row < count ? label : (short)-1)];
 
-    private short[] Truth(double positives) => [.. Enumerable.Range(0, Rows).Select(_ => (short)(_random.NextDouble() < positives ? 1 : 0))];
+    private short[] Truth(double positives) =>
+        [
+            .. Enumerable
+                .Range(0, Rows)
+                .Select(_ => (short)(_random.NextDouble() < positives ? 1 : 0)),
+        ];
 
     private short[] Votes(short[] truth, double accuracy, double coverage = 0.5) =>
         [

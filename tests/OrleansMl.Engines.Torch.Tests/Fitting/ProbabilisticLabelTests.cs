@@ -7,7 +7,8 @@ namespace OrleansMl.Engines.Torch.Tests.Fitting;
 
 public sealed class ProbabilisticLabelTests : IDisposable
 {
-    private const string Trees = "model_type: trees\ntrees: { num_iterations: 100, learning_rate: 0.2 }";
+    private const string Trees =
+        "model_type: trees\ntrees: { num_iterations: 100, learning_rate: 0.2 }";
     private const string Linear = "trainer: { optimizer: { type: newton } }";
     private const string Network =
         "trainer: { epochs: 20, batch_size: 100, optimizer: { type: adam, learning_rate: 0.05 } }";
@@ -35,7 +36,11 @@ public sealed class ProbabilisticLabelTests : IDisposable
     }
 
     [Theory, MemberData(nameof(Models))]
-    public void A_model_learns_the_probabilities_and_is_tested_on_human_labels_only(string model, string type, int classes)
+    public void A_model_learns_the_probabilities_and_is_tested_on_human_labels_only(
+        string model,
+        string type,
+        int classes
+    )
     {
         var labels = classes == 2 ? TwoClasses : ThreeClasses;
         var outcome = Train(Data(labels, humanTestRows: 30), type, model);
@@ -45,11 +50,15 @@ public sealed class ProbabilisticLabelTests : IDisposable
         Assert.Equal(("test", 30), (test.Split, test.Examples));
         Assert.Equal(labels.Average(row => -Math.Log(row.Max())), test.Metrics["log_loss"], 0.02);
         Assert.Equal(["kind"], outcome.Signature!.Inputs.Select(input => input.Name));
-        Assert.Contains(outcome.Notes, note => note.Contains("only the 30 test rows that people labeled"));
+        Assert.Contains(
+            outcome.Notes,
+            note => note.Contains("only the 30 test rows that people labeled")
+        );
         TrainingBench.CheckExport(outcome);
     }
 
-    public static MatrixTheoryData<string, string, int> Models => new([Trees, Linear, Network], ["category"], [2, 3]);
+    public static MatrixTheoryData<string, string, int> Models =>
+        new([Trees, Linear, Network], ["category"], [2, 3]);
 
     [Theory]
     [InlineData(Trees)]
@@ -57,31 +66,54 @@ public sealed class ProbabilisticLabelTests : IDisposable
     [InlineData(Network)]
     public void A_binary_output_and_class_weights_apply_to_the_probabilities(string model)
     {
-        var outcome = Train(Data(TwoClasses, 30), "binary, loss: { class_weights: { 'true': 2 } }", model);
+        var outcome = Train(
+            Data(TwoClasses, 30),
+            "binary, loss: { class_weights: { 'true': 2 } }",
+            model
+        );
 
-        var expected = TwoClasses.Average(p => -Math.Log((p[0] > p[1] ? p[0] : 2 * p[1]) / (p[0] + (2 * p[1]))));
+        var expected = TwoClasses.Average(p =>
+            -Math.Log((p[0] > p[1] ? p[0] : 2 * p[1]) / (p[0] + (2 * p[1])))
+        );
         Assert.Equal(expected, outcome.Evaluations[^1].Metrics["log_loss"], 0.02);
     }
 
     [Fact]
     public void Without_human_test_labels_the_run_says_what_its_metrics_measure()
     {
-        var outcome = Train(Data(ThreeClasses, humanTestRows: 3), "category", Trees + "\ncross_validation: { folds: 2 }");
+        var outcome = Train(
+            Data(ThreeClasses, humanTestRows: 3),
+            "category",
+            Trees + "\ncross_validation: { folds: 2 }"
+        );
 
         Assert.Equal(90, outcome.Evaluations[^1].Examples);
-        Assert.Contains(outcome.Notes, note => note.Contains("agreement with the labeling functions"));
+        Assert.Contains(
+            outcome.Notes,
+            note => note.Contains("agreement with the labeling functions")
+        );
     }
 
     [Fact]
     public void A_probability_column_is_rejected_as_an_input()
     {
         var error = Assert.Throws<InvalidInputException>(() =>
-            Train(Data(TwoClasses, 30), "category", Linear, "[{ name: y_probability_1, type: number }]")
+            Train(
+                Data(TwoClasses, 30),
+                "category",
+                Linear,
+                "[{ name: y_probability_1, type: number }]"
+            )
         );
         Assert.Contains("'y_probability_1' is part of the label 'y'", error.Message);
     }
 
-    private TrainingOutcome Train(MemoryDataset data, string type, string model, string inputs = "all") =>
+    private TrainingOutcome Train(
+        MemoryDataset data,
+        string type,
+        string model,
+        string inputs = "all"
+    ) =>
         _bench.Train(
             data,
             $"model: m\ndataset: memory\ninput_features: {inputs}\noutput_features: [{{ name: y, type: {type} }}]\n{model}",

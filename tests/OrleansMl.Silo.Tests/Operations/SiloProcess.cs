@@ -61,7 +61,9 @@ internal sealed class SiloProcess : IDisposable
         }
 
         // The shutdown logs many errors of its own, which would bury the cause.
-        var cause = lines.FindIndex(line => line.Contains("\"LogLevel\":\"Error\"", StringComparison.Ordinal));
+        var cause = lines.FindIndex(line =>
+            line.Contains("\"LogLevel\":\"Error\"", StringComparison.Ordinal)
+        );
         throw new InvalidOperationException(
             $"The silo ended before it was up:\n{string.Join('\n', cause < 0 ? lines : lines.Take(cause + 2))}"
         );

@@ -13,7 +13,8 @@ public static class ProbabilisticTargets
     {
         if (
             head is not { Type: FeatureType.Category or FeatureType.Binary, Tag: null }
-            || ProbabilisticLabels.Find(dataset, head.Column) is not { HasFunctionRows: true } labels
+            || ProbabilisticLabels.Find(dataset, head.Column)
+                is not { HasFunctionRows: true } labels
         )
             return null;
 
@@ -23,15 +24,30 @@ public static class ProbabilisticTargets
             { Source.Kind: ColumnKind.Integer } => ["0", "1"],
             _ => [CategoryText.Of(head.Source, false), CategoryText.Of(head.Source, true)],
         };
-        return classes.All(labels.Probabilities.ContainsKey) ? [.. classes.Select(name => labels.Probabilities[name])] : null;
+        return classes.All(labels.Probabilities.ContainsKey)
+            ? [.. classes.Select(name => labels.Probabilities[name])]
+            : null;
     }
 
     /// <summary>Rejects inputs that reveal a label.</summary>
-    internal static void CheckInputs(TrainingConfig config, DatasetManifest dataset, PlanReading reading)
+    internal static void CheckInputs(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        PlanReading reading
+    )
     {
-        foreach (var labels in ProbabilisticLabels.FindAll(dataset, config.Outputs.Select(output => output.Column)))
+        foreach (
+            var labels in ProbabilisticLabels.FindAll(
+                dataset,
+                config.Outputs.Select(output => output.Column)
+            )
+        )
         {
-            foreach (var (i, input) in config.Inputs.Index().Where(input => labels.Columns.Contains(input.Item.Column)))
+            foreach (
+                var (i, input) in config
+                    .Inputs.Index()
+                    .Where(input => labels.Columns.Contains(input.Item.Column))
+            )
                 reading.ReportKey(
                     $"input_features[{i}]",
                     "column",
@@ -45,7 +61,10 @@ public static class ProbabilisticTargets
     {
         foreach (var head in model.Heads.DistinctBy(head => head.Column))
         {
-            if (ProbabilisticLabels.Find(dataset, head.Column) is not { HasFunctionRows: true } labels)
+            if (
+                ProbabilisticLabels.Find(dataset, head.Column)
+                is not { HasFunctionRows: true } labels
+            )
                 continue;
 
             var columns = ColumnsOf(head, dataset);
@@ -54,7 +73,10 @@ public static class ProbabilisticTargets
                 : $"'{head.Column}' is trained on probabilistic labels.";
             yield return $"{training} Training, validation and cross-validation scores measure agreement with the label model, not true accuracy.";
 
-            var absent = labels.Probabilities.Where(p => columns?.Contains(p.Value) == false).Select(p => $"'{p.Key}'").ToList();
+            var absent = labels
+                .Probabilities.Where(p => columns?.Contains(p.Value) == false)
+                .Select(p => $"'{p.Key}'")
+                .ToList();
             if (absent.Count > 0)
                 yield return $"No row is labeled {string.Join(" or ", absent)}, so the model cannot predict that. Add a labeling function or manual labels.";
             if (labels.TestNote is { } note)

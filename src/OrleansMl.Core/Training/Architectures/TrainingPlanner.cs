@@ -93,7 +93,9 @@ public static class TrainingPlanner
                 [
                     .. JoinedRows.Notes(config, dataset),
                     .. leftOut,
-                    .. completed.Members.Count > 0 ? [] : ProbabilisticTargets.Notes(plan.Model, dataset),
+                    .. completed.Members.Count > 0
+                        ? []
+                        : ProbabilisticTargets.Notes(plan.Model, dataset),
                     // Members look at the columns themselves.
                     .. completed.Members.Count > 0 ? plan.Notes : PlanNotes.Of(completed, columns),
                     .. start is null ? [] : StartNotes.Of(plan, start),

@@ -50,13 +50,18 @@ public static class ColumnChooser
         var statistics = dataset
             .Statistics.FirstOrDefault(s => s.Split == "train")
             ?.Columns.ToDictionary(c => c.Column);
-        var labelParts = ProbabilisticLabels.FindAll(dataset, without).SelectMany(labels => labels.Columns).ToHashSet();
+        var labelParts = ProbabilisticLabels
+            .FindAll(dataset, without)
+            .SelectMany(labels => labels.Columns)
+            .ToHashSet();
         List<ColumnChoice> choices =
         [
             .. dataset
                 .Schema.Where(column => !without.Contains(column.Name))
                 .Select(column =>
-                    labelParts.Contains(column.Name) ? new ColumnChoice(column.Name, null, "is part of the label") : Choose(column, statistics?.GetValueOrDefault(column.Name), takesRemarks)
+                    labelParts.Contains(column.Name)
+                        ? new ColumnChoice(column.Name, null, "is part of the label")
+                        : Choose(column, statistics?.GetValueOrDefault(column.Name), takesRemarks)
                 ),
         ];
 

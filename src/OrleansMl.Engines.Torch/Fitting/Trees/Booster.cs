@@ -71,7 +71,9 @@ internal sealed unsafe class Booster : IDisposable
         int isFinished;
         fixed (float* first = gradients)
         fixed (float* second = hessians)
-            LightGbm.Check(LightGbm.LGBM_BoosterUpdateOneIterCustom(_handle, first, second, out isFinished));
+            LightGbm.Check(
+                LightGbm.LGBM_BoosterUpdateOneIterCustom(_handle, first, second, out isFinished)
+            );
         return isFinished == 0;
     }
 

@@ -142,7 +142,12 @@ internal static unsafe partial class LightGbm
     public static partial int LGBM_BoosterUpdateOneIter(nint booster, out int isFinished);
 
     [LibraryImport(Library)]
-    public static partial int LGBM_BoosterUpdateOneIterCustom(nint booster, float* gradients, float* hessians, out int isFinished);
+    public static partial int LGBM_BoosterUpdateOneIterCustom(
+        nint booster,
+        float* gradients,
+        float* hessians,
+        out int isFinished
+    );
 
     [LibraryImport(Library)]
     public static partial int LGBM_BoosterSaveModelToString(

@@ -46,7 +46,8 @@ internal sealed class SoftLabelObjective
             var weight = 0.0;
             for (var k = 0; k < _classes; k++)
             {
-                weight += target[k] = labels[k] * (_head.ClassWeights.Count > 0 ? _head.ClassWeights[k] : 1);
+                weight += target[k] =
+                    labels[k] * (_head.ClassWeights.Count > 0 ? _head.ClassWeights[k] : 1);
                 loss -= target[k] * Math.Log(Math.Max(predicted[k], 1e-15));
             }
             weights += weight;
@@ -55,7 +56,9 @@ internal sealed class SoftLabelObjective
             {
                 var k = output + _classes - _outputs;
                 _gradients[(output * _rows) + row] = (float)((weight * predicted[k]) - target[k]);
-                _hessians[(output * _rows) + row] = (float)(curvature * weight * predicted[k] * (1 - predicted[k]));
+                _hessians[(output * _rows) + row] = (float)(
+                    curvature * weight * predicted[k] * (1 - predicted[k])
+                );
             }
         }
 

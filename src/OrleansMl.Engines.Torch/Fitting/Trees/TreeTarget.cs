@@ -46,7 +46,8 @@ internal sealed class TreeTarget
         for (var row = 0; row < rows; row++)
         {
             for (var k = 0; k < shares.Length; k++)
-                shares[k] += labels[row][k] * (head.ClassWeights.Count > 0 ? head.ClassWeights[k] : 1);
+                shares[k] +=
+                    labels[row][k] * (head.ClassWeights.Count > 0 ? head.ClassWeights[k] : 1);
         }
 
         var all = shares.Sum();

@@ -94,8 +94,13 @@ internal sealed class TreeTrainer(
         var first = IterationsOf(before);
         binned.SetBegin(before.AnswerByClass(rows));
         using var earlier = first > 0 ? Booster.Read(before.Text) : null;
-        var soft = rows.Targets[index].Probabilities is { } labels ? new SoftLabelObjective(head, labels, rows.Rows) : null;
-        var booster = new Booster(binned, parameters + (soft?.Parameters ?? TreeParameters.Of(head)));
+        var soft = rows.Targets[index].Probabilities is { } labels
+            ? new SoftLabelObjective(head, labels, rows.Rows)
+            : null;
+        var booster = new Booster(
+            binned,
+            parameters + (soft?.Parameters ?? TreeParameters.Of(head))
+        );
         var judged = judge is null ? null : new TreeValidationScorer(head, before, judge, index);
         // More trees must be better than those that are there.
         if (isNew && first > 0)
