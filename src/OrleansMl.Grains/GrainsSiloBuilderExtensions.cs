@@ -93,6 +93,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddProjectIsolation();
         services.TryAddSingleton<DataValidation>();
         services.TryAddSingleton<DatasetRevisions>();
+        services.TryAddSingleton<ImportProtection>();
         services.TryAddSingleton<VersionBlocking>();
         services.TryAddSingleton<ImportTasks>();
 

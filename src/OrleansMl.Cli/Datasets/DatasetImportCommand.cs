@@ -40,6 +40,7 @@ internal static class DatasetImportCommand
             "Override the data type that is inferred for a column, for example --column zip=text."
         );
         var table = TableFlags.AddTo(command);
+        var personalData = PersonalDataFlags.AddTo(command);
         var classes = command.Option<string?>(
             "--class-names A,B,…",
             "Comma-separated class names for the IDX labels 0, 1, …"
@@ -60,17 +61,22 @@ internal static class DatasetImportCommand
                 session,
                 session.Get(name),
                 session.Get(files),
-                new DatasetImportOptions
-                {
-                    Format = session.Get(format),
-                    ColumnKinds = Kinds(session.Get(columns) ?? []),
-                    Table = table(session),
-                    ClassNames = session.Get(classes)?.Split(',', StringSplitOptions.TrimEntries),
-                    Splits = splits?.Invoke(session),
-                    Append = append,
-                    Reuse = reuse is not null && session.Get(reuse),
-                    CommandId = session.Get(id),
-                }
+                personalData(
+                    session,
+                    new DatasetImportOptions
+                    {
+                        Format = session.Get(format),
+                        ColumnKinds = Kinds(session.Get(columns) ?? []),
+                        Table = table(session),
+                        ClassNames = session
+                            .Get(classes)
+                            ?.Split(',', StringSplitOptions.TrimEntries),
+                        Splits = splits?.Invoke(session),
+                        Append = append,
+                        Reuse = reuse is not null && session.Get(reuse),
+                        CommandId = session.Get(id),
+                    }
+                )
             )
         );
     }

@@ -1,3 +1,5 @@
+using OrleansMl.Contracts.Datasets.PersonalData;
+
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>A request to create a dataset version from shards that are already in the artifact store.</summary>
@@ -71,4 +73,8 @@ public sealed record DatasetCommit
     /// </summary>
     [Id(20)]
     public DatasetRevision? Revision { get; init; }
+
+    /// <summary>The flagged and treated columns of the entire version; null if the new rows were not checked for personal data.</summary>
+    [Id(40)]
+    public IReadOnlyList<PersonalColumn>? PersonalData { get; init; }
 }

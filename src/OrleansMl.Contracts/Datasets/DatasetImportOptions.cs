@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Datasets.PersonalData;
 
 namespace OrleansMl.Contracts.Datasets;
 
@@ -39,4 +40,14 @@ public sealed record DatasetImportOptions
     [Id(7)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Reuse { get; init; }
+
+    /// <summary>What to do with every column that looks like personal data and has no action of its own: drop, pseudonymize (which redacts free text) or keep. Null only warns.</summary>
+    [Id(40)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PersonalDataAction? PersonalData { get; init; }
+
+    /// <summary>The action for each of these columns. The dataset remembers it and applies it to later imports.</summary>
+    [Id(41)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, PersonalDataAction>? PersonalColumns { get; init; }
 }

@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Datasets.PersonalData;
+
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>The contents and storage locations of an immutable dataset version. New data creates a new version.</summary>
@@ -68,4 +71,9 @@ public sealed record DatasetManifest
     /// <summary>The anomalies found by validating the new rows before import. <see cref="DatasetSnapshot.Verdicts"/> shows whether the version is currently blocked.</summary>
     [Id(15)]
     public IReadOnlyList<DataAnomaly> Anomalies { get; init; } = [];
+
+    /// <summary>The columns that look like personal data or were treated as such; null if there are none.</summary>
+    [Id(40)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PersonalColumn>? PersonalData { get; init; }
 }

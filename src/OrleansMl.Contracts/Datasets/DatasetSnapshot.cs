@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Datasets.PersonalData;
 
 namespace OrleansMl.Contracts.Datasets;
 
@@ -39,4 +40,9 @@ public sealed record DatasetSnapshot
     [Id(20)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Note { get; init; }
+
+    /// <summary>The actions for personal data that imports apply, by column; null if there are none.</summary>
+    [Id(40)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, PersonalDataAction>? PersonalColumns { get; init; }
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.PersonalData;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -29,4 +30,7 @@ public sealed record DatasetImportRequest
 
     /// <summary>Class names for an integer label column of an IDX import, by number; empty keeps the numbers.</summary>
     public IReadOnlyList<string> ClassNames { get; init; } = [];
+
+    /// <summary>What to do with personal data.</summary>
+    public PersonalDataPlan PersonalData { get; init; } = new();
 }

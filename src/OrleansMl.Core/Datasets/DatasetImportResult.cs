@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.PersonalData;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -24,4 +25,7 @@ public sealed record DatasetImportResult(
 
     /// <summary>The parent's shards after an append moved rows to other splits; null if they are unchanged.</summary>
     public IReadOnlyList<DatasetShard>? ParentShards { get; init; }
+
+    /// <summary>The flagged and treated columns of the whole version.</summary>
+    public IReadOnlyList<PersonalColumn> PersonalData { get; init; } = [];
 }

@@ -85,6 +85,10 @@ internal sealed class DatasetImporter(
             {
                 Reading = [.. source.Reading, .. Spellings.Notes(schema, statistics)],
                 Form = source.Form,
+                PersonalData =
+                [
+                    .. source.Columns.UnionBy(request.AppendTo?.PersonalData ?? [], c => c.Column),
+                ],
             };
         }
         finally

@@ -1,7 +1,9 @@
 using System.Threading.Channels;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets;
@@ -50,7 +52,7 @@ internal sealed class ImportRun : IDisposable
     public (
         IReadOnlyList<DatasetColumn> Schema,
         IReadOnlyList<SplitStatistics> Statistics,
-        IRowSource Source
+        ProtectedSource Source
     ) Execute(CancellationToken cancellationToken)
     {
         try
@@ -65,6 +67,10 @@ internal sealed class ImportRun : IDisposable
                 return Import(isWhole: true, cancellationToken);
             }
         }
+        catch (InvalidInputException error) when (RevealsPersonalData(error))
+        {
+            throw Redact(error);
+        }
         finally
         {
             _shards.Writer.TryComplete();
@@ -77,6 +83,13 @@ internal sealed class ImportRun : IDisposable
         _inFlight.Dispose();
     }
 
+    // The task stores and logs the error, so the original cannot be its inner exception.
+    private static InvalidInputException Redact(Exception error) =>
+        new(PersonalText.Redact(error.Message));
+
+    private bool RevealsPersonalData(Exception error) =>
+        _request.PersonalData.ProtectsAny && PersonalText.Redact(error.Message) != error.Message;
+
     // What was written of the first try is no part of the data set.
     private void Forget(CancellationToken cancellationToken)
     {
@@ -87,18 +100,29 @@ internal sealed class ImportRun : IDisposable
         _shards.Writer.TryWrite((null, 0));
     }
 
-    private (IReadOnlyList<DatasetColumn>, IReadOnlyList<SplitStatistics>, IRowSource) Import(
+    private (IReadOnlyList<DatasetColumn>, IReadOnlyList<SplitStatistics>, ProtectedSource) Import(
         bool isWhole,
         CancellationToken cancellationToken
     )
     {
-        using var source = RowSources.Open(_request, _options, isWhole);
+        // No row may be written before it is known which columns to protect, so that takes a pass of its own.
+        var request = _request;
+        List<PersonalColumn> flagged = [];
+        if (request.PersonalData is { ForFlagged: not null } plan)
+        {
+            using var screened = RowSources.Open(request, _options, isWhole);
+            flagged = ProtectedSource.Screen(screened, plan, cancellationToken);
+            request = request with { PersonalData = plan.WithFlagged(flagged) };
+        }
+
+        using var files = RowSources.Open(request, _options, isWhole);
+        using var source = new ProtectedSource(files, request) { Screened = flagged };
         var (schema, statistics) = Import(source, cancellationToken);
         return (schema, statistics, source);
     }
 
     private (IReadOnlyList<DatasetColumn>, IReadOnlyList<SplitStatistics>) Import(
-        IRowSource source,
+        ProtectedSource source,
         CancellationToken cancellationToken
     )
     {

@@ -1,5 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.PersonalData;
+using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Datasets;
@@ -9,7 +11,20 @@ internal static class ImportKeys
 {
     /// <summary>The keys, as documents write them.</summary>
     public static IReadOnlyList<string> Names { get; } =
-    ["format", "append", "reuse", "column", "time", "group", .. TableKeys.Names];
+    [
+        "format",
+        "append",
+        "reuse",
+        "column",
+        "time",
+        "group",
+        "personal-data",
+        "drop",
+        "pseudonymize",
+        "redact",
+        "keep",
+        .. TableKeys.Names,
+    ];
 
     /// <summary>Whether there is such a key.</summary>
     public static bool IsKey(string key) =>
@@ -38,6 +53,15 @@ internal static class ImportKeys
             "column" => options with { ColumnKinds = Kinds(options.ColumnKinds, value) },
             "time" => options with { Splits = (options.Splits ?? new()) with { Time = value } },
             "group" => options with { Splits = (options.Splits ?? new()) with { Group = value } },
+            "personaldata" => options with { PersonalData = ParseAction(value) },
+            var action and ("drop" or "pseudonymize" or "redact" or "keep") => options with
+            {
+                PersonalColumns = PersonalDataPlan.Add(
+                    options.PersonalColumns,
+                    value,
+                    ParseAction(action)
+                ),
+            },
             _ => TableKeys.With(options.Table ?? new TableOptions(), key, value) is { } table
                 ? options with
                 {
@@ -45,6 +69,14 @@ internal static class ImportKeys
                 }
                 : null,
         };
+
+    private static PersonalDataAction ParseAction(string word) =>
+        word.All(char.IsAsciiLetter)
+        && Enum.TryParse<PersonalDataAction>(word, ignoreCase: true, out var action)
+            ? action
+            : throw RequestException.Invalid(
+                $"personal-data: expected drop, pseudonymize or keep, got '{word}'."
+            );
 
     private static Dictionary<string, ColumnKind> Kinds(
         IReadOnlyDictionary<string, ColumnKind>? kinds,

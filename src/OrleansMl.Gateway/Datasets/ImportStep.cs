@@ -114,6 +114,8 @@ internal sealed class ImportStep(
         if (found.Exists(file => file.FirstLine > 0 || file.IsRewritten))
             await upgrade.RequireAsync(IClusterUpgrade.Since020, "Imports of modified files", stop);
 
+        if (ask.PersonalColumns.Count > 0)
+            await upgrade.RequireAsync(IClusterUpgrade.Since020, "Options for personal data", stop);
         var appends = ask.Append && dataset?.Latest is not null;
         List<ImportFile> files = [];
         foreach (var file in found)
@@ -154,6 +156,8 @@ internal sealed class ImportStep(
                     {
                         Append = appends,
                         ColumnKinds = ask.Columns.Count > 0 ? ask.Columns : null,
+                        PersonalColumns =
+                            ask.PersonalColumns.Count > 0 ? ask.PersonalColumns : null,
                         Splits = ask.SplitsAfter(dataset?.Latest?.Splits),
                     },
                 },

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
@@ -44,6 +45,14 @@ internal sealed record ImportStepDocument : IUsesResources
     )]
     [Text("a column name", 200)]
     public string? Group { get; init; }
+
+    [Key(
+        "The action for each column that holds personal data. The dataset remembers it.",
+        Unset = "the dataset's setting"
+    )]
+    [Count(1, 2_000, Keys = "column names")]
+    public IReadOnlyDictionary<string, PersonalDataAction> PersonalColumns { get; init; } =
+        new Dictionary<string, PersonalDataAction>();
 
     /// <summary>Returns the split policy to import with; null leaves it to the importer.</summary>
     /// <param name="current">The policy of the dataset's latest version, if there is one.</param>

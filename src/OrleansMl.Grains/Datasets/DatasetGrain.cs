@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
@@ -71,6 +72,7 @@ internal sealed partial class DatasetGrain(
                 $"Dataset '{Name}' has {state.Versions.Count} versions, the maximum allowed; delete one first."
             );
 
+        PersonalDataChecks.CheckCommit(Name, commit, state.PersonalColumns);
         var manifest = await BuildManifestAsync(commit, cancellationToken);
         DatasetChecks.CheckRows(manifest);
         DatasetChecks.CheckSize(manifest, _options.MaxManifestBytes);
@@ -118,6 +120,7 @@ internal sealed partial class DatasetGrain(
             Holds = state.Holds,
             Latest = await GetVersionAsync(null, cancellationToken),
             Expectations = state.Expectations,
+            PersonalColumns = state.PersonalColumns,
             Verdicts = [.. state.Versions.Select(entry => entry.Verdict).OfType<DatasetVerdict>()],
         };
         return projects.HideHolders(snapshot, ChangeNotes.Grant);
@@ -248,6 +251,9 @@ internal sealed partial class DatasetGrain(
             Origin = commit.Origin,
             Reading = commit.Reading,
             Form = commit.Form,
+            PersonalData = commit.PersonalData is [_, ..]
+                ? commit.PersonalData
+                : parent?.PersonalData,
             Events = commit.Events ?? parent?.Events,
             Anomalies = commit.Verdict?.Anomalies ?? [],
         };
@@ -311,6 +317,7 @@ internal sealed partial class DatasetGrain(
                     entry,
                 ],
                 Pending = null,
+                PersonalColumns = state.PersonalColumnsAfter(pending),
                 Commands =
                 [
                     .. state.Commands.Skip(

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.PersonalData;
 
 namespace OrleansMl.Grains.Datasets;
 
@@ -36,4 +37,22 @@ internal sealed record DatasetState
     /// <summary>The YAML expectations for new rows; null if rows are not validated.</summary>
     [Id(7)]
     public string? Expectations { get; init; }
+
+    /// <summary>The last action that an import applied to each column. It outlives the versions, so that no deletion lifts a protection.</summary>
+    [Id(40)]
+    public IReadOnlyDictionary<string, PersonalDataAction>? PersonalColumns { get; init; }
+
+    /// <summary>Returns <see cref="PersonalColumns"/> with the actions of a commit.</summary>
+    public IReadOnlyDictionary<string, PersonalDataAction>? PersonalColumnsAfter(
+        PendingCommit commit
+    )
+    {
+        if (commit.Revision is not null || commit.Manifest.PersonalData is not { } columns)
+            return PersonalColumns;
+
+        var actions = PersonalColumns?.ToDictionary() ?? [];
+        foreach (var column in columns.Where(column => column.Action is not null))
+            actions[column.Column] = column.Action!.Value;
+        return actions.Count > 0 ? actions : null;
+    }
 }

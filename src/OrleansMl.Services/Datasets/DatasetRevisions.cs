@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Services.Work;
 
@@ -105,6 +106,9 @@ public sealed class DatasetRevisions(
     {
         // The version that contributes the oldest rows determines the columns and the split policy.
         var template = parts[0].Source;
+        PersonalDataChecks.CheckCombination([
+            .. parts.Select(part => part.Source).DistinctBy(version => version.Id),
+        ]);
         var schema = MergeSchemas(
             template,
             parts.Select(part => part.Source).DistinctBy(version => version.Id)
@@ -138,6 +142,7 @@ public sealed class DatasetRevisions(
             Source = source,
             Reading = split.Notes,
             Form = template.Form,
+            PersonalData = template.PersonalData,
             Events = current?.Events,
         };
         var grain = grains.GetGrain<IDatasetGrain>(name);

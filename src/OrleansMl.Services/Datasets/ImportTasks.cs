@@ -5,8 +5,10 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Datasets;
@@ -15,6 +17,7 @@ namespace OrleansMl.Services.Datasets;
 public sealed class ImportTasks(
     IGrainFactory grains,
     IProjects projects,
+    IClusterUpgrade upgrade,
     ILocalSiloDetails here,
     TimeProvider time
 )
@@ -51,6 +54,15 @@ public sealed class ImportTasks(
     )
     {
         var work = GetTask(import);
+
+        // A 0.2.0 silo that took the task would ignore these options and store the original values.
+        if (import.Options is not { PersonalData: null, PersonalColumns: null })
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Options for personal data",
+                cancellationToken
+            );
+
         var silo = SiloOf(import);
         var spec = new WorkSpec
         {

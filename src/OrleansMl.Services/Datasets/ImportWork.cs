@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
@@ -24,6 +25,7 @@ public sealed class ImportWork(
     Derivations derivations,
     IClusterUpgrade upgrade,
     DataValidation validation,
+    ImportProtection protection,
     IProjects projects,
     TimeProvider time
 ) : IWork<ImportSpec, ImportedDataset>
@@ -48,6 +50,23 @@ public sealed class ImportWork(
         {
             Files = await chunks.JoinAsync(work.Document.Files, stop),
         };
+        var joinedAt = time.GetUtcNow();
+        try
+        {
+            return await ImportOrAppendAsync(work, import, stop);
+        }
+        finally
+        {
+            await protection.DeleteJoinedAsync(work.Document, import, joinedAt);
+        }
+    }
+
+    private async Task<ImportedDataset> ImportOrAppendAsync(
+        WorkContext<ImportSpec, ImportedDataset> work,
+        ImportSpec import,
+        CancellationToken stop
+    )
+    {
         if (!import.Options.Append)
             return await RunAsync(work, import, parent: null, stop);
 
@@ -86,7 +105,8 @@ public sealed class ImportWork(
         var (name, options) = (work.Document.Dataset, work.Document.Options);
         if ((options.Splits?.Time ?? options.Splits?.Group) is not null)
             await upgrade.RequireAsync(IClusterUpgrade.Since020, "Time and group columns", stop);
-        var origin = OriginOf(import);
+        var personalData = await protection.PlanAsync(import, parent, stop);
+        var origin = OriginOf(import, personalData);
         if (
             origin is not null
             && options.Reuse
@@ -127,6 +147,7 @@ public sealed class ImportWork(
                     Table = options.Table ?? new TableOptions(),
                     ClassNames = options.ClassNames ?? [],
                     AppendTo = parent,
+                    PersonalData = personalData,
                 },
                 work,
                 stop
@@ -154,11 +175,16 @@ public sealed class ImportWork(
         };
 
     /// <summary>What makes the version: a reader of another build may read the same files otherwise. Null for files whose bytes are not known.</summary>
-    private DatasetOrigin? OriginOf(ImportSpec ask)
+    private DatasetOrigin? OriginOf(ImportSpec ask, PersonalDataPlan personalData)
     {
         if (ask.Files.Any(file => file.Artifact is null))
             return null;
-        var options = ask.Options with { CommandId = null, Reuse = false };
+        var options = ask.Options with
+        {
+            CommandId = null,
+            Reuse = false,
+            PersonalColumns = personalData.Actions.Count > 0 ? personalData.Actions : null,
+        };
         return new DatasetOrigin
         {
             Hash = Derivations.HashOf([
@@ -208,6 +234,7 @@ public sealed class ImportWork(
                     {
                         Reading = there.Reading,
                         Form = there.Form,
+                        PersonalData = there.PersonalData ?? [],
                     },
                     origin with
                     {
@@ -232,8 +259,9 @@ public sealed class ImportWork(
     )
     {
         var grain = grains.GetGrain<IDatasetGrain>(work.Document.Dataset);
+        var dataset = await grain.GetAsync(stop);
         var verdict = await validation.JudgeAsync(
-            await grain.GetAsync(stop),
+            dataset,
             result.Schema,
             result.Shards,
             areAppended: parent is not null,
@@ -261,11 +289,13 @@ public sealed class ImportWork(
             Reading =
             [
                 .. result.Reading,
+                .. ImportProtection.DescribeEarlierVersions(dataset, result.PersonalData),
                 .. (verdict?.Anomalies ?? []).Select(anomaly =>
                     $"{(anomaly.Blocks ? "blocked" : "warning")}: {anomaly.Text}"
                 ),
             ],
             Form = result.Form,
+            PersonalData = result.PersonalData,
             Verdict = verdict,
         };
         var manifest = await GrainRetry.CallAsync(

@@ -49,6 +49,15 @@ class Dataset(Displayed):
         kinds = [column["kind"] for column in self.raw["schema"]]
         return pd.DataFrame({"kind": kinds, "missing": list(missing.values())}, index=list(missing))
 
+    @property
+    def personal_data(self) -> pd.DataFrame:
+        """A row per column that looks like personal data or was treated as such, with its kinds and its action."""
+        rows = [
+            (found["column"], found.get("kinds", []), found.get("inText", False), found.get("action"))
+            for found in self.raw.get("personalData") or []
+        ]
+        return pd.DataFrame(rows, columns=["column", "kinds", "in_text", "action"]).set_index("column")
+
     def to_pandas(self, split: str | None = None, *, split_column: str | None = None) -> pd.DataFrame:
         """Downloads all rows, or those of one split. `split_column` adds a column with each row's split."""
         content = self._transport.call(

@@ -125,6 +125,9 @@ internal sealed class ExportedCsvSource : IRowSource
         string?[] words
     )
     {
+        if (request.PersonalData.Protects(name))
+            return new DatasetColumn { Name = name, Kind = ColumnKind.Text };
+
         var known = request.AppendTo?.Schema.FirstOrDefault(column => column.Name == name)?.Kind;
         var kind = request.ColumnKinds.TryGetValue(name, out var set) ? set : found ?? known;
         return new DatasetColumn

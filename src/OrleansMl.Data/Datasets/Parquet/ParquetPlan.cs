@@ -103,7 +103,9 @@ internal sealed class ParquetPlan
             LeaveOut(file, name, "it is a pandas index, and the dataset has no such column");
             return;
         }
-        if (_request.ColumnKinds.TryGetValue(name, out var asked))
+        if (_request.PersonalData.Protects(name))
+            column = column.As(ColumnKind.Text) ?? column;
+        else if (_request.ColumnKinds.TryGetValue(name, out var asked))
             column =
                 column.As(asked)
                 ?? throw new InvalidInputException(
@@ -127,6 +129,7 @@ internal sealed class ParquetPlan
         kind != ColumnKind.Text
         || column.Column.Kind == ColumnKind.Text
         || IsNeeded(column.Column.Name)
+        || _request.PersonalData.Protects(column.Column.Name)
         || _becameText.ContainsKey(column.Column.Name)
             ? column.As(kind)
             : null;

@@ -14,6 +14,9 @@ internal sealed record ColumnReading
     /// <summary>Whether the column is left out: it has neither name nor values, or counts rows.</summary>
     public bool IsLeftOut { get; init; }
 
+    /// <summary>Whether the column is dropped, pseudonymized or redacted, so that no note may quote its cells.</summary>
+    public bool IsProtected { get; init; }
+
     /// <summary>The mark before decimals.</summary>
     public char Mark { get; init; } = NumberText.Point;
 

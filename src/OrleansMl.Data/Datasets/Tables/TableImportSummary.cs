@@ -25,7 +25,10 @@ internal sealed class TableImportSummary(
     /// <summary>The sentences: the file, its columns, and what was left out or assumed.</summary>
     public IReadOnlyList<string> ToSentences()
     {
-        var kept = Enumerable.Range(0, readings.Count).Where(c => !readings[c].IsLeftOut).ToList();
+        var kept = Enumerable
+            .Range(0, readings.Count)
+            .Where(c => readings[c] is { IsLeftOut: false, IsProtected: false })
+            .ToList();
         // Of a wide table, those of which something is to be said.
         var shown = kept.Where((c, i) => i < MostColumns || readings[c].Note is not null)
             .Take(MostColumns + MostNotes)
@@ -36,7 +39,7 @@ internal sealed class TableImportSummary(
         return
         [
             string.Join("; ", File()),
-            string.Join("; ", columns),
+            .. columns.Count > 0 ? [string.Join("; ", columns)] : Array.Empty<string>(),
             .. Notes(kept).Take(MostNotes),
         ];
     }

@@ -35,7 +35,11 @@ internal sealed class TextSource : IRowSource
             request.Files,
             request.Table,
             parent?.Form,
-            [.. parent?.Schema.Select(c => c.Name) ?? [], .. request.ColumnKinds.Keys],
+            [
+                .. parent?.Schema.Select(c => c.Name) ?? [],
+                .. request.ColumnKinds.Keys,
+                .. request.PersonalData.Actions.Keys,
+            ],
             isWhole,
             options
         );
@@ -158,6 +162,12 @@ internal sealed class TextSource : IRowSource
 
     private ColumnReading Decide(string name, int column)
     {
+        // As text, a value keeps its leading zeros and cannot cause an error that quotes it.
+        if (_request.PersonalData.Protects(name))
+            return _table.Decisions.Decide(name, column, ColumnKind.Text) with
+            {
+                IsProtected = true,
+            };
         if (_request.ColumnKinds.TryGetValue(name, out var asked))
             return _table.Decisions.Decide(name, column, asked);
         var known = _request.AppendTo?.Schema.FirstOrDefault(c =>

@@ -15,6 +15,7 @@ from .tasks import TaskCalls
 
 Table = pd.DataFrame | str | os.PathLike[str]
 ColumnKind = Literal["number", "integer", "boolean", "date", "text"]
+PersonalDataAction = Literal["drop", "pseudonymize", "redact", "keep"]
 
 
 class DatasetCalls(TaskCalls):
@@ -31,17 +32,25 @@ class DatasetCalls(TaskCalls):
         test: float | None = None,
         seed: int | None = None,
         kinds: Mapping[str, ColumnKind] | None = None,
+        personal_data: Literal["drop", "pseudonymize", "keep"] | None = None,
+        personal_columns: Mapping[str, PersonalDataAction] | None = None,
     ) -> Dataset:
         """Stores a DataFrame, or a CSV, Excel, JSON or Parquet file, as the dataset's next version.
 
         The fractions `validation` and `test` (0.1 each) are held out: the latest rows if `time` names a column,
         whole groups if `group` does, otherwise rows chosen by a hash. Alternatively, `split_by` names a column that
         holds each row's split. `kinds` overrides the kinds of columns.
+
+        Columns that look like personal data cause a `DataWarning`, unless `personal_data` says what to do with them.
+        `personal_columns` sets the action of single columns. The dataset applies the same actions to later imports.
         """
         splits = given(time=time, group=group, stratifyBy=stratify, validation=validation, test=test, seed=seed)
         if split_by is not None:
             splits |= {"kind": "given", "column": split_by}
-        return self._upload(name, data, given(splits=splits or None, columnKinds=kinds), kinds or {})
+        options = given(
+            splits=splits or None, columnKinds=kinds, personalData=personal_data, personalColumns=personal_columns
+        )
+        return self._upload(name, data, options, kinds or {})
 
     def append_dataset(self, name: str, data: Table) -> Dataset:
         """Creates the dataset's next version from its rows and these, which must have the same columns."""

@@ -1,0 +1,67 @@
+using OrleansMl.Contracts.Datasets.PersonalData;
+
+namespace OrleansMl.Core.Datasets.PersonalData;
+
+/// <summary>Writes an import's notes about personal data. They never quote a value.</summary>
+public static class PersonalDataNotes
+{
+    private const int MostColumns = 20;
+
+    /// <summary>Returns what was done to columns, and a warning about those that were only flagged.</summary>
+    /// <param name="columns">The flagged and the treated columns.</param>
+    /// <param name="redacted">For each redacted column, the number of values that changed.</param>
+    public static IEnumerable<string> Of(
+        IReadOnlyList<PersonalColumn> columns,
+        IReadOnlyDictionary<string, long> redacted
+    )
+    {
+        ArgumentNullException.ThrowIfNull(columns);
+        ArgumentNullException.ThrowIfNull(redacted);
+        var byAction = columns.ToLookup(column => column.Action);
+        List<string> notes = [];
+
+        if (byAction.Contains(PersonalDataAction.Drop))
+            notes.Add($"dropped {List(byAction[PersonalDataAction.Drop])}");
+        if (byAction.Contains(PersonalDataAction.Pseudonymize))
+            notes.Add($"pseudonymized {List(byAction[PersonalDataAction.Pseudonymize])}");
+        notes.AddRange(
+            byAction[PersonalDataAction.Redact]
+                .Take(MostColumns)
+                .Select(column =>
+                    $"redacted {Describe(column)} in {redacted.GetValueOrDefault(column.Column):N0} of the rows; names inside free text are not recognized"
+                )
+        );
+
+        if (byAction.Contains(null))
+            notes.Add(
+                $"warning: possible personal data in {List(byAction[null])} was stored unchanged. Import again with personal-data=pseudonymize or personal-data=drop, or set keep=COLUMN to accept a column"
+            );
+        return notes;
+    }
+
+    private static string List(IEnumerable<PersonalColumn> columns)
+    {
+        var all = columns.Select(Describe).ToList();
+        var more = all.Count > MostColumns ? $" and {all.Count - MostColumns} more columns" : "";
+        return string.Join(", ", all.Take(MostColumns)) + more;
+    }
+
+    private static string Describe(PersonalColumn column) =>
+        column.Kinds.Count == 0
+            ? $"'{column.Column}'"
+            : $"'{column.Column}' ({string.Join(" and ", column.Kinds.Select(Plural))}{(column.InText ? " inside text" : "")})";
+
+    private static string Plural(PersonalDataKind kind) =>
+        kind switch
+        {
+            PersonalDataKind.Email => "email addresses",
+            PersonalDataKind.Phone => "phone numbers",
+            PersonalDataKind.Iban => "IBANs",
+            PersonalDataKind.CardNumber => "card numbers",
+            PersonalDataKind.IpAddress => "IP addresses",
+            PersonalDataKind.NationalId => "national IDs",
+            PersonalDataKind.Name => "names",
+            PersonalDataKind.Address => "street addresses",
+            _ => "birth dates",
+        };
+}
