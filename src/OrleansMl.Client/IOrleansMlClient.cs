@@ -6,6 +6,7 @@ using OrleansMl.Client.Features;
 using OrleansMl.Client.Federated;
 using OrleansMl.Client.Flows;
 using OrleansMl.Client.Models;
+using OrleansMl.Client.Reports;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Serving.Events;
 using OrleansMl.Client.Serving.Typed;
@@ -61,6 +62,9 @@ public interface IOrleansMlClient
 
     /// <inheritdoc cref="OrleansMlClient.Schedules"/>
     ISchedulesClient Schedules { get; }
+
+    /// <inheritdoc cref="OrleansMlClient.Reports"/>
+    IReportsClient Reports { get; }
 
     /// <inheritdoc cref="OrleansMlClient.Work"/>
     IWorkClient Work { get; }

@@ -6,6 +6,7 @@ using OrleansMl.Client.Features;
 using OrleansMl.Client.Federated;
 using OrleansMl.Client.Flows;
 using OrleansMl.Client.Models;
+using OrleansMl.Client.Reports;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Serving.Events;
 using OrleansMl.Client.Serving.Typed;
@@ -56,6 +57,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         Runs = new RunsClient(_transport);
         Experiments = new ExperimentsClient(_transport);
         Models = new ModelsClient(_transport);
+        Reports = new ReportsClient(_transport);
         Keys = new KeysClient(_transport);
         Projects = new ProjectsClient(_transport);
         Tokens = new TokensClient(_transport);
@@ -111,6 +113,9 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
 
     /// <summary>Schedules: batch scoring at the times of a cron expression.</summary>
     public SchedulesClient Schedules { get; }
+
+    /// <summary>Model reports: compute, read, compare.</summary>
+    public ReportsClient Reports { get; }
 
     /// <summary>Background tasks of any kind registered on the silos, such as dataset imports and custom kinds.</summary>
     public WorkClient Work { get; }
@@ -215,6 +220,8 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     IFlowsClient IOrleansMlClient.Flows => Flows;
 
     ISchedulesClient IOrleansMlClient.Schedules => Schedules;
+
+    IReportsClient IOrleansMlClient.Reports => Reports;
 
     IWorkClient IOrleansMlClient.Work => Work;
 

@@ -12,6 +12,7 @@ using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Fitting;
 using OrleansMl.Engines.Torch.Online;
+using OrleansMl.Engines.Torch.Reports;
 using OrleansMl.Engines.Torch.Solving;
 using OrleansMl.Engines.Torch.Training;
 using TorchSharp;
@@ -63,7 +64,12 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             throw new ConflictException("This process is already executing another training run.");
         try
         {
-            return TrainAlone(job, observer, rounds, events);
+            if (job.Analysis is null)
+                return TrainAlone(job, observer, rounds, events);
+
+            using var context = new AnalysisContext(job, observer, _time, _options.OpenDevice);
+            WorkerAnalyses.Run(job.Analysis, context);
+            return new TrainingOutcome();
         }
         catch (Exception e) when (DeviceErrors.IsDeviceError(e))
         {

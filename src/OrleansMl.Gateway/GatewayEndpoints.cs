@@ -16,6 +16,7 @@ using OrleansMl.Gateway.Mlflow.Registry;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Projects;
+using OrleansMl.Gateway.Reports;
 using OrleansMl.Gateway.Scoring;
 using OrleansMl.Gateway.Scoring.Schedules;
 using OrleansMl.Gateway.Serving;
@@ -47,6 +48,7 @@ public static class GatewayEndpoints
         ExperimentEndpoints.Map(app);
         ModelEndpoints.Map(app);
         ReviewEndpoints.Map(app);
+        ReportEndpoints.Map(app);
         RegistryEndpoints.Map(app);
         ServingPolicyEndpoints.Map(app);
         TrafficEndpoints.Map(app);

@@ -40,6 +40,7 @@ using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
+using OrleansMl.Services.Reports;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Batching;
@@ -81,6 +82,7 @@ public static class GrainsSiloBuilderExtensions
 
         services.AddCheckedOptions<DatasetOptions>(DatasetOptions.Section);
         services.AddCheckedOptions<ModelOptions>(ModelOptions.Section);
+        services.AddCheckedOptions<ReportOptions>(ReportOptions.Section);
         services.AddCheckedOptions<TrainingRunOptions>(TrainingRunOptions.Section);
         services.AddCheckedOptions<TrainingPoolOptions>(TrainingPoolOptions.Section);
         services.TryAddSingleton<TrainingStarts>();
@@ -101,6 +103,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<ComparedVersions>();
         services.AddSingleton<CanaryRollout>();
         services.AddSingleton<ServedCalls>();
+        services.AddSingleton<ModelReports>();
 
         services.AddSingleton<WorkRunner>();
         services.AddSingleton<IWorkSlots>(provider => provider.GetRequiredService<WorkRunner>());

@@ -20,6 +20,7 @@ using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Reports;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Tracking.Mirroring;
@@ -194,6 +195,7 @@ internal static class SiloHost
             options => (options.Slots, options.Version) = (Serving, 2)
         );
         services.AddWork<PromoteWork>(PromoteWork.Kind, options => options.Slots = Serving);
+        services.AddOrleansMlReports(options => options.Slots = Serving);
         services.AddOrleansMlFeatures(options =>
             options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Train) ? 1 : 0
         );

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansMl.Cli.Reports;
 using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models;
@@ -17,6 +18,7 @@ internal static class ModelCommand
             List(),
             Show(),
             ModelHistoryCommand.Build(),
+            ReportCommand.Build(),
             ModelAliasCommand.Build(),
             ModelReviewCommands.Review(),
             ModelReviewCommands.Propose(),

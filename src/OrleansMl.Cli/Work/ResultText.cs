@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Cli.Work;
@@ -31,6 +32,12 @@ internal static class ResultText
                     session.Line(
                         $"{(anomaly.Blocks ? "blocking anomaly" : "note")}: {anomaly.Text}"
                     );
+                break;
+            case "report":
+                var report = Read<ReportSummary>(result);
+                session.Line(
+                    $"{report.Critical} critical findings and {report.Warnings} warnings; to read the report, run: oml model report {report.Model}{(report.IsFull ? " --full" : "")}"
+                );
                 break;
             case "features":
                 FeatureResultText.ShowPublished(session, result);

@@ -74,6 +74,7 @@ public static class OrleansMlClientServiceCollectionExtensions
         AddPart(client => client.Jobs);
         AddPart(client => client.Flows);
         AddPart(client => client.Schedules);
+        AddPart(client => client.Reports);
         AddPart(client => client.Work);
         AddPart(client => client.Federated);
         AddPart(client => client.Inference);

@@ -15,6 +15,9 @@ public sealed record AttemptInput
     /// <summary>Local paths of the manifest's shards, in their order.</summary>
     public required IReadOnlyList<string> ShardPaths { get; init; }
 
+    /// <summary>An analysis of a trained model to run instead of a training; null for a training.</summary>
+    public AnalysisInput? Analysis { get; init; }
+
     /// <summary>A checkpoint file to go on from.</summary>
     public string? ResumeFrom { get; init; }
 

@@ -31,9 +31,9 @@ internal static class QueueAdmission
             : $"Project '{project}' has reached its quota of queued tasks: '{work.Work.Id}' was rejected because {queued.Count} tasks are waiting (quota: {quota}); submit it again later, or ask a cluster administrator to raise the quota.";
     }
 
-    // Tasks started by a search, a flow or a training run are exempt from the quota. Otherwise queued parents could use it up, while
+    // Tasks started by a search, a flow, a report or a training run are exempt from the quota. Otherwise queued parents could use it up, while
     // the running parents that they wait behind cannot enqueue their children. API key names cannot contain a slash.
     private static bool IsChild(PooledWork work) =>
-        work.Owner.Split('/') is ["search" or "flow" or "training", _]
+        work.Owner.Split('/') is ["search" or "flow" or "training" or "report", _]
         || work.Or == "training-part";
 }

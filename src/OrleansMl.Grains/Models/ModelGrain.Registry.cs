@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Models;
 using OrleansMl.Grains.Operations;
 

@@ -18,6 +18,7 @@ using OrleansMl.Grains.Work;
 using OrleansMl.Services.Events;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Flows;
+using OrleansMl.Services.Reports;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Caching;
@@ -63,6 +64,7 @@ internal static class ConfigurationSections
         (Onnx, () => new OnnxEngineOptions()),
         (DatasetOptions.Section, () => new DatasetOptions()),
         (ModelOptions.Section, () => new ModelOptions()),
+        (ReportOptions.Section, () => new ReportOptions()),
         (TrainingRunOptions.Section, () => new TrainingRunOptions()),
         (TrainingPoolOptions.Section, () => new TrainingPoolOptions()),
         (FederatedOptions.Section, () => new FederatedOptions()),

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Reports;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Trust;
@@ -74,6 +75,7 @@ internal static class SupervisionServiceCollectionExtensions
                 options.KeepFor = TimeSpan.FromHours(1);
             }
         );
+        services.AddWork<AnalysisWork>(AnalysisDocument.Kind, options => options.Slots = _ => 0);
         var trials = TrialSlots.Of(silo);
         services.AddSingleton(trials);
         services.AddSingleton<WarmWorkers>();

@@ -16,6 +16,9 @@ public sealed class InputBatch
         JoinedFeatures? features
     ) => (_mapping, _columns, _features) = (mapping, columns, features);
 
+    /// <summary>The values of each column of the mapping.</summary>
+    internal IReadOnlyList<ColumnBatch> Columns => _columns;
+
     /// <summary>Converts some rows, given by their positions in the batch, to tensors.</summary>
     public InputRows Read(int[] rows) => _mapping.Read(_columns, rows);
 

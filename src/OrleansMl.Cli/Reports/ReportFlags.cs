@@ -1,0 +1,77 @@
+using System.CommandLine;
+using System.Text.Json;
+using OrleansMl.Client.Reports;
+using OrleansMl.Contracts;
+
+namespace OrleansMl.Cli.Reports;
+
+/// <summary>The options that decide what a report computes.</summary>
+internal static class ReportFlags
+{
+    /// <summary>Adds the options, and returns a function that reads them as a request for a model.</summary>
+    public static Func<CliSession, string, ReportRequest> AddTo(Command command)
+    {
+        var full = command.Option<bool>(
+            "--full",
+            "Use more rows, and add the analyses that need a compute slot: gradient attacks, integrated gradients and shadow models."
+        );
+        var data = command.Option<string?>(
+            "--data DATASET",
+            "The labeled dataset to evaluate on, as name or name@version. Default: the model's training dataset."
+        );
+        var label = command.Option<string?>(
+            "--label COLUMN",
+            "The column with the ground truth. Default: the model's first target."
+        );
+        var split = command.Option<string?>(
+            "--split",
+            "The split to evaluate on. Default: the held-out rows of the training dataset, or all rows of another dataset."
+        );
+        split.AcceptOnlyFromAmong("test", "validation", "train", "all");
+        var groups = command.Option<string[]>(
+            "--group COLUMN",
+            "Report metrics for each value of this column; repeatable."
+        );
+        var settings = command.Option<string[]>(
+            "--set KEY=VALUE",
+            "Set another key of the report task, such as seed=7; repeatable."
+        );
+
+        return (session, model) =>
+            new ReportRequest
+            {
+                Model = model,
+                Full = session.Get(full),
+                Dataset = session.Get(data),
+                Label = session.Get(label),
+                Split = session.Get(split),
+                Groups = session.Get(groups),
+                Settings = ReadSettings(session.Get(settings)),
+            };
+    }
+
+    private static Dictionary<string, object> ReadSettings(string[] pairs)
+    {
+        Dictionary<string, object> settings = [];
+        foreach (var pair in pairs)
+        {
+            if (pair.Split('=', 2) is not [{ Length: > 0 } key, var value])
+                throw new InvalidInputException($"--set: expected KEY=VALUE, got '{pair}'.");
+            settings[key] = ReadValue(value);
+        }
+        return settings;
+    }
+
+    private static object ReadValue(string text)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<JsonElement>(text);
+        }
+        catch (JsonException)
+        {
+            // Anything but a number, a boolean or a list is a string.
+            return text;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace OrleansMl.Client.Reports;
+
+/// <summary>A request for a model report.</summary>
+public sealed record ReportRequest
+{
+    /// <summary>The model, as <c>name</c> for its latest version, <c>name@version</c> or <c>name@alias</c>.</summary>
+    public required string Model { get; init; }
+
+    /// <summary>Whether to compute the full report, which needs a compute slot.</summary>
+    public bool Full { get; init; }
+
+    /// <summary>The dataset to evaluate on, as <c>name</c> or <c>name@version</c>; null: the model's training dataset.</summary>
+    public string? Dataset { get; init; }
+
+    /// <summary><c>test</c>, <c>validation</c>, <c>train</c> or <c>all</c>; null: the held-out rows of the training dataset, or all rows of another.</summary>
+    public string? Split { get; init; }
+
+    /// <summary>The column with the ground truth; null: the model's first target.</summary>
+    public string? Label { get; init; }
+
+    /// <summary>Columns whose values each get their own metrics.</summary>
+    public IReadOnlyList<string> Groups { get; init; } = [];
+
+    /// <summary>Further keys of the <c>report</c> task, such as <c>seed</c>, with strings, numbers, booleans or lists as values.</summary>
+    public IReadOnlyDictionary<string, object> Settings { get; init; } =
+        new Dictionary<string, object>();
+
+    /// <summary>Returns the task's definition.</summary>
+    internal string ToJson()
+    {
+        var document = new JsonObject { ["model"] = Model, ["full"] = Full };
+        foreach (
+            var (key, value) in new[] { ("dataset", Dataset), ("split", Split), ("label", Label) }
+        )
+        {
+            if (value is not null)
+                document[key] = value;
+        }
+        if (Groups.Count > 0)
+            document["groups"] = JsonSerializer.SerializeToNode(Groups);
+        foreach (var (key, value) in Settings)
+            document[key] = JsonSerializer.SerializeToNode(value);
+        return document.ToJsonString();
+    }
+}

@@ -1,0 +1,54 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Contracts.Reports;
+
+/// <summary>A report on a model version. Its sections share one shape, so a renderer needs to know none of them.</summary>
+public sealed record ModelReport
+{
+    /// <summary>The names of the sections, in reading order.</summary>
+    public static IReadOnlyList<string> SectionNames { get; } =
+    ["performance", "debugging", "interpretability", "robustness", "privacy"];
+
+    /// <summary>The version that the report describes.</summary>
+    public required ModelVersionId Model { get; init; }
+
+    /// <summary>Whether this is the full report rather than the short one.</summary>
+    public bool IsFull { get; init; }
+
+    /// <summary>The dataset version whose rows were evaluated; null if no rows were available.</summary>
+    public DatasetVersionId? Dataset { get; init; }
+
+    /// <summary>The evaluated split: <c>test</c>, <c>validation</c>, <c>train</c> or <c>all</c>; null if no rows were available.</summary>
+    public string? Split { get; init; }
+
+    /// <summary>The number of evaluated rows.</summary>
+    public int Rows { get; init; }
+
+    /// <summary>Whether the model was not trained on the evaluated rows; null if that is unknown, as it is for an imported model.</summary>
+    public bool? IsHeldOut { get; init; }
+
+    /// <summary>One sentence on the evaluated rows, such as <c>Evaluated on 400 held-out test rows of churn@1.</c></summary>
+    public string Basis { get; init; } = "";
+
+    /// <summary>The seed of all sampling.</summary>
+    public long Seed { get; init; }
+
+    /// <summary>When the report was computed.</summary>
+    public DateTimeOffset CreatedAt { get; init; }
+
+    /// <summary>The findings of all sections, the most severe first.</summary>
+    public IReadOnlyList<ReportFinding> Findings { get; init; } = [];
+
+    /// <summary>Notes that apply to all sections, one sentence each.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>The sections, in reading order.</summary>
+    public IReadOnlyList<ReportSection> Sections { get; init; } = [];
+
+    /// <summary>Returns the metrics of all sections by their full names, such as <c>robustness.pgd_accuracy</c>.</summary>
+    public IReadOnlyDictionary<string, ReportMetric> GetMetrics() =>
+        Sections
+            .SelectMany(section => section.Metrics, (section, metric) => (section, metric))
+            .ToDictionary(pair => $"{pair.section.Name}.{pair.metric.Name}", pair => pair.metric);
+}

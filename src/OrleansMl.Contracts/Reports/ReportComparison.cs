@@ -1,0 +1,76 @@
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Contracts.Reports;
+
+/// <summary>The reports of two model versions, side by side.</summary>
+public sealed record ReportComparison
+{
+    /// <summary>The version.</summary>
+    public required ModelVersionId Model { get; init; }
+
+    /// <summary>The version that it is compared with.</summary>
+    public required ModelVersionId Against { get; init; }
+
+    /// <summary>The metrics of either report.</summary>
+    public required IReadOnlyList<MetricChange> Metrics { get; init; }
+
+    /// <summary>The kinds of findings that only <see cref="Model"/> has.</summary>
+    public required IReadOnlyList<ReportFinding> NewFindings { get; init; }
+
+    /// <summary>The kinds of findings that only <see cref="Against"/> has.</summary>
+    public required IReadOnlyList<ReportFinding> ResolvedFindings { get; init; }
+
+    /// <summary>The reasons why the reports are not directly comparable, one sentence each.</summary>
+    public required IReadOnlyList<string> Notes { get; init; }
+
+    /// <summary>Compares a report with another.</summary>
+    public static ReportComparison Of(ModelReport report, ModelReport against)
+    {
+        ArgumentNullException.ThrowIfNull(report);
+        ArgumentNullException.ThrowIfNull(against);
+        var (own, other) = (report.GetMetrics(), against.GetMetrics());
+        return new ReportComparison
+        {
+            Model = report.Model,
+            Against = against.Model,
+            Metrics =
+            [
+                .. own
+                    .Keys.Union(other.Keys)
+                    .Select(name => new MetricChange
+                    {
+                        Name = name,
+                        Model = own.GetValueOrDefault(name),
+                        Against = other.GetValueOrDefault(name),
+                    }),
+            ],
+            NewFindings = OnlyIn(report, against),
+            ResolvedFindings = OnlyIn(against, report),
+            Notes = [.. FindDifferences(report, against)],
+        };
+    }
+
+    private static ReportFinding[] OnlyIn(ModelReport report, ModelReport other) =>
+        [
+            .. report.Findings.Where(finding =>
+                !other.Findings.Any(each =>
+                    each.Code == finding.Code && each.Section == finding.Section
+                )
+            ),
+        ];
+
+    private static IEnumerable<string> FindDifferences(ModelReport report, ModelReport against)
+    {
+        if ((report.Dataset, report.Split) != (against.Dataset, against.Split))
+            yield return $"The versions were evaluated on different rows, so differences may come from the data. {report.Model}: {report.Basis} {against.Model}: {against.Basis}";
+        if (report.IsFull != against.IsFull)
+            yield return $"Only {(report.IsFull ? report.Model : against.Model)} has a full report, so some metrics and findings exist on one side only.";
+
+        var others = against.GetMetrics();
+        foreach (var (name, metric) in report.GetMetrics())
+        {
+            if (others.TryGetValue(name, out var other) && other.Title != metric.Title)
+                yield return $"{name} was measured differently: '{metric.Title}' and '{other.Title}'.";
+        }
+    }
+}

@@ -1,0 +1,20 @@
+namespace OrleansMl.Contracts.Reports;
+
+/// <summary>A small uncompressed image.</summary>
+public sealed record ReportImage
+{
+    /// <summary>The caption.</summary>
+    public required string Caption { get; init; }
+
+    /// <summary>The height in pixels.</summary>
+    public required int Height { get; init; }
+
+    /// <summary>The width in pixels.</summary>
+    public required int Width { get; init; }
+
+    /// <summary>1 for grayscale, 3 for RGB or 4 for RGBA.</summary>
+    public required int Channels { get; init; }
+
+    /// <summary>The bytes in height, width, channels order; base64 in JSON.</summary>
+    public required ReadOnlyMemory<byte> Pixels { get; init; }
+}

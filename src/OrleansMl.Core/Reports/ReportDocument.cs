@@ -1,0 +1,72 @@
+using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Trust;
+
+namespace OrleansMl.Core.Reports;
+
+/// <summary>The request for a model report.</summary>
+public sealed record ReportDocument : IUsesResources
+{
+    /// <summary>The task's kind.</summary>
+    public const string Kind = "report";
+
+    /// <summary>The model.</summary>
+    [Key("The model: a version, an alias or latest.")]
+    [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
+    public required string Model { get; init; }
+
+    /// <summary>Whether to compute the full report.</summary>
+    [Key(
+        "Whether to compute the full report, which uses more rows and adds the analyses that need a compute slot."
+    )]
+    public bool Full { get; init; }
+
+    /// <summary>The rows.</summary>
+    [Key("The dataset to evaluate on.", Unset = "the model's training dataset")]
+    [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]
+    public string? Dataset { get; init; }
+
+    /// <summary>The split.</summary>
+    [Key(
+        "The split to evaluate on. The value 'all' selects every row.",
+        Unset = "the held-out rows of the training dataset, or all rows of another dataset"
+    )]
+    [Words("test", "validation", "train", "all")]
+    public string? Split { get; init; }
+
+    /// <summary>The ground truth.</summary>
+    [Key(
+        "The column with the ground truth. For a model with several targets, it selects the one to report on.",
+        Unset = "the model's first target"
+    )]
+    [Text("a column name", 256)]
+    public string? Label { get; init; }
+
+    /// <summary>The columns whose groups get their own metrics.</summary>
+    [Key("Columns whose values each get their own metrics.", Unset = "none")]
+    [Text("a column name", 256)]
+    [Count(0, 20)]
+    public IReadOnlyList<string> Groups { get; init; } = [];
+
+    /// <summary>The seed.</summary>
+    [Key("The seed for sampling rows and for attacks.")]
+    [Range(0, int.MaxValue)]
+    public int Seed { get; init; } = 42;
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses()
+    {
+        // The report is stored with the version, and promotion rules read it.
+        yield return ResourceUse.Change(ResourceKind.Model, Model);
+        if (Dataset is { } dataset)
+            yield return ResourceUse.Read(ResourceKind.Dataset, dataset);
+    }
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetImplicitUses(IReadOnlyList<string> inputs) =>
+        inputs
+            .Where(input => input.StartsWith("data/", StringComparison.Ordinal))
+            .Take(1)
+            .Select(rows => ResourceUse.Read(ResourceKind.Dataset, rows["data/".Length..]));
+}

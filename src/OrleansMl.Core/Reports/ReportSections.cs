@@ -1,0 +1,23 @@
+namespace OrleansMl.Core.Reports;
+
+/// <summary>The names of the sections, which prefix their metrics in promotion rules.</summary>
+public static class ReportSections
+{
+    /// <summary>Scores, curves and slices.</summary>
+    public const string Performance = "performance";
+
+    /// <summary>Training diagnostics and suspicious rows.</summary>
+    public const string Debugging = "debugging";
+
+    /// <summary>Feature importance and attributions.</summary>
+    public const string Interpretability = "interpretability";
+
+    /// <summary>Attacks and corruptions.</summary>
+    public const string Robustness = "robustness";
+
+    /// <summary>Membership inference and privacy guarantees.</summary>
+    public const string Privacy = "privacy";
+
+    /// <summary>All names, in reading order.</summary>
+    public static IReadOnlyList<string> Names => Contracts.Reports.ModelReport.SectionNames;
+}

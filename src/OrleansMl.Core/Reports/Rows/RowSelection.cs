@@ -1,0 +1,129 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Core.Reports.Rows;
+
+/// <summary>The split that a report evaluates, and how it relates to the model's training.</summary>
+/// <param name="Split">A split's name, or <see cref="All"/>.</param>
+/// <param name="IsHeldOut">Whether the model was not trained on it; null if that is unknown.</param>
+/// <param name="MembershipObstacle">See <see cref="ReportContext.MembershipObstacle"/>.</param>
+internal sealed record RowSelection(string Split, bool? IsHeldOut, string? MembershipObstacle)
+{
+    /// <summary>Every row.</summary>
+    public const string All = "all";
+
+    /// <summary>A caveat about the rows; null if there is none.</summary>
+    public string? Note { get; private init; }
+
+    /// <summary>Whether the training split is a separate set of rows.</summary>
+    public bool HasTraining => Split is "test" or "validation";
+
+    /// <summary>Chooses the rows.</summary>
+    /// <exception cref="InvalidInputException">The requested split is empty.</exception>
+    public static RowSelection Of(
+        ModelVersionSnapshot version,
+        DatasetManifest dataset,
+        string? split
+    )
+    {
+        if (split is not null && CountRows(dataset, split) == 0)
+            throw new InvalidInputException(
+                $"split: {dataset.Id} has no rows in the split '{split}'. Choose another split, or 'all'."
+            );
+
+        var lineage = version.Lineage;
+        if (lineage.Config is null)
+            return OfImport(dataset, split);
+        if (dataset.Id == lineage.Dataset || dataset.Id == lineage.Data?.Source)
+            return OfTrainingDataset(version, dataset, split);
+
+        var isLaterVersion = dataset.Id.Name == (lineage.Data?.Source ?? lineage.Dataset)?.Name;
+        var hasTestRows =
+            CountRows(dataset, "test") > 0
+            && (isLaterVersion || dataset.Splits.Kind is SplitKind.Given);
+        return new(
+            split ?? (hasTestRows ? "test" : All),
+            IsHeldOut: null,
+            $"the report evaluates {dataset.Id}, not the model's training dataset"
+        );
+    }
+
+    /// <summary>Counts the rows of a split.</summary>
+    public static long CountRows(DatasetManifest dataset, string split) =>
+        dataset
+            .Statistics.Where(each => split == All || each.Split == split)
+            .Sum(each => each.Rows);
+
+    /// <summary>Describes the evaluated rows in one sentence.</summary>
+    public string Describe(DatasetManifest dataset, int rows)
+    {
+        var total = CountRows(dataset, Split);
+        var count = rows < total ? $"{rows:N0} of the {total:N0}" : $"{rows:N0}";
+        var kind = Split switch
+        {
+            All => "rows",
+            "train" => "training rows",
+            _ => $"{Split} rows",
+        };
+        return IsHeldOut switch
+        {
+            true => $"Evaluated on {count} held-out {kind} of {dataset.Id}.",
+            false => $"Evaluated on {count} {kind} of {dataset.Id}, which are not held out.",
+            null =>
+                $"Evaluated on {count} {kind} of {dataset.Id}; whether the model was trained on any of them is unknown.",
+        };
+    }
+
+    // The random split of an upload says nothing about what a model was trained on elsewhere.
+    private static RowSelection OfImport(DatasetManifest dataset, string? split)
+    {
+        split ??=
+            dataset.Splits.Kind is SplitKind.Given && CountRows(dataset, "test") > 0 ? "test" : All;
+        if (
+            split is All or "train"
+            || dataset.Splits.Kind is not SplitKind.Given
+            || CountRows(dataset, "train") == 0
+        )
+            return new(
+                split,
+                IsHeldOut: null,
+                "the model's training rows are unknown. Import its training and test files as one dataset, and report on that"
+            );
+
+        return new(split, IsHeldOut: null, MembershipObstacle: null)
+        {
+            Note =
+                $"The training split of {dataset.Id} is assumed to hold the rows that the model was trained on.",
+        };
+    }
+
+    private static RowSelection OfTrainingDataset(
+        ModelVersionSnapshot version,
+        DatasetManifest dataset,
+        string? split
+    )
+    {
+        // After a cross-validation, the final model is trained on the validation rows too.
+        var config = ReportTarget.ConfigOf(version);
+        string[] heldOut = config?.CrossValidation is null ? ["test", "validation"] : ["test"];
+        split ??= Array.Find(heldOut, each => CountRows(dataset, each) > 0) ?? "train";
+        if (!heldOut.Contains(split))
+            return new(split, IsHeldOut: false, "no held-out rows were evaluated");
+
+        var isTrainedElsewhere = version.Lineage.Run is null || config?.Online is not null;
+        return new(
+            split,
+            IsHeldOut: true,
+            isTrainedElsewhere
+                ? "the model was trained on devices or on events, whose rows are not in the dataset"
+                : null
+        )
+        {
+            Note =
+                split == "validation"
+                    ? "Validation rows guide early stopping and thresholds, so scores on them may be slightly optimistic."
+                    : null,
+        };
+    }
+}

@@ -1,0 +1,91 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving;
+using OrleansMl.Core.Serving.Rows;
+
+namespace OrleansMl.Core.Reports.Rows;
+
+/// <summary>Predicts a report's rows in a session of the serving engine.</summary>
+internal sealed class SessionModel : IReportModel
+{
+    // Small batches keep a convolution's activations in the CPU cache.
+    private const int BatchValues = 65_536;
+
+    private readonly IInferenceSession _session;
+    private readonly DatasetInputs _mapping;
+    private readonly OutputReader _reader;
+    private readonly CancellationToken _stop;
+    private readonly int[] _featureOfInput;
+
+    public SessionModel(
+        IInferenceSession session,
+        DatasetInputs mapping,
+        OutputReader reader,
+        CancellationToken stop
+    )
+    {
+        (_session, _mapping, _reader, _stop) = (session, mapping, reader, stop);
+        var features = FeaturesOf(mapping);
+        var positions = features.Index().ToDictionary(pair => pair.Item.Name, pair => pair.Index);
+        _featureOfInput = [.. mapping.Columns.Select(column => positions[column.Name])];
+        BatchRows = Math.Clamp(
+            BatchValues / Math.Max(1, features.Sum(ColumnRows.WidthOf)),
+            16,
+            2_048
+        );
+    }
+
+    /// <summary>The number of rows per call of the engine.</summary>
+    public int BatchRows { get; }
+
+    /// <summary>Returns the columns that a model reads. Several inputs may read the same one.</summary>
+    public static IReadOnlyList<DatasetColumn> FeaturesOf(DatasetInputs mapping) =>
+        [.. mapping.Columns.DistinctBy(column => column.Name)];
+
+    public ReportPredictions Predict(ReportRows rows)
+    {
+        List<ReportPredictions> parts =
+        [
+            .. Enumerable
+                .Range(0, rows.Count)
+                .Chunk(BatchRows)
+                .Select(batch => Predict(Require(rows, batch))),
+        ];
+        return parts is [var only]
+            ? only
+            : new ReportPredictions(
+                Join(parts.ConvertAll(part => part.Values)),
+                parts is [{ Probabilities: not null }, ..]
+                    ? Join(parts.ConvertAll(part => part.Probabilities!))
+                    : null,
+                _reader.Classes.Count
+            );
+    }
+
+    public IReadOnlyList<InferenceTensor> Encode(ReportRows rows) =>
+        Require(rows, [.. Enumerable.Range(0, rows.Count)]);
+
+    public ReportPredictions Predict(IReadOnlyList<InferenceTensor> inputs)
+    {
+        _stop.ThrowIfCancellationRequested();
+        return _reader.Read(_session.Run(inputs, _reader.Outputs));
+    }
+
+    /// <summary>Converts some rows to tensors, and lists those that the inputs cannot take.</summary>
+    public InputRows Read(ReportRows rows, int[] positions) =>
+        _mapping.Read(
+            Array.ConvertAll(_featureOfInput, feature => rows.Columns[feature]),
+            positions
+        );
+
+    private IReadOnlyList<InferenceTensor> Require(ReportRows rows, int[] positions)
+    {
+        var read = Read(rows, positions);
+        return read.Refused is [var first, ..]
+            ? throw new InvalidInputException($"The model cannot score a row: {first.Text}.")
+            : read.Tensors;
+    }
+
+    private static double[] Join(List<double[]> parts) => [.. parts.SelectMany(part => part)];
+}

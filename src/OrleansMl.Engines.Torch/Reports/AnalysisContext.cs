@@ -1,0 +1,148 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Reports;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Fitting;
+using OrleansMl.Engines.Torch.Models;
+using OrleansMl.Engines.Torch.Training;
+using OrleansMl.Updates.Safetensors;
+using TorchSharp;
+
+namespace OrleansMl.Engines.Torch.Reports;
+
+/// <summary>What an analysis in a worker may use: the trained network, tables of rows, and the training of further models.</summary>
+internal sealed class AnalysisContext : IDisposable
+{
+    private readonly AttemptInput _job;
+    private readonly ITrainingObserver _observer;
+    private readonly TimeProvider _time;
+    private readonly Lazy<ModelPlan> _plan;
+    private readonly Lazy<TrainingPlan> _training;
+    private readonly Lazy<Network> _network;
+
+    public AnalysisContext(
+        AttemptInput job,
+        ITrainingObserver observer,
+        TimeProvider time,
+        Func<string, torch.Device> openDevice
+    )
+    {
+        (_job, _observer, _time) = (job, observer, time);
+
+        // This also loads torch's OpenMP, which must come before LightGBM's.
+        torch.set_num_threads(job.Threads);
+        Batcher = new MicroBatcher(openDevice(job.Device));
+        _plan = new(ReadPlan);
+        _training = new(() =>
+            TrainingPlanner.Plan(job.Config, job.Dataset, dataDecides: job.DataDecides)
+        );
+        _network = new(LoadNetwork);
+    }
+
+    /// <summary>The plan of the trained model. An ensemble has none; its members are in <see cref="Training"/>.</summary>
+    public ModelPlan Plan => _plan.Value;
+
+    /// <summary>The version's configuration, planned again on its dataset without a warm start.</summary>
+    public TrainingPlan Training => _training.Value;
+
+    /// <summary>The network with the version's weights. They require no gradients, so a backward pass computes only those of the inputs.</summary>
+    public Network Network => _network.Value;
+
+    /// <summary>Runs batches on the slot's device.</summary>
+    public MicroBatcher Batcher { get; }
+
+    /// <summary>The slot's device.</summary>
+    public torch.Device Device => Batcher.Device;
+
+    /// <summary>Reports that the analysis is alive. Call it for each batch, or the supervisor ends the worker as hung.</summary>
+    /// <exception cref="OperationCanceledException">The report was cancelled.</exception>
+    public void Pulse()
+    {
+        _observer.Stop.ThrowIfCancellationRequested();
+        _observer.OnActivity();
+    }
+
+    /// <summary>Encodes rows as training does, in their order. They must have their label column.</summary>
+    /// <param name="rows">The rows.</param>
+    /// <param name="plan">The model to encode them for; null: <see cref="Plan"/>.</param>
+    public SplitTable Encode(ReportRows rows, ModelPlan? plan = null)
+    {
+        plan ??= Plan;
+        var columns = plan
+            .Inputs.Select(input => input.Column)
+            .Concat(TableFiller.TargetColumns(plan))
+            .Select(name =>
+                rows.IndexOf(name) is >= 0 and var index
+                    ? rows.Columns[index]
+                    : throw new InvalidInputException(
+                        $"The rows lack the column '{name}', which the model was trained on."
+                    )
+            );
+        var batch = new DatasetBatch(rows.Count, new byte[rows.Count], [.. columns]);
+        var table = TableLoader.Allocate(plan, "train", rows.Count);
+        var hardLabels = new ProbabilityLoader(plan, _job.Dataset with { Schema = [] }, []);
+        var filler = new TableFiller(
+            plan,
+            _job.Dataset.Id,
+            [table],
+            [rows.Count],
+            choice: null,
+            TrainingPart.Whole,
+            hardLabels
+        )
+        {
+            Version = _job.Dataset.Id.Version,
+        };
+
+        for (var row = 0; row < rows.Count; row++)
+        {
+            if (filler.Add(batch, row) < 0)
+                throw new InvalidInputException(
+                    $"Row {rows.RowNumbers[row]} lacks a value for one of the model's targets."
+                );
+        }
+        return filler.Complete()[0];
+    }
+
+    /// <summary>Trains one model (trees, linear or a network) from scratch. The caller disposes of it.</summary>
+    /// <param name="plan">The model and its trainer, such as <see cref="Training"/> with another seed.</param>
+    /// <param name="rows">The training rows, encoded for that plan's model.</param>
+    /// <param name="validation">The rows for early stopping, if the plan uses it.</param>
+    public IFittedModel Train(TrainingPlan plan, SplitTable rows, SplitTable validation) =>
+        new NetworkTrainer(_job, _observer, _time, () => Batcher).Learn(plan, rows, validation);
+
+    public void Dispose()
+    {
+        if (_network.IsValueCreated)
+            _network.Value.Parameters.Dispose();
+    }
+
+    private ModelPlan ReadPlan()
+    {
+        using var onnx = File.OpenRead(_job.Analysis!.OnnxPath);
+        return PlanFile.Find(onnx)
+            ?? throw new InvalidInputException("The model's file describes no single network.");
+    }
+
+    private Network LoadNetwork()
+    {
+        if (Plan.Trees is not null)
+            throw new InvalidInputException("A tree model has no gradients.");
+
+        var file = SafetensorsFile.Read(_job.Analysis!.WeightsPath);
+        var parameters = NetworkParameters.Initialize(Plan, seed: 0, Device);
+        parameters.Set([
+            .. parameters.All.Select(parameter =>
+                file.Get(parameter.Spec.Name).AsSingles().ToArray()
+            ),
+        ]);
+        foreach (var parameter in parameters.Trained)
+            parameter.Tensor.requires_grad = false;
+        return new Network(Plan, parameters);
+    }
+}

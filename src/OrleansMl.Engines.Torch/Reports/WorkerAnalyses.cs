@@ -1,0 +1,51 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Training;
+
+namespace OrleansMl.Engines.Torch.Reports;
+
+/// <summary>The analyses that the sections of a model report can run in a worker.</summary>
+internal static class WorkerAnalyses
+{
+    /// <summary>Runs the job's analysis and writes its result.</summary>
+    public static void Run(AnalysisInput analysis, AnalysisContext context)
+    {
+        if (!All().TryGetValue(analysis.Name, out var run))
+            throw new InvalidInputException(
+                $"This worker has no analysis '{analysis.Name}'. Install the same release on all silos."
+            );
+
+        using var request = File.OpenRead(analysis.RequestPath);
+        using var result = File.Create(analysis.ResultPath);
+        run(context, request, result);
+    }
+
+    private static Dictionary<string, Action<AnalysisContext, Stream, Stream>> All()
+    {
+        Dictionary<string, Action<AnalysisContext, Stream, Stream>> all = [];
+
+        // Debugging
+
+        // Interpretability
+
+        // Robustness
+
+        // Privacy
+
+        return all;
+    }
+
+    /// <summary>Wraps an analysis so that it reads and writes JSON.</summary>
+    internal static Action<AnalysisContext, Stream, Stream> Of<TRequest, TResult>(
+        Func<AnalysisContext, TRequest, TResult> analysis
+    ) =>
+        (context, request, result) =>
+            JsonSerializer.Serialize(
+                result,
+                analysis(
+                    context,
+                    JsonSerializer.Deserialize<TRequest>(request, ContractsJson.Options)!
+                ),
+                ContractsJson.Options
+            );
+}

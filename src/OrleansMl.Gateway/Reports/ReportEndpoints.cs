@@ -1,0 +1,89 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.OpenApi;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Reports;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Reports;
+using OrleansMl.Services.Serving.Routing;
+
+namespace OrleansMl.Gateway.Reports;
+
+/// <summary>Read and compare the stored reports of model versions. A task of the kind <c>report</c> computes one.</summary>
+internal static class ReportEndpoints
+{
+    private const string FullHelp =
+        "True selects the full report and false the short one. Default: the newer of them.";
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var version = routes
+            .MapGroup("/api/v1/models/{model}/versions/{reference}")
+            .InArea("Models")
+            .Needs(Permission.Read, ModelScope.Route);
+        version
+            .MapGet("/report", ReadAsync)
+            .WithSummary(
+                "Show a version's report; also requires read access to the report's dataset"
+            )
+            .TakesQuery("full", FullHelp, JsonSchemaType.Boolean);
+        version
+            .MapGet("/report/comparison/{against}", CompareAsync)
+            .WithSummary("Compare a version's report with that of another version of the model")
+            .TakesQuery("full", FullHelp, JsonSchemaType.Boolean);
+    }
+
+    private static async Task<ModelReport> ReadAsync(
+        string model,
+        string reference,
+        ModelReports reports,
+        HttpContext context
+    )
+    {
+        bool? full = context.Request.Query.ContainsKey("full")
+            ? QueryReading.Flag(context.Request, "full")
+            : null;
+        var id = await ResolveAsync(model, reference, context);
+        var summary =
+            await reports.FindAsync(id, full, context.RequestAborted)
+            ?? throw new NotFoundException(
+                $"{id} has no {(full == true ? "full " : "")}report yet. To compute it, run 'oml model report {id}{(full == true ? " --full" : "")}' or submit a task of the kind 'report'."
+            );
+
+        await ReportAccess.RequireReadAsync(context, summary);
+        return await reports.ReadAsync(summary, context.RequestAborted);
+    }
+
+    private static async Task<ReportComparison> CompareAsync(
+        string model,
+        string reference,
+        string against,
+        ModelReports reports,
+        HttpContext context
+    ) =>
+        ReportComparison.Of(
+            await ReadAsync(model, reference, reports, context),
+            await ReadAsync(model, against, reports, context)
+        );
+
+    private static async Task<ModelVersionId> ResolveAsync(
+        string model,
+        string reference,
+        HttpContext context
+    )
+    {
+        var snapshot =
+            await context
+                .Grain<IModelGrain>(QueryReading.Name(model, "model"))
+                .GetAsync(context.RequestAborted)
+            ?? throw new NotFoundException($"Model '{model}' was not found.");
+        var version = ModelRoutes.NumberOf(snapshot, reference);
+        return snapshot.IsServable(version)
+            ? new ModelVersionId(model, version)
+            : throw new NotFoundException(snapshot.ExplainNotServable(version));
+    }
+}

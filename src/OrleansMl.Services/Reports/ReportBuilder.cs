@@ -1,0 +1,217 @@
+using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Reports;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Reports;
+using OrleansMl.Core.Reports.Rows;
+using OrleansMl.Core.Serving;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Services.Scoring;
+
+namespace OrleansMl.Services.Reports;
+
+/// <summary>Computes a report. All CPU work runs on dedicated threads (invariant 4).</summary>
+internal sealed partial class ReportBuilder(
+    IEnumerable<IReportSection> sections,
+    ReportDataLoader loader,
+    IGrainFactory grains,
+    ILocalArtifacts artifacts,
+    ITrainingMetricsStore curves,
+    TimeProvider time,
+    ILogger<ReportBuilder> logger,
+    IInferenceEngine? engine = null
+)
+{
+    private const int CurvePoints = 2_000;
+
+    /// <summary>Computes a report.</summary>
+    /// <param name="subject">The model and the rows.</param>
+    /// <param name="request">The options.</param>
+    /// <param name="worker">Runs the analyses of a full report; null for a short one.</param>
+    /// <param name="progress">Receives the number of finished sections.</param>
+    /// <param name="stop">Cancels the report.</param>
+    public async Task<ModelReport> BuildAsync(
+        ReportSubject subject,
+        ReportDocument request,
+        IReportWorker? worker,
+        Func<int, Task> progress,
+        CancellationToken stop
+    )
+    {
+        var version = subject.Version;
+        using var onnx = await artifacts.AcquireAsync(version.Onnx, stop);
+        using var weights = version.Weights is { } id
+            ? await artifacts.AcquireAsync(id, stop)
+            : null;
+        var context = await CreateContextAsync(subject, request, worker, onnx, stop) with
+        {
+            OpenWeights = weights is null ? null : () => File.OpenRead(weights.Path),
+        };
+
+        var general = new SectionWriter("report");
+        if (subject.Dataset is not { } dataset)
+        {
+            general.AddFinding(
+                FindingSeverity.Warning,
+                "not_evaluated",
+                $"The model's predictions were not evaluated: {subject.Obstacle}.",
+                "0 rows",
+                "Do not take the absence of other findings as a pass."
+            );
+            return await WriteAsync(context, general, subject.Obstacle, progress) with
+            {
+                Basis = "No rows were evaluated.",
+            };
+        }
+
+        var runtime =
+            engine
+            ?? throw new UnavailableException(
+                "This silo has no inference engine, so it cannot compute reports."
+            );
+        var data = await loader.LoadAsync(version, dataset, request, stop);
+        foreach (var note in data.Notes)
+            general.AddNote(note);
+
+        using var session = await ScoringCalls.OffPoolAsync(
+            () => runtime.Load(onnx.Path, version.Signature),
+            stop
+        );
+        context = await ScoringCalls.OffPoolAsync(
+            () => new ReportScoring(data, general, time).Complete(context, session),
+            stop
+        );
+        return await WriteAsync(context, general, obstacle: null, progress) with
+        {
+            Dataset = dataset.Id,
+            Split = data.Selection.Split,
+            Rows = context.Evaluated.Count,
+            IsHeldOut = context.IsHeldOut,
+            Basis = data.Selection.Describe(dataset, context.Evaluated.Count),
+        };
+    }
+
+    private async Task<ReportContext> CreateContextAsync(
+        ReportSubject subject,
+        ReportDocument request,
+        IReportWorker? worker,
+        IArtifactLease onnx,
+        CancellationToken stop
+    )
+    {
+        var version = subject.Version;
+        var run = version.Lineage.Run is { } id
+            ? await grains.GetGrain<ITrainingRunGrain>(id.Value).GetAsync(stop)
+            : null;
+        var isTrainedHere = version is { Lineage.Config: not null, Weights: not null };
+        var plan = isTrainedHere ? await ScoringCalls.OffPoolAsync(ReadPlan, stop) : null;
+
+        string? workerObstacle = null;
+        if (!isTrainedHere)
+            workerObstacle = "the model was imported, so it can only be queried";
+        else if (worker is null)
+            workerObstacle = "it is part of the full report (--full)";
+
+        var networkObstacle = plan switch
+        {
+            null when isTrainedHere =>
+                "an ensemble, or a model of release 0.1.0, has no single network to take gradients of",
+            { Trees: not null } => "a tree model has no gradients",
+            _ => workerObstacle,
+        };
+        return new ReportContext
+        {
+            Version = version,
+            Model = new NoModel("The report has no rows to predict."),
+            Options = request,
+            Run = run,
+            Curves = run is null
+                ? []
+                : await curves.ReadAsync(run.Id, series: null, CurvePoints, stop),
+            Plan = plan,
+            OpenOnnx = () => File.OpenRead(onnx.Path),
+            Dataset = subject.Dataset,
+            MembershipObstacle = subject.Obstacle,
+            Worker = workerObstacle is null ? worker : null,
+            WorkerObstacle = workerObstacle,
+            NetworkObstacle = networkObstacle,
+            Stop = stop,
+        };
+
+        ModelPlan? ReadPlan()
+        {
+            using var file = File.OpenRead(onnx.Path);
+            return PlanFile.Find(file);
+        }
+    }
+
+    private async Task<ModelReport> WriteAsync(
+        ReportContext context,
+        SectionWriter general,
+        string? obstacle,
+        Func<int, Task> progress
+    )
+    {
+        List<SectionWriter> writers = [];
+        foreach (var name in ReportSections.Names)
+        {
+            await progress(writers.Count);
+            writers.Add(
+                await ScoringCalls.OffPoolAsync(
+                    () => WriteSection(name, context, obstacle),
+                    context.Stop
+                )
+            );
+        }
+
+        var findings = general
+            .Findings.Select(finding => finding with { Section = "" })
+            .Concat(writers.SelectMany(writer => writer.Findings));
+        return new ModelReport
+        {
+            Model = context.Version.Id,
+            IsFull = context.IsFull,
+            Seed = context.Seed,
+            CreatedAt = time.GetUtcNow(),
+            Findings = [.. findings.OrderByDescending(finding => finding.Severity)],
+            Notes = general.Build().Notes,
+            Sections = [.. writers.Select(writer => writer.Build())],
+        };
+    }
+
+    private SectionWriter WriteSection(string name, ReportContext context, string? obstacle)
+    {
+        var writer = new SectionWriter(name);
+        foreach (var section in sections.Where(section => section.Name == name))
+        {
+            if (section.NeedsRows && obstacle is not null)
+            {
+                writer.Skip("the analyses that need predictions", obstacle);
+                continue;
+            }
+
+            try
+            {
+                section.Write(context, writer);
+            }
+            catch (Exception error) when (!context.Stop.IsCancellationRequested)
+            {
+                LogFailed(error, name, context.Version.Id.ToString());
+                writer.Fail(error.Message);
+                writer.AddFinding(
+                    FindingSeverity.Warning,
+                    "section_failed",
+                    $"The {name} section failed, so it may have missed problems.",
+                    error.Message,
+                    "Request the report again with --again; the silo's log has the details."
+                );
+            }
+        }
+        return writer;
+    }
+
+    [LoggerMessage(LogLevel.Warning, "The {Section} section of the report on {Version} failed.")]
+    private partial void LogFailed(Exception error, string section, string version);
+}

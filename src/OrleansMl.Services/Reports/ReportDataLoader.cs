@@ -1,0 +1,221 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Reports;
+using OrleansMl.Core.Reports.Rows;
+using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Services.Scoring;
+using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Updates.Numbers;
+
+namespace OrleansMl.Services.Reports;
+
+/// <summary>Samples the rows of a report. No other part of a report reads a dataset.</summary>
+internal sealed class ReportDataLoader(
+    ModelSignatures signatures,
+    ILocalArtifacts artifacts,
+    IDatasetShards shards
+)
+{
+    private const int MaxOtherColumns = 100;
+
+    // The limits of each of the two samples. Wide rows and images reach the limit on values first.
+    private static readonly (int Rows, int Values) ShortLimit = (10_000, 2_000_000);
+    private static readonly (int Rows, int Values) FullLimit = (100_000, 16_000_000);
+
+    /// <exception cref="Contracts.InvalidInputException">The dataset lacks a column that the model needs.</exception>
+    public async Task<ReportData> LoadAsync(
+        ModelVersionSnapshot version,
+        DatasetManifest dataset,
+        ReportDocument request,
+        CancellationToken stop
+    )
+    {
+        var target = ReportTarget.Of(version, dataset, request.Label);
+        var selection = RowSelection.Of(version, dataset, request.Split);
+        var reader = new OutputReader(version, target);
+        using var inputs = await MatchAsync(version, dataset, target, stop);
+
+        var features = SessionModel.FeaturesOf(inputs.Mapping);
+        var (others, omitted) = ChooseOtherColumns(dataset, features, target, request);
+        List<DatasetColumn> schema = [.. features, .. others];
+        var (maxRows, maxValues) = request.Full ? FullLimit : ShortLimit;
+        var limit = Math.Clamp(maxValues / schema.Sum(ColumnRows.WidthOf), 32, maxRows);
+
+        List<Sample> samples = [new(dataset, selection.Split, limit, request.Seed)];
+        if (selection.HasTraining)
+            samples.Add(new(dataset, "train", limit, request.Seed));
+        await ReadAsync(dataset, inputs, others, samples, stop);
+
+        var rows = await ScoringCalls.OffPoolAsync(
+            () => samples.ConvertAll(sample => sample.Label(schema, target, reader)),
+            stop
+        );
+        var unlabeled = samples[0].RowNumbers.Count - rows[0].Count;
+        string?[] notes =
+        [
+            selection.Note,
+            inputs.Mapping.Note,
+            unlabeled > 0
+                ? $"{unlabeled:N0} rows without a value in '{target.Truth.Name}' were left out."
+                : null,
+            omitted > 0
+                ? $"{omitted:N0} columns that the model does not read were left out; name one with --group to include it."
+                : null,
+            target.Others.Count > 0
+                ? $"The report describes the target '{target.Output}'. Use --label for the others: {string.Join(", ", target.Others)}."
+                : null,
+        ];
+        return new ReportData(
+            target,
+            selection,
+            inputs.Mapping,
+            reader,
+            rows[0],
+            rows.ElementAtOrDefault(1) ?? ReportRows.Empty
+        )
+        {
+            Notes = [.. notes.OfType<string>()],
+        };
+    }
+
+    private async Task<RowInputs> MatchAsync(
+        ModelVersionSnapshot version,
+        DatasetManifest dataset,
+        ReportTarget target,
+        CancellationToken stop
+    )
+    {
+        var source = RowSource.Of(dataset) with { AllowsOrder = true, Target = target.Truth.Name };
+
+        // The training rows already hold their features, with the values that training saw.
+        return dataset.Id == version.Lineage.Dataset
+            ? new RowInputs(TrainedColumns.SignatureOf(version), source)
+            : await signatures.OfRowsAsync(version.Id, source, stop);
+    }
+
+    private static (List<DatasetColumn> Kept, int Omitted) ChooseOtherColumns(
+        DatasetManifest dataset,
+        IReadOnlyList<DatasetColumn> features,
+        ReportTarget target,
+        ReportDocument request
+    )
+    {
+        HashSet<string?> needed =
+        [
+            .. request.Groups,
+            .. target.Others,
+            dataset.Splits.Group,
+            dataset.Splits.Time,
+        ];
+        var all = dataset
+            .Schema.Where(column => column.Shape.Count == 0)
+            .ExceptBy(features.Select(feature => feature.Name), column => column.Name)
+            .OrderByDescending(column => column.Name == target.Truth.Name)
+            .ThenByDescending(column => needed.Contains(column.Name))
+            .ToList();
+        return ([.. all.Take(MaxOtherColumns)], Math.Max(0, all.Count - MaxOtherColumns));
+    }
+
+    private async Task ReadAsync(
+        DatasetManifest dataset,
+        RowInputs inputs,
+        List<DatasetColumn> others,
+        List<Sample> samples,
+        CancellationToken stop
+    )
+    {
+        List<DatasetColumn> read =
+        [
+            .. inputs.Columns.Concat(others).DistinctBy(column => column.Name),
+        ];
+        var first = 0L;
+        foreach (var shard in dataset.Shards)
+        {
+            using var file = await artifacts.AcquireAsync(shard.Artifact, stop);
+            using var batches = shards.ReadRows(file.Path, read, 0, long.MaxValue).GetEnumerator();
+            while (await ScoringCalls.OffPoolAsync(batches.MoveNext, stop))
+            {
+                var batch = batches.Current;
+                foreach (var sample in samples)
+                {
+                    if (sample.Draw(batch, first) is not { Length: > 0 } rows)
+                        continue;
+
+                    var taken = read.Index()
+                        .ToDictionary(
+                            pair => pair.Item.Name,
+                            pair => ColumnRows.Take(batch.Columns[pair.Index], pair.Item, rows)
+                        );
+                    var joined = await inputs.JoinAsync(
+                        [.. inputs.Columns.Select(column => taken[column.Name])],
+                        rows.Length,
+                        stop
+                    );
+                    var features = inputs
+                        .Mapping.Columns.Zip(joined.Columns)
+                        .DistinctBy(pair => pair.First.Name)
+                        .Select(pair => pair.Second);
+                    sample.Parts.Add([.. features, .. others.Select(column => taken[column.Name])]);
+                }
+                first += batch.Rows;
+            }
+        }
+    }
+
+    /// <summary>A uniform sample of one split, drawn in a single pass.</summary>
+    private sealed class Sample(DatasetManifest dataset, string split, int limit, int seed)
+    {
+        private SplitMix64 _random = new((ulong)seed);
+        private long _remaining = RowSelection.CountRows(dataset, split);
+
+        public List<long> RowNumbers { get; } = [];
+
+        public List<ColumnBatch[]> Parts { get; } = [];
+
+        public int[] Draw(DatasetBatch batch, long first)
+        {
+            List<int> drawn = [];
+            foreach (var row in batch.RowsOf(split == RowSelection.All ? null : split))
+            {
+                if (_random.NextBelow(Math.Max(1, _remaining--)) >= limit - RowNumbers.Count)
+                    continue;
+                drawn.Add(row);
+                RowNumbers.Add(first + row);
+            }
+            return [.. drawn];
+        }
+
+        /// <summary>Returns the rows that have a ground truth.</summary>
+        public ReportRows Label(
+            List<DatasetColumn> schema,
+            ReportTarget target,
+            OutputReader reader
+        )
+        {
+            if (Parts.Count == 0)
+                return ReportRows.Empty;
+
+            List<ColumnBatch> columns =
+            [
+                .. schema.Select((_, i) => ColumnBatch.Join(Parts.ConvertAll(part => part[i]))),
+            ];
+            var truth = columns[schema.FindIndex(column => column.Name == target.Truth.Name)];
+            double[] targets = [.. RowNumbers.Select((_, row) => reader.ReadTruth(truth, row))];
+            var rows = new ReportRows
+            {
+                Schema = schema,
+                Columns = columns,
+                Targets = targets,
+                RowNumbers = [.. RowNumbers],
+            };
+
+            int[] labeled =
+            [
+                .. Enumerable.Range(0, rows.Count).Where(row => double.IsFinite(targets[row])),
+            ];
+            return labeled.Length == rows.Count ? rows : rows.Take(labeled);
+        }
+    }
+}

@@ -1,0 +1,176 @@
+using System.Numerics;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Reports;
+using OrleansMl.Core.Reports.Rows;
+using OrleansMl.Core.Serving;
+
+namespace OrleansMl.Services.Reports;
+
+/// <summary>Scores a report's rows once for all sections, and reports what limits their validity.</summary>
+/// <param name="data">The rows.</param>
+/// <param name="general">Receives the findings and notes about the whole report.</param>
+/// <param name="time">Measures the model's speed.</param>
+internal sealed class ReportScoring(ReportData data, SectionWriter general, TimeProvider time)
+{
+    private const int MinRows = 512;
+    private const int FewRows = 30;
+    private const int MaxClasses = 10_000;
+
+    /// <summary>Adds the rows, the model and its predictions to a context.</summary>
+    /// <exception cref="InvalidInputException">No row can be evaluated.</exception>
+    public ReportContext Complete(ReportContext context, IInferenceSession session)
+    {
+        var reader = data.Reader;
+        RequireLabels(context);
+        var model = new SessionModel(session, data.Mapping, reader, context.Stop);
+        var rowsPerSecond = MeasureSpeed(model);
+        var limit = RowsIn(context.IsFull ? 300 : 3, rowsPerSecond, int.MaxValue);
+
+        var evaluated = ScorableRows.Of(model, data.Evaluated.Sample(limit, context.Seed));
+        if (evaluated.Rows.Count == 0)
+            throw new InvalidInputException(
+                $"{context.Version.Id} could not score any row of {context.Dataset!.Id}: {evaluated.Reason}."
+            );
+        var training = ScorableRows.Of(model, data.Training.Sample(limit, context.Seed));
+        Review(evaluated);
+
+        var classes = reader.Classes;
+        var hasNewClasses = reader.ModelClassCount > 0 && classes.Count > reader.ModelClassCount;
+        return context with
+        {
+            Model = model,
+            PredictionBudget = context.IsFull
+                ? RowsIn(60, rowsPerSecond, 2_000_000)
+                : RowsIn(1, rowsPerSecond, 100_000),
+            Features = SessionModel.FeaturesOf(data.Mapping),
+            Output = data.Target.Output,
+            Label = data.Target.Truth.Name,
+            Classes = classes,
+            PositiveClass = classes.Count == 2 ? FindPositiveClass() : null,
+            Quantile = data.Target.Quantile,
+            Evaluated = evaluated.Rows,
+            Predictions = evaluated.Predictions with { ClassCount = classes.Count },
+            IsHeldOut = data.Selection.IsHeldOut,
+            Training = training.Rows,
+            TrainingPredictions = training.Predictions with { ClassCount = classes.Count },
+            MembershipObstacle =
+                data.Selection.MembershipObstacle
+                ?? (training.Rows.Count == 0 ? "the dataset has no labeled training rows" : null),
+            NetworkObstacle =
+                context.NetworkObstacle
+                ?? (
+                    hasNewClasses
+                        ? "some rows have a label that the network has no output for"
+                        : null
+                ),
+        };
+    }
+
+    private int FindPositiveClass()
+    {
+        var (reader, classes) = (data.Reader, data.Reader.Classes);
+        if (reader.PositiveLabel is { } label)
+            return classes[0] == label ? 0 : 1;
+
+        // A model that declares no classes has them in the order of the rows, which must not matter.
+        return reader.ModelClassCount == 0 && string.CompareOrdinal(classes[0], classes[1]) > 0
+            ? 0
+            : 1;
+    }
+
+    private void RequireLabels(ReportContext context)
+    {
+        var (reader, column) = (data.Reader, data.Target.Truth.Name);
+        if (data.Evaluated.Count == 0)
+            throw new InvalidInputException(
+                $"{context.Dataset!.Id} has no rows with a value in '{column}' in the split '{data.Selection.Split}'."
+            );
+        if (reader.Classes.Count > Math.Max(MaxClasses, reader.ModelClassCount))
+            throw new InvalidInputException(
+                $"label: expected at most {MaxClasses:N0} classes in '{column}', got {reader.Classes.Count:N0}."
+            );
+
+        if (
+            reader.ModelClassCount > 0
+            && data.Evaluated.Targets.All(target => target >= reader.ModelClassCount)
+        )
+            throw new InvalidInputException(
+                $"None of the labels in '{column}' ({Quote(reader.Classes.Skip(reader.ModelClassCount))}) is a class of {context.Version.Id} ({Quote(reader.Classes.Take(reader.ModelClassCount))}). Name another column (--label), or import the model with --labels."
+            );
+    }
+
+    private void Review(ScorableRows evaluated)
+    {
+        var (reader, rows) = (data.Reader, evaluated.Rows);
+        if (data.Selection.IsHeldOut == false)
+            general.AddFinding(
+                FindingSeverity.Warning,
+                "not_held_out",
+                "The model was evaluated on rows that it was trained on, so its scores are too optimistic.",
+                $"{rows.Count:N0} rows of the split '{data.Selection.Split}'",
+                "Report on a test split, or on a dataset that the model has not seen (--data)."
+            );
+        if (rows.Count < FewRows)
+            general.AddFinding(
+                FindingSeverity.Warning,
+                "few_rows",
+                "Too few rows were evaluated for reliable scores.",
+                $"{rows.Count} rows",
+                "Report on a larger labeled dataset (--data)."
+            );
+        if (evaluated.Rejected > 0)
+            general.AddFinding(
+                FindingSeverity.Warning,
+                "unscorable_rows",
+                $"The model cannot score some rows, and all metrics leave them out. In the first, {evaluated.Reason}.",
+                $"{evaluated.Rejected:N0} of {evaluated.Rejected + rows.Count:N0} rows",
+                "Fix these values, or train a model that accepts them."
+            );
+
+        var unknown = rows.Targets.Count(target =>
+            reader.ModelClassCount > 0 && target >= reader.ModelClassCount
+        );
+        if (unknown > 0)
+            general.AddFinding(
+                FindingSeverity.Warning,
+                "unknown_labels",
+                $"Some rows have a label that the model cannot predict, and count as errors: {Quote(reader.Classes.Skip(reader.ModelClassCount))}.",
+                $"{unknown:N0} of {rows.Count:N0} rows",
+                "Correct these labels, or train the model with these classes."
+            );
+
+        if (evaluated.Imputed > 0)
+            general.AddNote(
+                $"{evaluated.Imputed:N0} missing values were imputed, as in batch scoring."
+            );
+        if (reader.ConvertsLogits)
+            general.AddNote(
+                "The model's scores are not probabilities, so they were treated as logits and converted with softmax."
+            );
+    }
+
+    /// <summary>Returns the rows per second of the fastest of a few calls, which other load affects least.</summary>
+    private double MeasureSpeed(SessionModel model)
+    {
+        var rows = data.Evaluated.Sample(Math.Min(model.BatchRows, 256), seed: 0);
+        var seconds = double.PositiveInfinity;
+        for (var call = 0; call < 3; call++)
+        {
+            var start = time.GetTimestamp();
+            ScorableRows.Of(model, rows);
+            seconds = Math.Min(seconds, time.GetElapsedTime(start).TotalSeconds);
+        }
+        return rows.Count / Math.Max(seconds, 1e-6);
+    }
+
+    // Rounded to a power of two, so that the same report rarely differs between runs.
+    private static int RowsIn(double seconds, double rowsPerSecond, int limit)
+    {
+        var rows = (uint)Math.Clamp(seconds * rowsPerSecond, MinRows, int.MaxValue);
+        return Math.Min(limit, 1 << BitOperations.Log2(rows));
+    }
+
+    private static string Quote(IEnumerable<string> labels) =>
+        string.Join(", ", labels.Take(5).Select(label => $"'{label}'"));
+}

@@ -1,0 +1,39 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Core.Reports;
+using OrleansMl.Core.Work;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Reports;
+
+/// <summary>Registers model reports.</summary>
+public static class ReportServiceCollectionExtensions
+{
+    /// <summary>Adds the report task and its sections.</summary>
+    /// <param name="services">The silo's services.</param>
+    /// <param name="work">Configures the task.</param>
+    public static IServiceCollection AddOrleansMlReports(
+        this IServiceCollection services,
+        Action<WorkKindRules>? work = null
+    )
+    {
+        // Performance
+
+        // Debugging
+
+        // Interpretability
+
+        // Robustness
+
+        // Privacy
+
+        services.AddSingleton<ReportDataLoader>().AddSingleton<ReportBuilder>();
+        return services.AddWork<ReportWork>(
+            ReportDocument.Kind,
+            rules =>
+            {
+                rules.WaitsForComputeSlots = true;
+                work?.Invoke(rules);
+            }
+        );
+    }
+}

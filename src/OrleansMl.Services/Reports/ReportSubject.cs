@@ -1,0 +1,79 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Comparing;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Reports;
+using OrleansMl.Core.Reports.Rows;
+using OrleansMl.Services.Comparing;
+
+namespace OrleansMl.Services.Reports;
+
+/// <summary>The exact versions that a report is about.</summary>
+/// <param name="Version">The model version.</param>
+/// <param name="Dataset">The rows; null if <paramref name="Obstacle"/> is set.</param>
+/// <param name="Obstacle">Why no rows can be evaluated; null if they can.</param>
+internal sealed record ReportSubject(
+    ModelVersionSnapshot Version,
+    DatasetManifest? Dataset,
+    string? Obstacle
+)
+{
+    /// <summary>Resolves and checks a request.</summary>
+    /// <exception cref="NotFoundException">The model or the dataset does not exist.</exception>
+    /// <exception cref="InvalidInputException">The request names no dataset for an imported model, or a column or split that the dataset lacks.</exception>
+    public static async Task<ReportSubject> FindAsync(
+        IGrainFactory grains,
+        ReportDocument request,
+        CancellationToken cancellationToken
+    )
+    {
+        var parts = request.Model.Split('@');
+        var model = grains.GetGrain<IModelGrain>(parts[0]);
+        var number = await model.ResolveAsync(
+            parts.ElementAtOrDefault(1) ?? "latest",
+            cancellationToken
+        );
+        var version =
+            (number is null ? null : await model.GetVersionAsync(number.Value, cancellationToken))
+            ?? throw new NotFoundException($"Model version {request.Model} was not found.");
+        if (ReportTarget.FindObstacle(version) is { } obstacle)
+            return new(version, null, obstacle);
+
+        var reference = DatasetReference.Parse(
+            request.Dataset
+                ?? version.Lineage.Dataset?.ToString()
+                ?? throw new InvalidInputException(
+                    $"dataset: {version.Id} was not trained in this cluster, so a report needs labeled rows. Run: oml model report {version.Id} --data DATASET --label COLUMN"
+                )
+        );
+        var dataset =
+            await grains
+                .GetGrain<IDatasetGrain>(reference.Name)
+                .GetVersionAsync(reference.Version, cancellationToken)
+            ?? throw new NotFoundException(
+                $"Dataset version {reference} was not found. Name another dataset (--data)."
+            );
+
+        var split = RowSelection.Of(version, dataset, request.Split).Split;
+        var evaluation = new EvaluateDocument
+        {
+            Model = request.Model,
+            Dataset = request.Dataset,
+            Split = split,
+        };
+        dataset = await UnseenRows.ChooseAsync(
+            grains,
+            dataset,
+            [version],
+            evaluation,
+            cancellationToken
+        );
+
+        // Reject a misspelled column now rather than in the task.
+        _ = new OutputReader(version, ReportTarget.Of(version, dataset, request.Label));
+        foreach (var group in request.Groups)
+            ReportTarget.RequireColumn(dataset, "groups", group);
+        return new(version, dataset, null);
+    }
+}

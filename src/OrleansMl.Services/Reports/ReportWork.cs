@@ -1,0 +1,74 @@
+using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Reports;
+using OrleansMl.Core.Trust;
+using OrleansMl.Core.Work;
+using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Reports;
+
+/// <summary>Computes a model report and stores it with the version.</summary>
+internal sealed class ReportWork(
+    IGrainFactory grains,
+    ReportBuilder builder,
+    ModelReports reports,
+    IArtifactStore store,
+    IProjects projects,
+    IClusterUpgrade upgrade,
+    TimeProvider time
+) : IWork<ReportDocument, ReportSummary>, IDerivedWork<ReportDocument, ReportSummary>
+{
+    public async Task<IReadOnlyList<string>> FindInputsAsync(
+        ReportDocument document,
+        CancellationToken cancellationToken
+    )
+    {
+        await upgrade.RequireAsync(IClusterUpgrade.Since020, "Model reports", cancellationToken);
+        var (version, dataset, _) = await ReportSubject.FindAsync(
+            grains,
+            document,
+            cancellationToken
+        );
+        return dataset is null
+            ? [LineageNodeIds.Of(version.Id)]
+            : [LineageNodeIds.Of(version.Id), LineageNodeIds.Of(dataset.Id)];
+    }
+
+    // Promotion rules read the newest report, so reusing an older one would not have the effect of the request.
+    public async Task<bool> IsThereAsync(
+        ReportSummary result,
+        CancellationToken cancellationToken
+    ) =>
+        result.FailedSections.Count == 0
+        && (await reports.FindAsync(result.Model, full: null, cancellationToken))?.Artifact
+            == result.Artifact;
+
+    public async Task<ReportSummary> RunAsync(
+        WorkContext<ReportDocument, ReportSummary> work,
+        CancellationToken stop
+    )
+    {
+        // An alias or a dataset may have moved on since the task was submitted.
+        var request = work.Document with
+        {
+            Model = work.MadeOf[0]["model/".Length..],
+            Dataset = work.MadeOf.ElementAtOrDefault(1)?["data/".Length..],
+        };
+        var subject = await ReportSubject.FindAsync(grains, request, stop);
+        var worker = request.Full
+            ? new ReportWorker(work.Id, subject, grains, store, projects, time, stop)
+            : null;
+
+        var report = await builder.BuildAsync(
+            subject,
+            request,
+            worker,
+            done => work.ReportAsync(done, ReportSections.Names.Count, "sections"),
+            stop
+        );
+        return await reports.StoreAsync(report, work.Start.Document, replace: true, stop);
+    }
+}
