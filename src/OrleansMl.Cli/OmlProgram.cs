@@ -8,6 +8,7 @@ using OrleansMl.Cli.Experiments;
 using OrleansMl.Cli.Features;
 using OrleansMl.Cli.Federated;
 using OrleansMl.Cli.Flows;
+using OrleansMl.Cli.Labeling;
 using OrleansMl.Cli.Lineage;
 using OrleansMl.Cli.Models;
 using OrleansMl.Cli.Operations;
@@ -75,7 +76,12 @@ internal sealed class OmlProgram(CliEnvironment environment)
         [
             new(
                 "Data and features",
-                [DatasetCommand.Build(), FeatureCommand.Build(), LineageCommand.Build()]
+                [
+                    DatasetCommand.Build(),
+                    FeatureCommand.Build(),
+                    LabelCommand.Build(),
+                    LineageCommand.Build(),
+                ]
             ),
             new(
                 "Training",

@@ -5,6 +5,7 @@ using OrleansMl.Client.Experiments;
 using OrleansMl.Client.Features;
 using OrleansMl.Client.Federated;
 using OrleansMl.Client.Flows;
+using OrleansMl.Client.Labeling;
 using OrleansMl.Client.Models;
 using OrleansMl.Client.Reports;
 using OrleansMl.Client.Serving;
@@ -26,6 +27,9 @@ public interface IOrleansMlClient
 
     /// <inheritdoc cref="OrleansMlClient.Features"/>
     IFeaturesClient Features { get; }
+
+    /// <inheritdoc cref="OrleansMlClient.Labelings"/>
+    ILabelingsClient Labelings { get; }
 
     /// <inheritdoc cref="OrleansMlClient.Runs"/>
     IRunsClient Runs { get; }

@@ -5,6 +5,7 @@ using OrleansMl.Client.Experiments;
 using OrleansMl.Client.Features;
 using OrleansMl.Client.Federated;
 using OrleansMl.Client.Flows;
+using OrleansMl.Client.Labeling;
 using OrleansMl.Client.Models;
 using OrleansMl.Client.Reports;
 using OrleansMl.Client.Serving;
@@ -54,6 +55,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         _inference = InferenceClient.OverHttp(options, _transport.Endpoints);
         Datasets = new DatasetsClient(_transport);
         Features = new FeaturesClient(_transport);
+        Labelings = new LabelingsClient(_transport);
         Runs = new RunsClient(_transport);
         Experiments = new ExperimentsClient(_transport);
         Models = new ModelsClient(_transport);
@@ -77,6 +79,9 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
 
     /// <summary>Feature views: save, find, read, delete.</summary>
     public FeaturesClient Features { get; }
+
+    /// <summary>Labelings: save, analyze, apply, delete.</summary>
+    public LabelingsClient Labelings { get; }
 
     /// <summary>Training runs: submit, watch, cancel, resume, compare.</summary>
     public RunsClient Runs { get; }
@@ -196,6 +201,8 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     IDatasetsClient IOrleansMlClient.Datasets => Datasets;
 
     IFeaturesClient IOrleansMlClient.Features => Features;
+
+    ILabelingsClient IOrleansMlClient.Labelings => Labelings;
 
     IRunsClient IOrleansMlClient.Runs => Runs;
 

@@ -36,6 +36,9 @@ public static class OrleansMlErrorCodes
     /// <summary>No response arrived in time; a command may have been executed.</summary>
     public const string Timeout = "timeout";
 
+    /// <summary>A task that the client waited for failed or was cancelled.</summary>
+    public const string TaskFailed = "task_failed";
+
     /// <summary>A request in a stream failed; the protocol provides a message, but no code.</summary>
     public const string StreamedError = "streamed_error";
 

@@ -7,6 +7,7 @@ using OrleansMl.Gateway.Features;
 using OrleansMl.Gateway.Federated;
 using OrleansMl.Gateway.Federated.Grpc;
 using OrleansMl.Gateway.Flows;
+using OrleansMl.Gateway.Labeling;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Lineage;
 using OrleansMl.Gateway.Mlflow;
@@ -44,6 +45,7 @@ public static class GatewayEndpoints
         OperationsEndpoints.Map(app);
         DatasetEndpoints.Map(app);
         FeatureEndpoints.Map(app);
+        LabelingEndpoints.Map(app);
         RunEndpoints.Map(app);
         ExperimentEndpoints.Map(app);
         ModelEndpoints.Map(app);

@@ -19,6 +19,7 @@ using OrleansMl.Services.Comparing;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Flows;
+using OrleansMl.Services.Labeling;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Reports;
 using OrleansMl.Services.Search;
@@ -198,6 +199,9 @@ internal static class SiloHost
         services.AddOrleansMlReports(options => options.Slots = Serving);
         services.AddOrleansMlFeatures(options =>
             options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Train) ? 1 : 0
+        );
+        services.AddOrleansMlLabeling(options =>
+            options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Train) ? 2 : 0
         );
         // A search waits for its trials, which take the slots that trainings take.
         services.AddOrleansMlSearch(options =>

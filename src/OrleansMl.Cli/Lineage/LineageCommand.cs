@@ -14,7 +14,7 @@ internal static class LineageCommand
         );
         var thing = command.Argument<string[]>(
             "THING",
-            "A model version (fashion@7 or fashion@champion), a dataset version (data fashion@3), a feature view (feature carriers) or a task (work ID).",
+            "A model version (fashion@7 or fashion@champion), a dataset version (data fashion@3), a feature view (feature carriers), a labeling (labeling spam), a labeling function (function spam:has_link@2) or a task (work ID).",
             arity: new ArgumentArity(1, 2)
         );
         var from = command.Option<bool>(

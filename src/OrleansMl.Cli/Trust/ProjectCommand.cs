@@ -152,7 +152,10 @@ internal static class ProjectCommand
 
     private static Func<CliSession, ProjectShare> ShareArguments(Command command)
     {
-        var kind = command.Argument<string>("KIND", "dataset, feature-view, model or topic.");
+        var kind = command.Argument<string>(
+            "KIND",
+            "dataset, feature-view, labeling, model or topic."
+        );
         kind.AcceptOnlyFromAmong([.. ResourceKinds.Shareable.Keys]);
         var name = command.Argument<string>("NAME", "The resource's name, without a version.");
         var project = command.Option<string>(

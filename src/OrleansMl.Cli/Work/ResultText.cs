@@ -1,6 +1,8 @@
 using System.Text.Json;
+using OrleansMl.Cli.Labeling;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Labeling;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Serving.Rows;
@@ -44,6 +46,12 @@ internal static class ResultText
                 break;
             case "training-set":
                 FeatureResultText.ShowTrainingSet(session, result);
+                break;
+            case "label":
+                LabelingText.Show(session, Read<LabelingResult>(result));
+                break;
+            case "label-analysis":
+                LabelingText.Show(session, Read<LabelingAnalysis>(result));
                 break;
             default:
                 session.Line(

@@ -28,4 +28,9 @@ public sealed record DatasetOrigin
     [Id(20)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ImportedFile>? Sources { get; init; }
+
+    /// <summary>For rows that a labeling labeled: the lineage names of the labeling, the source and all else that the labels depend on.</summary>
+    [Id(37)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? LabelingInputs { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>The kinds of resource that a project owns. Datasets, feature views, models and topics can be shared.</summary>
+/// <summary>The kinds of resource that a project owns. Datasets, feature views, labelings, models and topics can be shared.</summary>
 public enum ResourceKind
 {
     /// <summary>A dataset with all its versions.</summary>
@@ -29,4 +29,7 @@ public enum ResourceKind
 
     /// <summary>An experiment with its tracked runs.</summary>
     Experiment,
+
+    /// <summary>A labeling with its functions and manual labels.</summary>
+    Labeling,
 }

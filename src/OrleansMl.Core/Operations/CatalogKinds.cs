@@ -39,6 +39,9 @@ public static class CatalogKinds
     /// <summary>Feature views, by name.</summary>
     public const string FeatureView = "feature-view";
 
+    /// <summary>Labelings, by name.</summary>
+    public const string Labeling = "labeling";
+
     /// <summary>What searches have found, by their ids.</summary>
     public const string Found = "found";
 

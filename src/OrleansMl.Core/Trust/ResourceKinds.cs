@@ -11,6 +11,7 @@ public static class ResourceKinds
         {
             ["dataset"] = ResourceKind.Dataset,
             ["feature-view"] = ResourceKind.FeatureView,
+            ["labeling"] = ResourceKind.Labeling,
             ["model"] = ResourceKind.Model,
             ["topic"] = ResourceKind.Topic,
         };

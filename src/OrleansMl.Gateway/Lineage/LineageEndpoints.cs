@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Labeling;
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
@@ -26,7 +27,7 @@ internal static class LineageEndpoints
         lineage
             .MapGet("/{kind}/{name}", GetAsync)
             .WithSummary(
-                "Show a resource's upstream lineage, or its downstream lineage with ?from=true. Example resources: data/fashion@3, feature/carriers@2, model/fashion@champion, work/ID, file/SHA-256"
+                "Show a resource's upstream lineage, or its downstream lineage with ?from=true. Example resources: data/fashion@3, feature/carriers@2, labeling/spam@3, function/spam:has_link@2, model/fashion@champion, work/ID, file/SHA-256"
             )
             .TakesQuery(
                 "from",
@@ -50,9 +51,11 @@ internal static class LineageEndpoints
             "data" => LineageNodeIds.Of(await FindDatasetAsync(name, context)),
             "model" => LineageNodeIds.Of(await FindModelAsync(name, context)),
             "feature" => LineageNodeIds.OfView(await FindViewAsync(name, context)),
+            "labeling" => LineageNodeIds.OfLabeling(await FindLabelingAsync(name, context)),
+            "function" => LineageNodeIds.OfFunction(await FindFunctionAsync(name, context)),
             "work" or "file" => $"{kind}/{QueryReading.Name(name, kind)}",
             _ => throw RequestException.Invalid(
-                $"'{kind}' is not a valid resource type: expected data, feature, model, work or file."
+                $"'{kind}' is not a valid resource type: expected data, feature, labeling, function, model, work or file."
             ),
         };
         return await derivations.FollowAsync(
@@ -86,6 +89,35 @@ internal static class LineageEndpoints
             ? throw new NotFoundException($"Feature view '{name}' was not found.")
             : $"{newest.Name}@{newest.Version}";
     }
+
+    private static async Task<string> FindLabelingAsync(string name, HttpContext context) =>
+        name.Contains('@', StringComparison.Ordinal)
+            ? name
+            : $"{name}@{(await GetLabelingAsync(name, context)).Version}";
+
+    private static async Task<string> FindFunctionAsync(string name, HttpContext context)
+    {
+        if (name.Contains('@', StringComparison.Ordinal))
+            return name;
+        if (name.Split(':') is not [var labeling, var function])
+            throw RequestException.Invalid(
+                $"Expected a function such as spam:has_link or spam:has_link@2, got '{name}'."
+            );
+
+        return (await GetLabelingAsync(labeling, context))
+                .Functions.FirstOrDefault(each => each.Name == function)
+                ?.Id
+            ?? throw new NotFoundException($"Labeling '{labeling}' has no function '{function}'.");
+    }
+
+    private static async Task<LabelingSnapshot> GetLabelingAsync(
+        string name,
+        HttpContext context
+    ) =>
+        await context
+            .Grain<ILabelingGrain>(QueryReading.Name(name, "labeling"))
+            .GetAsync(version: null, context.RequestAborted)
+        ?? throw new NotFoundException($"Labeling '{name}' was not found.");
 
     private static async Task<ModelVersionId> FindModelAsync(string text, HttpContext context)
     {

@@ -19,6 +19,7 @@ internal sealed class ProjectContents(
     [
         (CatalogKinds.Dataset, ResourceKind.Dataset),
         (CatalogKinds.FeatureView, ResourceKind.FeatureView),
+        (CatalogKinds.Labeling, ResourceKind.Labeling),
         (CatalogKinds.Model, ResourceKind.Model),
         (CatalogKinds.Flow, ResourceKind.Flow),
         (CatalogKinds.BatchSchedule, ResourceKind.Schedule),

@@ -62,7 +62,9 @@ internal static class ProjectEndpoints
         shares
             .MapPut("", ShareAsync)
             .Audited("project.share", "share", "name")
-            .WithSummary("Let another project read a dataset, feature-view, model or topic")
+            .WithSummary(
+                "Let another project read a dataset, feature-view, labeling, model or topic"
+            )
             .TakesCommandId()
             .TakesNoBody();
         shares

@@ -20,12 +20,26 @@ public static class LineageNodeIds
     /// <summary>A feature view version's name.</summary>
     public static string OfView(string view) => $"feature/{view}";
 
+    /// <summary>A labeling version's name.</summary>
+    public static string OfLabeling(string labeling) => $"labeling/{labeling}";
+
+    /// <summary>The name of a labeling function's version, such as <c>function/spam:has_link@2</c>.</summary>
+    public static string OfFunction(string function) => $"function/{function}";
+
+    /// <summary>The name of a revision of a labeling's manual labels.</summary>
+    public static string OfManualLabels(string labeling, long revision) =>
+        $"manual-labels/{labeling}@{revision}";
+
     /// <summary>Returns the resource of a lineage node; null for a file, which belongs to no project.</summary>
     public static (ResourceKind Kind, string Name)? ResourceOf(string node) =>
         node.Split('@')[0].Split('/', 2) switch
         {
             ["data", var name] => (ResourceKind.Dataset, name),
             ["feature", var name] => (ResourceKind.FeatureView, name),
+            ["labeling" or "function" or "manual-labels", var name] => (
+                ResourceKind.Labeling,
+                name.Split(':')[0]
+            ),
             ["model", var name] => (ResourceKind.Model, name),
             ["work", var id] => (ResourceKind.Task, id),
             _ => null,
@@ -39,6 +53,7 @@ public static class LineageNodeIds
         [
             .. (manifest.Origin?.Files ?? []).Select(file => $"file/{file.Hex}"),
             .. (manifest.Origin?.Datasets ?? []).Select(Of),
+            .. manifest.Origin?.LabelingInputs ?? [],
             .. manifest
                 .Schema.Select(column => column.Feature?.View)
                 .OfType<string>()
@@ -61,10 +76,13 @@ public static class LineageNodeIds
         );
         if (manifest.Lineage is { } scored)
             inputs.AddRange([Of(scored.Model), Of(scored.Input)]);
-        var operation =
-            manifest.Lineage is not null ? "scoring"
-            : manifest.Origin is { Datasets.Count: > 0 } ? "join"
-            : "import";
+        var operation = manifest switch
+        {
+            { Lineage: not null } => "scoring",
+            { Origin.LabelingInputs: not null } => "labeling",
+            { Origin.Datasets.Count: > 0 } => "join",
+            _ => "import",
+        };
         return new Derivation
         {
             Made = Of(manifest.Id),

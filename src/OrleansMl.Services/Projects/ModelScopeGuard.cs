@@ -6,7 +6,7 @@ using OrleansMl.Services.Lineage;
 namespace OrleansMl.Services.Projects;
 
 /// <summary>
-/// Keeps a key that is limited to some models from changing a dataset or feature view that feeds any other model. Topics need no
+/// Keeps a key that is limited to some models from changing a dataset, feature view or labeling that feeds any other model. Topics need no
 /// check, because only keys for all models can access them.
 /// </summary>
 public sealed class ModelScopeGuard(Derivations derivations, IProjects projects)
@@ -56,10 +56,7 @@ public sealed class ModelScopeGuard(Derivations derivations, IProjects projects)
         CancellationToken cancellationToken
     )
     {
-        if (
-            caller.Models.All
-            || use is not { IsWrite: true, Kind: ResourceKind.Dataset or ResourceKind.FeatureView }
-        )
+        if (caller.Models.All || !use.IsWrite || NodeTypeOf(use.Kind) is null)
             return null;
         if (await FindModelOutsideAsync(use, caller.Models, cancellationToken) is not { } model)
             return null;
@@ -78,7 +75,7 @@ public sealed class ModelScopeGuard(Derivations derivations, IProjects projects)
         CancellationToken cancellationToken
     )
     {
-        var start = $"{(changed.Kind is ResourceKind.Dataset ? "data" : "feature")}/{changed.Name}";
+        var start = $"{NodeTypeOf(changed.Kind)}/{changed.Name}";
         HashSet<string> seen = [start];
         Queue<string> pending = new([start]);
         while (pending.TryDequeue(out var resource))
@@ -113,6 +110,15 @@ public sealed class ModelScopeGuard(Derivations derivations, IProjects projects)
     // The caller may change a model in its scope anyway. Only federated versions inherit that model's feature views.
     private static bool PassesOn(string resource, Derivation step) =>
         !IsModel(resource) || step.Operation == "rounds";
+
+    private static string? NodeTypeOf(ResourceKind kind) =>
+        kind switch
+        {
+            ResourceKind.Dataset => "data",
+            ResourceKind.FeatureView => "feature",
+            ResourceKind.Labeling => "labeling",
+            _ => null,
+        };
 
     private static bool IsModel(string node) => node.StartsWith(Model, StringComparison.Ordinal);
 

@@ -27,6 +27,7 @@ public sealed class ProjectStorage(
         "dataset/",
         "model/",
         "feature/",
+        "votes/",
         "run/",
         "job/",
         "federated/",

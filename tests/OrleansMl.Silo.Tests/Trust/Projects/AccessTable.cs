@@ -23,6 +23,8 @@ internal static class AccessTable
         POST /api/v1/runs/template <- {"dataset":"$","targets":["y"]}
         IDatasetGrain.GetAsync
         IDatasetGrain.GetVersionAsync
+        GET /api/v1/labelings/{labeling}
+        ILabelingGrain.GetAsync
         GET /api/v1/models/{model}
         GET /api/v1/models/{model}/versions
         GET /api/v1/models/{model}/versions/{reference}
@@ -218,6 +220,8 @@ internal static class AccessTable
         IDatasetImportGrain.SubmitAsync
         PUT /api/v1/features/{view}
         IFeatureViewGrain.SaveAsync
+        PUT /api/v1/labelings/{labeling} <- {dataset: $, classes: [a, b]}
+        ILabelingGrain.SaveAsync
         POST /api/v1/models/{model}/versions/{reference}/propose
         POST /api/v1/runs <- {{{{Run}}}}
         POST /api/v1/runs/{id}/cancel
@@ -264,6 +268,8 @@ internal static class AccessTable
         POST /api/v1/datasets/{name}/versions/{version}/verdict
         DELETE /api/v1/features/{view}
         IFeatureViewGrain.DeleteAsync
+        DELETE /api/v1/labelings/{labeling}
+        ILabelingGrain.DeleteAsync
         POST /api/v1/models/{model}/import
         POST /api/v1/models/{model}/import/check
         PUT /api/v1/models/{model}/aliases/{alias}
@@ -369,6 +375,7 @@ internal static class AccessTable
         GET /api/v1/status
         ITrainingPoolGrain.GetAsync => default
         GET /api/v1/datasets
+        GET /api/v1/labelings
 
         reader trainer operator admin | any | all models
         GET /api/v1/models

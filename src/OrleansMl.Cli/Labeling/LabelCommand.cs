@@ -1,0 +1,186 @@
+using System.CommandLine;
+using Spectre.Console;
+
+namespace OrleansMl.Cli.Labeling;
+
+/// <summary><c>oml label</c>.</summary>
+internal static class LabelCommand
+{
+    private const string Example = "spam";
+
+    private static readonly SingleResourceCommands One = new("oml label", Name, Example);
+
+    public static Command Build()
+    {
+        var command = new Command(
+            "label",
+            "Label a dataset's rows with labeling functions and by hand."
+        );
+        Command[] subcommands = [Save(), List(), Show(), Analyze(), Apply(), Delete()];
+        foreach (var subcommand in subcommands)
+            command.Add(subcommand);
+
+        return command.Examples(
+            $"oml label save {Example} labeling.yaml",
+            $"oml label analyze {Example}",
+            $"oml label apply {Example}"
+        );
+    }
+
+    private static Command Save()
+    {
+        var command = new Command(
+            "save",
+            "Create or update a labeling: a dataset's classes and labeling functions."
+        );
+        var name = Name(command);
+        var file = command.Argument<string>(
+            "FILE",
+            "A YAML or JSON file that defines the labeling. Use '-' to read standard input."
+        );
+        command.Examples($"oml label save {Example} labeling.yaml");
+        return command.Shows(
+            async session =>
+                await session.Client.Labelings.SaveAsync(
+                    session.Get(name),
+                    await TextFiles.ReadAsync(session, session.Get(file)),
+                    session.Stopping
+                ),
+            LabelingText.Show
+        );
+    }
+
+    private static Command List()
+    {
+        var command = new Command("ls", "List labelings, newest first.");
+        var search = command.Argument<string[]>(
+            "WORD",
+            "Search terms, matched against a labeling's name, dataset, classes, functions and description.",
+            arity: ArgumentArity.ZeroOrMore
+        );
+        var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
+        command.Examples("oml label ls", "oml label ls link");
+        return command.Lists(
+            session =>
+                session.Client.Labelings.ListAsync(
+                    session.Get(search) is { Length: > 0 } words ? string.Join(' ', words) : null,
+                    session.Get(limit),
+                    session.Stopping
+                ),
+            ("labeling", each => $"{each.Name}@{each.Version}"),
+            ("dataset", each => each.Dataset),
+            ("classes", each => LabelingText.Names(each.Classes)),
+            ("functions", each => LabelingText.Names(each.Functions)),
+            ("description", each => LabelingText.OneLine(each.Description))
+        );
+    }
+
+    private static Command Show() =>
+        One.Shows(
+            "show",
+            "Show a labeling and the versions of its functions.",
+            (session, reference) =>
+                reference.Split('@') is [var name, var number]
+                && int.TryParse(number, out var version)
+                    ? session.Client.Labelings.GetAsync(name, version, session.Stopping)
+                    : session.Client.Labelings.GetAsync(
+                        reference,
+                        cancellationToken: session.Stopping
+                    ),
+            LabelingText.Show
+        );
+
+    private static Command Analyze()
+    {
+        var command = new Command(
+            "analyze",
+            "Show each labeling function's coverage, overlaps, conflicts and accuracy, with example rows."
+        );
+        var name = Name(command);
+        var dataset = Dataset(command);
+        var examples = command.Option(
+            "--examples",
+            "Number of example rows per function, 0 to 100.",
+            otherwise: 2
+        );
+        var function = command.Option<string?>(
+            "--function NAME",
+            "Show example rows only for this function."
+        );
+        command.Examples(
+            $"oml label analyze {Example}",
+            $"oml label analyze {Example} --function has_link --examples 20"
+        );
+        return command.Shows(
+            session =>
+                WaitAsync(
+                    session,
+                    "analyzing",
+                    session.Client.Labelings.AnalyzeAsync(
+                        session.Get(name),
+                        session.Get(dataset),
+                        session.Get(examples),
+                        session.Get(function),
+                        session.Stopping
+                    )
+                ),
+            LabelingText.Show
+        );
+    }
+
+    private static Command Apply()
+    {
+        var command = new Command(
+            "apply",
+            "Combine the votes with a label model, and write a dataset version with probabilistic labels."
+        );
+        var name = Name(command);
+        var dataset = Dataset(command);
+        command.Examples($"oml label apply {Example}");
+        return command.Shows(
+            session =>
+                WaitAsync(
+                    session,
+                    "labeling",
+                    session.Client.Labelings.ApplyAsync(
+                        session.Get(name),
+                        session.Get(dataset),
+                        session.Stopping
+                    )
+                ),
+            LabelingText.Show
+        );
+    }
+
+    private static Command Delete()
+    {
+        var command = new Command(
+            "rm",
+            "Delete a labeling with its manual labels. Labeled datasets are kept."
+        );
+        var name = Name(command);
+        command.Examples($"oml label rm {Example}");
+        return command.Runs(async session =>
+        {
+            var labeling = session.Get(name);
+            _ = await session.Client.Labelings.GetAsync(
+                labeling,
+                cancellationToken: session.Stopping
+            );
+            await session.Client.Labelings.DeleteAsync(labeling, session.Stopping);
+            session.Result(new { deleted = true }, $"deleted labeling {labeling}");
+        });
+    }
+
+    private static Task<T> WaitAsync<T>(CliSession session, string activity, Task<T> task) =>
+        session.Live ? session.Console.Status().StartAsync(activity, _ => task) : task;
+
+    private static Option<string?> Dataset(Command command) =>
+        command.Option<string?>(
+            "--dataset NAME",
+            "The dataset version to use, as NAME or NAME@VERSION. Default: the labeling's dataset."
+        );
+
+    private static Argument<string> Name(Command command) =>
+        command.Argument<string>("LABELING", "The labeling's name.");
+}

@@ -1,0 +1,14 @@
+namespace OrleansMl.Contracts.Labeling;
+
+/// <summary>Two labeling functions that vote alike more often than their accuracies explain.</summary>
+public sealed record CorrelatedFunctions
+{
+    /// <summary>The name of one function.</summary>
+    public required string First { get; init; }
+
+    /// <summary>The name of the other function.</summary>
+    public required string Second { get; init; }
+
+    /// <summary>The strength of the dependence, up to 1.</summary>
+    public required double Correlation { get; init; }
+}

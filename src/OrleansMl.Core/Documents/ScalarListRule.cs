@@ -1,0 +1,16 @@
+using System.Text.Json.Nodes;
+
+namespace OrleansMl.Core.Documents;
+
+/// <summary>A list of values that are read as they are spelled; see <see cref="ScalarTextRule"/>.</summary>
+internal sealed class ScalarListRule(string expected, int least, int most) : ValueRule
+{
+    private readonly ListRule _list = new(new ScalarTextRule(expected), least, most);
+
+    public override string Expected => _list.Expected;
+
+    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+        _list.Read(node, path, reading);
+
+    public override JsonObject ToJsonSchema() => _list.ToJsonSchema();
+}

@@ -1,0 +1,143 @@
+using System.Diagnostics.CodeAnalysis;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Trust;
+
+namespace OrleansMl.Core.Labeling;
+
+/// <summary>A labeling as people write it: a dataset, its classes and the functions that vote on its rows.</summary>
+public sealed record LabelingDocument
+{
+    /// <summary>The maximum number of functions.</summary>
+    public const int MaxFunctions = 500;
+
+    private static readonly DocumentLimits Limits = new() { MaxDocumentBytes = 256 << 10 };
+
+    /// <summary>The description.</summary>
+    [Key("A description, such as instructions for the people who label.", Unset = "none")]
+    [Text("a string of 1 to 2000 characters", 2_000)]
+    public string Description { get; init; } = "";
+
+    /// <summary>The rows.</summary>
+    [Key("The dataset whose rows are labeled.")]
+    [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
+    public required DatasetReference Dataset { get; init; }
+
+    /// <summary>The classes.</summary>
+    [Key("The classes. Each row belongs to one of them.")]
+    [Form(typeof(ScalarListRule), "a class name", 2, 200)]
+    public required IReadOnlyList<string> Classes { get; init; }
+
+    /// <summary>The column with labels from people.</summary>
+    [Key(
+        "A column with labels from people. An empty cell or -1 means that the label is unknown.",
+        Unset = "none"
+    )]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public string? KnownLabels { get; init; }
+
+    /// <summary>The row key.</summary>
+    [Key(
+        "The columns that identify a row, so that its manual label applies in later dataset versions.",
+        Unset = "all columns except known labels and votes"
+    )]
+    [Count(1, 100)]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public IReadOnlyList<string>? Key { get; init; }
+
+    /// <summary>The default text column.</summary>
+    [Key(
+        "The column that keywords and regular expressions search.",
+        Unset = "the only text column"
+    )]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public string? Text { get; init; }
+
+    /// <summary>The functions.</summary>
+    [Key(
+        "The labeling functions. Each votes for a class or abstains.",
+        Unset = "none: all labels come from people"
+    )]
+    [Count(0, MaxFunctions)]
+    public IReadOnlyList<LabelingFunctionDocument> Functions { get; init; } = [];
+
+    /// <summary>The label model.</summary>
+    [Key(
+        "The label model that combines the votes; auto chooses by cross-validation on the labels from people."
+    )]
+    [Words("auto", "majority", "generative", "weighted")]
+    public string LabelModel { get; init; } = "auto";
+
+    /// <summary>The treatment of rows without a label.</summary>
+    [Key(
+        "What happens to rows with neither a vote nor a label from people: drop leaves them out, keep leaves their label empty, and prior gives them the label model's probabilities for a row without votes."
+    )]
+    public UnlabeledRows Unlabeled { get; init; }
+
+    /// <summary>The label column.</summary>
+    [Key(
+        "The name of the label column in the labeled dataset.",
+        Unset = "the name of known_labels, or label"
+    )]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public string? Label { get; init; }
+
+    /// <summary>The labeled dataset.</summary>
+    [Key("The dataset that receives the labeled rows as its next version.", Unset = "NAME-labeled")]
+    [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
+    public string? Output { get; init; }
+
+    /// <summary>Reads a document; returns false with all errors if it is invalid.</summary>
+    public static bool TryParse(
+        string text,
+        [NotNullWhen(true)] out LabelingDocument? document,
+        out IReadOnlyList<DocumentError> errors
+    ) =>
+        Document.TryRead<LabelingDocument, LabelingDocument>(
+            text,
+            Limits,
+            Check,
+            out document,
+            out errors
+        );
+
+    /// <summary>Reads a document.</summary>
+    /// <exception cref="InvalidInputException">It is invalid.</exception>
+    public static LabelingDocument Parse(string text) =>
+        TryParse(text, out var document, out var errors)
+            ? document
+            : throw DocumentError.ToException("labeling", errors);
+
+    /// <summary>Returns the name of the labeled dataset for a labeling's name.</summary>
+    public string OutputOf(string labeling) => Output ?? $"{labeling}-labeled";
+
+    /// <summary>Lists the resources that the labeling of this name uses.</summary>
+    public IEnumerable<ResourceUse> GetUses(string labeling) =>
+        [
+            ResourceUse.Store(ResourceKind.Dataset, OutputOf(labeling)),
+            ResourceUse.Read(ResourceKind.Dataset, Dataset.Name),
+            .. Functions.SelectMany(function => function.GetUses()),
+        ];
+
+    private static LabelingDocument Check(LabelingDocument labeling, DocumentReading reading)
+    {
+        if (
+            labeling.Classes.CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is
+            { } repeated
+        )
+            reading.ReportKey("classes", $"class '{repeated}' is listed more than once.");
+        if (labeling.KnownLabels is { } known && labeling.Key?.Contains(known) == true)
+            reading.ReportKey(
+                "key",
+                $"'{known}' holds the known labels, so it cannot identify a row. Use other columns."
+            );
+
+        foreach (var (i, function) in labeling.Functions.Index())
+            LabelingFunctionRules.Check(function, labeling.Classes, $"functions[{i}]", reading);
+
+        return labeling;
+    }
+}

@@ -1,0 +1,185 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Trust;
+
+namespace OrleansMl.Core.Labeling;
+
+/// <summary>An entry of a labeling's functions, as people write it.</summary>
+public sealed record LabelingFunctionDocument
+{
+    internal const string NamePattern = "^[A-Za-z0-9_][A-Za-z0-9_.-]*$";
+
+    // A key that a later release adds must not change the definitions, and with them the versions, of existing functions.
+    private static readonly JsonSerializerOptions DefinitionJson = new(ContractsJson.Options)
+    {
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    };
+
+    /// <summary>The name.</summary>
+    [Key(
+        "The function's name. Required, except with columns or use.",
+        Unset = "the name of the column or shared function"
+    )]
+    [Text("1 to 100 letters, digits, '_', '.' and '-'", 100, NamePattern)]
+    public string? Name { get; init; }
+
+    /// <summary>The class.</summary>
+    [Key(
+        "The class to vote for when the rule matches.",
+        Unset = "the class that the expression, lookup or model returns"
+    )]
+    [Form(typeof(ScalarTextRule), "a class name")]
+    public string? Vote { get; init; }
+
+    /// <summary>A SQL expression.</summary>
+    [Key(
+        "A SQL condition, or without vote an expression that returns a class or NULL to abstain.",
+        Unset = "none"
+    )]
+    [Text("a SQL expression", 10_000)]
+    public string? Sql { get; init; }
+
+    /// <summary>Words or phrases.</summary>
+    [Key("Words or phrases; the function votes if the text contains any of them.", Unset = "none")]
+    [Form(typeof(ScalarListRule), "a word or phrase", 1, 10_000)]
+    public IReadOnlyList<string>? Keywords { get; init; }
+
+    /// <summary>A regular expression.</summary>
+    [Key(
+        "A regular expression in .NET syntax; the function votes if it matches anywhere in the text.",
+        Unset = "none"
+    )]
+    [Text("a regular expression", 10_000)]
+    public string? Regex { get; init; }
+
+    /// <summary>The text column; for a function made from <see cref="Columns"/>, its column of votes.</summary>
+    [Key(
+        "For keywords and regex: the text column to search.",
+        Unset = "the labeling's text column"
+    )]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public string? Column { get; init; }
+
+    /// <summary>Whether case matters.</summary>
+    [Key("For keywords and regex: whether upper and lower case differ.", Unset = "false")]
+    public bool? CaseSensitive { get; init; }
+
+    /// <summary>Whether keywords match only complete words.</summary>
+    [Key("For keywords: whether a match must not be part of a longer word.", Unset = "true")]
+    public bool? WholeWords { get; init; }
+
+    /// <summary>The time limit of a regular expression.</summary>
+    [Key("For regex: the time limit for matching 1,000 rows, at most 1m.", Unset = "5s")]
+    [Form(typeof(DurationRule))]
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>A lookup.</summary>
+    [Key("A lookup; the function votes if the row is found in another dataset.", Unset = "none")]
+    public LookupDocument? Lookup { get; init; }
+
+    /// <summary>A model.</summary>
+    [Key("A model whose predictions are the votes.", Unset = "none")]
+    [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
+    public string? Model { get; init; }
+
+    /// <summary>The least probability.</summary>
+    [Key(
+        "For model: the probability below which the function abstains.",
+        Unset = "the model's own decision is used"
+    )]
+    [Range(0, 1)]
+    public double? Threshold { get; init; }
+
+    /// <summary>The model's class.</summary>
+    [Key(
+        "For model with vote: the model's class that leads to the vote.",
+        Unset = "the same as vote"
+    )]
+    [Form(typeof(ScalarTextRule), "a class name")]
+    public string? Predicts { get; init; }
+
+    /// <summary>Columns of votes.</summary>
+    [Key(
+        "Columns of votes that were computed elsewhere; * matches any characters. Each column becomes a function.",
+        Unset = "none"
+    )]
+    [Count(1, LabelingDocument.MaxFunctions)]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public IReadOnlyList<string>? Columns { get; init; }
+
+    /// <summary>The value that abstains.</summary>
+    [Key("For columns: the value that means no vote. An empty cell always abstains.", Unset = "-1")]
+    [Form(typeof(ScalarTextRule), "a value")]
+    public string? Abstain { get; init; }
+
+    /// <summary>Shared functions.</summary>
+    [Key(
+        "Functions of another labeling: LABELING for all, LABELING:FUNCTION or LABELING:FUNCTION@VERSION. The version is fixed when you save.",
+        Unset = "none"
+    )]
+    [Text(
+        "LABELING, LABELING:FUNCTION or LABELING:FUNCTION@VERSION",
+        220,
+        "^[a-z0-9][a-z0-9._-]{0,99}(:[A-Za-z0-9_][A-Za-z0-9_.-]*(@[1-9][0-9]{0,8})?)?$"
+    )]
+    public string? Use { get; init; }
+
+    /// <summary>The key that determines what the function does.</summary>
+    [JsonIgnore]
+    public string Kind => GetKinds().FirstOrDefault("column");
+
+    /// <summary>Reads the result of <see cref="ToDefinition"/>.</summary>
+    public static LabelingFunctionDocument FromDefinition(string definition) =>
+        JsonSerializer.Deserialize<LabelingFunctionDocument>(definition, DefinitionJson)!;
+
+    /// <summary>Writes everything except the name as JSON.</summary>
+    public string ToDefinition() =>
+        JsonSerializer.Serialize(this with { Name = null }, DefinitionJson);
+
+    /// <summary>Lists the datasets, models and labelings that the function reads.</summary>
+    public IEnumerable<ResourceUse> GetUses()
+    {
+        if (Lookup is { } lookup)
+            yield return ResourceUse.Read(ResourceKind.Dataset, lookup.Dataset.Name);
+        if (Model is { } model)
+            yield return ResourceUse.Read(ResourceKind.Model, model);
+        if (Use is { } shared)
+            yield return ResourceUse.Read(ResourceKind.Labeling, shared.Split(':')[0]);
+    }
+
+    /// <summary>Describes the rule in one line.</summary>
+    public string Describe()
+    {
+        const int MaxLength = 300;
+        var rule = Kind switch
+        {
+            "sql" => $"sql {Sql}",
+            "keywords" => $"keywords in {Column}: {string.Join(", ", Keywords!)}",
+            "regex" => $"regex in {Column}: {Regex}",
+            "lookup" => $"lookup of {string.Join(", ", Lookup!.Keys)} in {Lookup.Dataset}",
+            "model" => $"model {Model}{(Threshold is null ? "" : $" with threshold {Threshold}")}",
+            _ => $"votes in column {Column}",
+        };
+        var line = rule.ReplaceLineEndings(" ").Trim();
+        return (line.Length > MaxLength ? $"{line[..MaxLength]}..." : line)
+            + (Vote is null ? "" : $" -> {Vote}");
+    }
+
+    internal IEnumerable<string> GetKinds() =>
+        new (string Key, object? Value)[]
+        {
+            ("sql", Sql),
+            ("keywords", Keywords),
+            ("regex", Regex),
+            ("lookup", Lookup),
+            ("model", Model),
+            ("columns", Columns),
+            ("use", Use),
+        }
+            .Where(kind => kind.Value is not null)
+            .Select(kind => kind.Key);
+}

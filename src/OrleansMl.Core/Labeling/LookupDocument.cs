@@ -1,0 +1,34 @@
+using OrleansMl.Contracts.Documents;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Documents;
+
+namespace OrleansMl.Core.Labeling;
+
+/// <summary>The table in which a labeling function looks rows up.</summary>
+public sealed record LookupDocument
+{
+    /// <summary>The table.</summary>
+    [Key("The dataset to look the row up in.")]
+    [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
+    public required DatasetReference Dataset { get; init; }
+
+    /// <summary>The row's columns.</summary>
+    [Key("The row's columns whose values are looked up. Values must be equal, including case.")]
+    [Count(1, 10)]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public required IReadOnlyList<string> Keys { get; init; }
+
+    /// <summary>The table's columns.</summary>
+    [Key("The corresponding columns of the lookup dataset.", Unset = "the same names as keys")]
+    [Count(1, 10)]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public IReadOnlyList<string>? Match { get; init; }
+
+    /// <summary>The table's column with classes.</summary>
+    [Key(
+        "The lookup dataset's column that holds the class to vote for.",
+        Unset = "the function's vote"
+    )]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public string? Value { get; init; }
+}

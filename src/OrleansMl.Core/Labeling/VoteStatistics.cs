@@ -1,0 +1,125 @@
+using OrleansMl.Contracts.Labeling;
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Core.Labeling;
+
+/// <summary>Measures coverage, overlaps, conflicts and accuracy of labeling functions.</summary>
+public sealed class VoteStatistics
+{
+    private const double Z = 1.959963984540054;
+
+    private readonly Agreement[] _rows;
+    private readonly short[] _known;
+    private readonly IReadOnlyList<string> _classes;
+
+    /// <summary>Finds the rows on which functions overlap or conflict.</summary>
+    /// <param name="votes">One array per function, with a class index or -1 for each row.</param>
+    /// <param name="known">Each row's label from people, or -1.</param>
+    /// <param name="classes">The class names.</param>
+    public VoteStatistics(IEnumerable<short[]> votes, short[] known, IReadOnlyList<string> classes)
+    {
+        (_known, _classes) = (known, classes);
+        _rows = new Agreement[known.Length];
+
+        var firstVotes = new short[known.Length];
+        foreach (var column in votes)
+        {
+            for (var row = 0; row < column.Length; row++)
+            {
+                if (column[row] < 0)
+                    continue;
+
+                if (_rows[row] is Agreement.NoVote)
+                    (_rows[row], firstVotes[row]) = (Agreement.OneVote, column[row]);
+                else if (_rows[row] is not Agreement.Conflict)
+                    _rows[row] =
+                        column[row] == firstVotes[row] ? Agreement.Overlap : Agreement.Conflict;
+            }
+        }
+    }
+
+    private enum Agreement : byte
+    {
+        NoVote,
+        OneVote,
+        Overlap,
+        Conflict,
+    }
+
+    /// <summary>The number of rows with at least one vote.</summary>
+    public int CoveredRows => _rows.Count(row => row is not Agreement.NoVote);
+
+    /// <summary>Analyzes one of the functions. The examples have no values yet.</summary>
+    public FunctionAnalysis Analyze(LabelingFunction function, short[] votes, int examples)
+    {
+        var (count, overlaps, conflicts, correct, incorrect) = (0, 0, 0, 0, 0);
+        var isVoted = new bool[_classes.Count];
+        for (var row = 0; row < votes.Length; row++)
+        {
+            if (votes[row] < 0)
+                continue;
+
+            count++;
+            isVoted[votes[row]] = true;
+            overlaps += _rows[row] is Agreement.OneVote ? 0 : 1;
+            conflicts += _rows[row] is Agreement.Conflict ? 1 : 0;
+            correct += _known[row] == votes[row] ? 1 : 0;
+            incorrect += IsIncorrect(votes, row) ? 1 : 0;
+        }
+
+        var labeled = correct + incorrect;
+        return new FunctionAnalysis
+        {
+            Name = function.Name,
+            Id = function.Id,
+            Classes = [.. _classes.Where((_, i) => isVoted[i])],
+            Votes = count,
+            Coverage = (double)count / votes.Length,
+            Overlaps = (double)overlaps / votes.Length,
+            Conflicts = (double)conflicts / votes.Length,
+            Correct = correct,
+            Incorrect = incorrect,
+            Accuracy = labeled == 0 ? null : (double)correct / labeled,
+            AccuracyInterval = labeled == 0 ? null : Wilson(correct, labeled),
+            Examples = FindExamples(votes, examples),
+        };
+    }
+
+    private static ConfidenceInterval Wilson(int successes, int trials)
+    {
+        var center = (successes + (Z * Z / 2)) / (trials + (Z * Z));
+        var margin =
+            Z
+            * Math.Sqrt(((double)successes * (trials - successes) / trials) + (Z * Z / 4))
+            / (trials + (Z * Z));
+        return new ConfidenceInterval
+        {
+            Low = successes == 0 ? 0 : center - margin,
+            High = successes == trials ? 1 : center + margin,
+        };
+    }
+
+    private bool IsIncorrect(short[] votes, int row) =>
+        _known[row] >= 0 && _known[row] != votes[row];
+
+    private List<VoteExample> FindExamples(short[] votes, int count)
+    {
+        var voted = Enumerable.Range(0, votes.Length).Where(row => votes[row] >= 0);
+        return
+        [
+            .. voted
+                .Where(row => IsIncorrect(votes, row))
+                .Concat(voted.Where(row => _rows[row] is Agreement.Conflict))
+                .Concat(voted)
+                .Distinct()
+                .Take(count)
+                .Select(row => new VoteExample
+                {
+                    Row = row,
+                    Vote = _classes[votes[row]],
+                    Label = _known[row] < 0 ? null : _classes[_known[row]],
+                    IsConflict = _rows[row] is Agreement.Conflict,
+                }),
+        ];
+    }
+}

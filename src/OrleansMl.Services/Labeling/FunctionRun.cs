@@ -1,0 +1,98 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Labeling.Voters;
+
+namespace OrleansMl.Services.Labeling;
+
+/// <summary>Collects one function's votes on a dataset version, starting from the cached ones. Not thread-safe.</summary>
+internal sealed class FunctionRun
+{
+    private readonly BoundFunction _function;
+    private readonly DatasetManifest _dataset;
+    private Voter? _voter;
+
+    public FunctionRun(
+        BoundFunction function,
+        string key,
+        DatasetManifest dataset,
+        IReadOnlyDictionary<ArtifactId, ShardVotes> cached
+    )
+    {
+        (_function, Key, _dataset) = (function, key, dataset);
+
+        var current = dataset.Shards.Select(shard => shard.Artifact).ToHashSet();
+        Shards = cached.Where(shard => current.Contains(shard.Key)).ToDictionary();
+        MissingRows = dataset
+            .Shards.Where(shard => !Shards.ContainsKey(shard.Artifact))
+            .Sum(shard => shard.Rows);
+    }
+
+    /// <summary>The key of its entry in the cache.</summary>
+    public string Key { get; }
+
+    public Dictionary<ArtifactId, ShardVotes> Shards { get; }
+
+    /// <summary>The rows that the cache lacked.</summary>
+    public long MissingRows { get; }
+
+    public IReadOnlyList<DatasetColumn> Columns => _function.Columns;
+
+    public async Task OpenAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            _voter = await _function.Open(cancellationToken);
+        }
+        catch (InvalidInputException error)
+        {
+            throw Named(error);
+        }
+    }
+
+    public void Close() => _voter?.Dispose();
+
+    /// <summary>Votes on a batch that starts at the row <paramref name="first"/> of a shard.</summary>
+    public void Vote(
+        DatasetShard shard,
+        int first,
+        int rows,
+        IReadOnlyList<ColumnBatch> columns,
+        CancellationToken cancellationToken
+    )
+    {
+        var soFar =
+            Shards.GetValueOrDefault(shard.Artifact)
+            ?? new ShardVotes(new short[shard.Rows], FailedRows: 0);
+        try
+        {
+            var failed = _voter!.Vote(columns, soFar.Votes.AsSpan(first, rows), cancellationToken);
+            Shards[shard.Artifact] = soFar with { FailedRows = soFar.FailedRows + failed };
+        }
+        catch (InvalidInputException error)
+        {
+            throw Named(error);
+        }
+    }
+
+    /// <summary>Concatenates the votes of all shards.</summary>
+    public FunctionVotes Join()
+    {
+        var parts = _dataset.Shards.Select(shard => Shards[shard.Artifact]).ToList();
+        var failed = parts.Sum(part => (long)part.FailedRows);
+        if (parts is [var only])
+            return new FunctionVotes(_function.Function, only.Votes, MissingRows, failed);
+
+        var (votes, end) = (new short[_dataset.Rows], 0);
+        foreach (var part in parts)
+        {
+            part.Votes.CopyTo(votes, end);
+            end += part.Votes.Length;
+        }
+        return new FunctionVotes(_function.Function, votes, MissingRows, failed);
+    }
+
+    private InvalidInputException Named(InvalidInputException error) =>
+        new($"Function '{_function.Function.Name}': {error.Message}", error);
+}

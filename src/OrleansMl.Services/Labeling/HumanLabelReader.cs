@@ -1,0 +1,72 @@
+using OrleansMl.Core.Labeling;
+
+namespace OrleansMl.Services.Labeling;
+
+/// <summary>Combines the column of known labels with the manual labels, which take precedence.</summary>
+public sealed class HumanLabelReader(LabelingRowReader reader, IManualLabels store)
+{
+    /// <summary>Reads the label of each row.</summary>
+    public async Task<HumanLabels> ReadAsync(
+        ResolvedLabeling resolved,
+        CancellationToken cancellationToken
+    )
+    {
+        var manual = await store.ReadAsync(resolved.Labeling.Name, cancellationToken);
+        var rows = await reader.ReadAsync(
+            resolved,
+            withIds: manual.Labels.Count > 0,
+            cancellationToken
+        );
+
+        var notes = Merge(resolved, rows, manual);
+        if (manual.Ties > 0)
+            notes.Add(
+                $"Rows whose manual labels are tied and were not used: {manual.Ties:N0}. Resolve them in the review queue."
+            );
+
+        return new HumanLabels(rows.Known, rows.Splits, manual.Revision, notes);
+    }
+
+    private static List<string> Merge(
+        ResolvedLabeling resolved,
+        LabelingRows rows,
+        ManualLabelSet manual
+    )
+    {
+        if (rows.Ids is not { } ids)
+            return [];
+
+        var classes = new LabelClasses(resolved.Labeling.Classes);
+        HashSet<RowId> used = [];
+        var (matched, replaced) = (0, 0);
+        for (var row = 0; row < ids.Length; row++)
+        {
+            if (
+                !manual.Labels.TryGetValue(ids[row], out var name)
+                || classes.Find(name) is not { } label
+            )
+                continue;
+
+            used.Add(ids[row]);
+            matched++;
+            replaced += rows.Known[row] >= 0 && rows.Known[row] != label ? 1 : 0;
+            rows.Known[row] = label;
+        }
+
+        List<string> notes = [];
+        if (used.Count < manual.Labels.Count)
+            notes.Add(
+                $"Manual labels that match no row of {resolved.Dataset.Id} or no class of {resolved.Id}, and were not used: {manual.Labels.Count - used.Count:N0}."
+            );
+        if (matched > used.Count)
+            notes.Add(
+                $"Some rows have the same key, so {used.Count:N0} manual labels apply to {matched:N0} rows."
+            );
+        if (replaced > 0)
+            notes.Add(
+                $"Rows on which a manual label replaces a different one in '{resolved.Labeling.KnownLabels}': {replaced:N0}."
+            );
+
+        return notes;
+    }
+}

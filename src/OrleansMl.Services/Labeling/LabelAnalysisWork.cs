@@ -1,0 +1,40 @@
+using OrleansMl.Contracts.Labeling;
+using OrleansMl.Core.Labeling;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Labeling;
+
+/// <summary>Computes the votes that are not cached, and analyzes all of them.</summary>
+public sealed class LabelAnalysisWork(
+    Labelings labelings,
+    LabelingVotes votes,
+    LabelingAnalyzer analyzer
+) : IWork<LabelAnalysisDocument, LabelingAnalysis>
+{
+    /// <summary>The task's kind.</summary>
+    public const string Kind = "label-analysis";
+
+    /// <inheritdoc/>
+    public async Task<LabelingAnalysis> RunAsync(
+        WorkContext<LabelAnalysisDocument, LabelingAnalysis> work,
+        CancellationToken stop
+    )
+    {
+        var document = work.Document;
+        var resolved = await labelings.ResolveAsync(document, [], stop);
+        LabelingAnalyzer.RequireFunction(resolved, document.Function);
+
+        var all = await votes.GetAsync(
+            resolved,
+            (done, total) => work.ReportAsync(done, total, "votes"),
+            stop
+        );
+        return await analyzer.AnalyzeAsync(
+            resolved,
+            all,
+            document.Examples,
+            document.Function,
+            stop
+        );
+    }
+}

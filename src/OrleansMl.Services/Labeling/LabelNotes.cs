@@ -1,0 +1,54 @@
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Labeling;
+
+namespace OrleansMl.Services.Labeling;
+
+/// <summary>Describes what a labeled dataset leaves out, and what its test split can measure.</summary>
+internal static class LabelNotes
+{
+    public static IEnumerable<string> Of(
+        ResolvedLabeling resolved,
+        RowLabels labels,
+        HumanLabels human
+    )
+    {
+        if (labels.UncoveredRows > 0)
+            yield return DescribeUncovered(resolved, labels);
+
+        if (LabelingColumns.LeftOut(resolved.Labeling) is { Count: > 0 } leftOut)
+            yield return $"Columns of votes and known labels are not copied, because they would reveal the label to a model: {VoteNotes.List(leftOut)}.";
+
+        if (
+            labels.Counts.Where(count => count.Value == 0).Select(count => count.Key).ToList() is
+            { Count: > 0 } empty
+        )
+            yield return $"Classes that no row is labeled with: {VoteNotes.List(empty)}.";
+
+        if (labels.FunctionRows > 0)
+            yield return DescribeTestRows(human);
+    }
+
+    private static string DescribeUncovered(ResolvedLabeling resolved, RowLabels labels)
+    {
+        var rows =
+            $"{labels.UncoveredRows:N0} of {resolved.Dataset.Rows:N0} rows have neither a vote nor a label from people";
+        return labels.Unlabeled switch
+        {
+            UnlabeledRows.Keep => $"{rows}; their label columns are empty.",
+            UnlabeledRows.Prior =>
+                $"{rows}; they got the label model's probabilities for a row without votes.",
+            _ when labels.FunctionRows == 0 => $"{rows} and were left out.",
+            _ => $"{rows} and were left out. To include them, set 'unlabeled: prior'.",
+        };
+    }
+
+    private static string DescribeTestRows(HumanLabels human)
+    {
+        var rows = Enumerable
+            .Range(0, human.Labels.Length)
+            .Count(row => human.Labels[row] >= 0 && human.Splits[row] == DatasetSplits.Test);
+        return rows >= ProbabilisticLabels.MinHumanTestRows
+            ? $"People labeled {rows:N0} test rows. The label model did not use them, and test metrics will use only them."
+            : $"People labeled {rows} of the test rows, and at least {ProbabilisticLabels.MinHumanTestRows} are needed to measure a model's true accuracy.";
+    }
+}

@@ -1,0 +1,218 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Labeling;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Labeling;
+using OrleansMl.Core.Labeling.Models;
+using OrleansMl.Core.Trust;
+using OrleansMl.Core.Work;
+using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Scoring;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Labeling;
+
+/// <summary>Fits a label model to a labeling's votes, and writes the rows with probabilistic labels as a dataset version.</summary>
+public sealed class LabelWork(
+    IGrainFactory grains,
+    Labelings labelings,
+    LabelingVotes votes,
+    HumanLabelReader humans,
+    IManualLabels manual,
+    LabeledDatasetWriter writer,
+    Derivations derivations,
+    IProjects projects,
+    TimeProvider time
+) : IWork<LabelTaskDocument, LabelingResult>, IDerivedWork<LabelTaskDocument, LabelingResult>
+{
+    /// <summary>The task's kind.</summary>
+    public const string Kind = "label";
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<string>> FindInputsAsync(
+        LabelTaskDocument document,
+        CancellationToken cancellationToken
+    )
+    {
+        var resolved = await labelings.ResolveAsync(document, [], cancellationToken);
+        await CheckOutputAsync(resolved, cancellationToken);
+        return InputsOf(
+            resolved,
+            await manual.GetRevisionAsync(resolved.Labeling.Name, cancellationToken)
+        );
+    }
+
+    /// <summary>An earlier result counts only while it is the latest version, which is the one that training reads by default.</summary>
+    public async Task<bool> IsThereAsync(
+        LabelingResult result,
+        CancellationToken cancellationToken
+    ) =>
+        (await Dataset(result.Dataset.Name).GetVersionAsync(version: null, cancellationToken))?.Id
+        == result.Dataset;
+
+    /// <inheritdoc/>
+    public async Task<LabelingResult> RunAsync(
+        WorkContext<LabelTaskDocument, LabelingResult> work,
+        CancellationToken stop
+    )
+    {
+        var resolved = await labelings.ResolveAsync(work.Document, work.MadeOf, stop);
+        await CheckOutputAsync(resolved, stop);
+        var human = await humans.ReadAsync(resolved, stop);
+        var all = await votes.GetAsync(
+            resolved,
+            (done, total) => work.ReportAsync(done, total, "votes"),
+            stop
+        );
+
+        var (model, labels) = await ScoringCalls.OffPoolAsync(
+            () => Fit(resolved, all, human, stop),
+            stop
+        );
+        List<string> notes =
+        [
+            .. LabelNotes.Of(resolved, labels, human),
+            .. model?.Warnings ?? [],
+            .. VoteNotes.Of(resolved, all),
+            .. human.Notes,
+        ];
+
+        // An attempt that finds newer manual labels writes other shards, so it is a different command.
+        var commandId = $"label/{Derivations.HashOf(work.Id, $"{human.Revision}")}";
+        var inputs = InputsOf(resolved, human.Revision);
+        var commit = await writer.WriteAsync(commandId, resolved, labels, stop) with
+        {
+            Source = $"{resolved.Dataset.Id} with {resolved.Id}",
+            Reading = model is null ? notes : [model.Explanation, .. notes],
+            Origin = new DatasetOrigin
+            {
+                Hash = Derivations.HashOf(Kind, commandId),
+                LabelingInputs = [.. inputs.Distinct()],
+            },
+        };
+
+        await LabelingLineage.RecordAsync(derivations, resolved, stop);
+        var manifest = await GrainRetry.CallAsync(
+            () => Dataset(resolved.Labeling.Output).CommitAsync(commit, stop),
+            time,
+            stop
+        );
+        return Describe(resolved, manifest, labels, model) with
+        {
+            Computed = VoteNotes.Computed(all),
+            Notes = notes,
+        };
+    }
+
+    private static IReadOnlyList<string> InputsOf(ResolvedLabeling resolved, long revision) =>
+        revision == 0
+            ? resolved.GetInputs()
+            :
+            [
+                .. resolved.GetInputs(),
+                LineageNodeIds.OfManualLabels(resolved.Labeling.Name, revision),
+            ];
+
+    private static (LabelModelResult? Model, RowLabels Labels) Fit(
+        ResolvedLabeling resolved,
+        IReadOnlyList<FunctionVotes> votes,
+        HumanLabels human,
+        CancellationToken stop
+    )
+    {
+        var document = LabelingDocument.Parse(resolved.Labeling.Document);
+        List<short[]> columns = [.. votes.Select(function => function.Votes)];
+        var hasVotes = columns.Exists(column =>
+            column.AsSpan().ContainsAnyExcept(LabelClasses.None)
+        );
+        if (!hasVotes && !human.Labels.AsSpan().ContainsAnyExcept(LabelClasses.None))
+            throw new InvalidInputException(
+                $"No row of {resolved.Dataset.Id} has a vote or a label from people, so there is nothing to write. Add labeling functions, or label some rows in the console."
+            );
+
+        if (!hasVotes)
+        {
+            var unlabeled =
+                document.Unlabeled is UnlabeledRows.Prior ? UnlabeledRows.Drop : document.Unlabeled;
+            return (null, new RowLabels(document.Classes, human.Labels, columns, [], unlabeled));
+        }
+
+        // Test labels must not influence the training labels, or test metrics would be too optimistic.
+        short[] known = [.. human.Labels];
+        for (var row = 0; row < known.Length; row++)
+        {
+            if (human.Splits[row] == DatasetSplits.Test)
+                known[row] = LabelClasses.None;
+        }
+
+        var model = LabelModelSelection.Fit(
+            new VoteMatrix(known.Length, document.Classes.Count, columns),
+            known,
+            new LabelModelOptions(LabelModelText.Parse(document.LabelModel)),
+            stop
+        );
+        return (
+            model,
+            new RowLabels(
+                document.Classes,
+                human.Labels,
+                columns,
+                model.Probabilities,
+                document.Unlabeled
+            )
+        );
+    }
+
+    private static LabelingResult Describe(
+        ResolvedLabeling resolved,
+        DatasetManifest output,
+        RowLabels labels,
+        LabelModelResult? model
+    ) =>
+        new()
+        {
+            Dataset = output.Id,
+            Labeling = resolved.Id,
+            Source = resolved.Dataset.Id,
+            Label = resolved.Labeling.Label,
+            Rows = output.Rows,
+            HumanRows = labels.HumanRows,
+            FunctionRows = labels.FunctionRows,
+            UncoveredRows = labels.UncoveredRows,
+            Classes = labels.Counts,
+            Functions = resolved.Functions.Count,
+            LabelModel = model is null ? null : LabelModelText.NameOf(model.Chosen),
+            Reason = model?.Explanation,
+            Scores =
+            [
+                .. (model?.Scores ?? []).Select(score => new LabelModelCandidate
+                {
+                    Model = LabelModelText.NameOf(score.Kind),
+                    Accuracy = score.Accuracy,
+                    LogLoss = score.LogLoss,
+                }),
+            ],
+            Correlated = LabelModelText.Describe(model?.Correlated ?? [], resolved.Labeling),
+        };
+
+    private async Task CheckOutputAsync(
+        ResolvedLabeling resolved,
+        CancellationToken cancellationToken
+    )
+    {
+        var (name, output) = (resolved.Labeling.Name, resolved.Labeling.Output);
+        projects.Require(name, ResourceUse.Store(ResourceKind.Dataset, output));
+
+        var existing = await Dataset(output).GetVersionAsync(version: null, cancellationToken);
+        if (
+            existing is not null
+            && (existing.Origin?.LabelingInputs is null || output == resolved.Dataset.Id.Name)
+        )
+            throw new InvalidInputException(
+                $"The labeled rows would replace the dataset '{output}', which contains other data. Set another 'output' in labeling '{name}', or delete that dataset."
+            );
+    }
+
+    private IDatasetGrain Dataset(string name) => grains.GetGrain<IDatasetGrain>(name);
+}

@@ -1,0 +1,118 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Labeling;
+using OrleansMl.Core.Labeling.Voters;
+using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Watching.Quality;
+using OrleansMl.Services.Scoring;
+
+namespace OrleansMl.Services.Labeling;
+
+/// <summary>Votes by the predictions of a served model.</summary>
+internal sealed class ModelVoter(
+    LabelingFunctionDocument function,
+    ModelVersionId model,
+    RowInputs inputs,
+    LabelClasses classes,
+    ScoringCalls calls
+) : Voter
+{
+    private const int RowsPerCall = 1_024;
+
+    public override int Vote(
+        IReadOnlyList<ColumnBatch> columns,
+        Span<short> votes,
+        CancellationToken cancellationToken
+    )
+    {
+        // The caller has a dedicated thread, which may block.
+        var predictions = PredictAsync(columns, votes.Length, cancellationToken)
+            .GetAwaiter()
+            .GetResult();
+
+        votes.Fill(LabelClasses.None);
+        foreach (var (row, prediction) in predictions)
+            votes[row] = function.Vote is { } vote
+                ? VoteFor(vote, prediction)
+                : VoteForPredicted(prediction);
+
+        return votes.Length - predictions.Count;
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        inputs.Dispose();
+        base.Dispose(disposing);
+    }
+
+    private async Task<List<(int Row, PredictedValue Prediction)>> PredictAsync(
+        IReadOnlyList<ColumnBatch> columns,
+        int rows,
+        CancellationToken cancellationToken
+    )
+    {
+        List<(int, PredictedValue)> predictions = [];
+        var batch = await inputs.JoinAsync(columns, rows, cancellationToken);
+        foreach (var part in Enumerable.Range(0, rows).Chunk(RowsPerCall))
+        {
+            var scored = await calls.ScoreAsync(model, batch.Read(part), cancellationToken);
+            if (scored.Rows.Length == 0)
+                continue;
+
+            var values = PredictedValues.Read(inputs.Signature, scored.Outputs);
+            if (values.Count != scored.Rows.Length)
+                throw new InvalidInputException(
+                    $"Model {model} returns neither a class nor a score for each row. Use a classifier."
+                );
+
+            predictions.AddRange(scored.Rows.Zip(values));
+        }
+        return predictions;
+    }
+
+    private short VoteFor(string vote, PredictedValue prediction)
+    {
+        var wanted = function.Predicts ?? vote;
+        if (
+            prediction.Probabilities is { Count: < PredictedValue.MaxClasses } all
+            && !all.ContainsKey(wanted)
+        )
+            throw new InvalidInputException(
+                $"Model {model} has no class '{wanted}'. Set 'predicts' to one of its classes: {string.Join(", ", all.Keys.Order(StringComparer.Ordinal))}."
+            );
+
+        var matches = (function.Threshold, prediction) switch
+        {
+            ({ } threshold, { Number: { } score }) => score >= threshold,
+            ({ } threshold, { Probabilities: { } probabilities }) =>
+                probabilities.GetValueOrDefault(wanted, prediction.Rest) >= threshold,
+            (null, { Label: { } label }) => label == wanted,
+            _ => throw Unusable(prediction),
+        };
+        return matches ? classes.Find(vote)!.Value : LabelClasses.None;
+    }
+
+    private short VoteForPredicted(PredictedValue prediction)
+    {
+        if (
+            prediction.Label is not { } label
+            || (function.Threshold is not null && prediction.Confidence is null)
+        )
+            throw Unusable(prediction);
+        if (prediction.Confidence < function.Threshold)
+            return LabelClasses.None;
+
+        return classes.Find(label)
+            ?? throw new InvalidInputException(
+                $"Model {model} predicts '{label}', which is not one of the classes {string.Join(", ", classes.Names.Take(20))}. Map one of its classes to a vote, for example 'predicts: {label}' with 'vote: {classes.Names[^1]}'."
+            );
+    }
+
+    private InvalidInputException Unusable(PredictedValue prediction) =>
+        new(
+            prediction.Label is null
+                ? $"Model {model} returns a score, not a class. Set 'vote' and 'threshold'."
+                : $"Model {model} returns no probabilities. Remove 'threshold'."
+        );
+}
