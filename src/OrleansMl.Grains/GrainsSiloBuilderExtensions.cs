@@ -41,6 +41,7 @@ using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Reports;
+using OrleansMl.Services.Reports.Automatic;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Batching;
@@ -104,6 +105,8 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<CanaryRollout>();
         services.AddSingleton<ServedCalls>();
         services.AddSingleton<ModelReports>();
+        services.AddSingleton<PromotionReports>();
+        services.AddSingleton<NewVersions>();
 
         services.AddSingleton<WorkRunner>();
         services.AddSingleton<IWorkSlots>(provider => provider.GetRequiredService<WorkRunner>());

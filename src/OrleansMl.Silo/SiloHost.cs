@@ -195,7 +195,10 @@ internal static class SiloHost
             EvaluateWork.Kind,
             options => (options.Slots, options.Version) = (Serving, 2)
         );
-        services.AddWork<PromoteWork>(PromoteWork.Kind, options => options.Slots = Serving);
+        services.AddWork<PromoteWork>(
+            PromoteWork.Kind,
+            options => (options.Slots, options.WaitsForComputeSlots) = (Serving, true)
+        );
         services.AddOrleansMlReports(options => options.Slots = Serving);
         services.AddOrleansMlFeatures(options =>
             options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Train) ? 1 : 0

@@ -72,6 +72,7 @@ public sealed class CasesSilo : IAsyncLifetime
             "http://127.0.0.1:0",
             "--json",
             "--",
+            "--OrleansMl:Reports:Automatic=false",
             $"--Gateway:ImportRoots:0={Scratch("")}",
             "--Silo:GatewayPort",
             "0"

@@ -15,7 +15,12 @@ ROOT = Path(__file__).resolve().parents[2]
 OML = ROOT / "src/OrleansMl.Cli/bin/Release/net10.0/oml"
 
 # The settings of every silo that the tests start. Add what your feature needs here.
-SETTINGS = {"Silo:Slots": "cpu:0,cpu:1", "Code:Enabled": "true", "Code:Environments:default:Python": sys.executable}
+SETTINGS = {
+    "Silo:Slots": "cpu:0,cpu:1",
+    "Code:Enabled": "true",
+    "Code:Environments:default:Python": sys.executable,
+    "OrleansMl:Reports:Automatic": "false",
+}
 
 
 @dataclass(frozen=True)

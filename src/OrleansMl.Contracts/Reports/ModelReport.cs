@@ -19,6 +19,9 @@ public sealed record ModelReport
     /// <summary>The dataset version whose rows were evaluated; null if no rows were available.</summary>
     public DatasetVersionId? Dataset { get; init; }
 
+    /// <summary>The dataset version with the training rows, if that is not <see cref="Dataset"/>; otherwise null.</summary>
+    public DatasetVersionId? TrainingDataset { get; init; }
+
     /// <summary>The evaluated split: <c>test</c>, <c>validation</c>, <c>train</c> or <c>all</c>; null if no rows were available.</summary>
     public string? Split { get; init; }
 

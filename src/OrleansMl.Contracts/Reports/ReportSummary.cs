@@ -55,4 +55,13 @@ public sealed record ReportSummary
     /// <summary>When the report was computed.</summary>
     [Id(10)]
     public DateTimeOffset CreatedAt { get; init; }
+
+    /// <summary>The description of each metric, by its full name.</summary>
+    [Id(11)]
+    public IReadOnlyDictionary<string, string> Titles { get; init; } =
+        new Dictionary<string, string>();
+
+    /// <summary>See <see cref="ModelReport.TrainingDataset"/>.</summary>
+    [Id(12)]
+    public DatasetVersionId? TrainingDataset { get; init; }
 }

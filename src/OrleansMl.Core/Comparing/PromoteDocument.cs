@@ -22,11 +22,17 @@ public sealed record PromoteDocument : EvaluateDocument
 
     /// <summary>Promotion rules; null if there are none.</summary>
     [Key(
-        "Conditions on the version's training metrics and warnings, such as 'warnings.target_leakage == 0'. Promotion requires all of these conditions to hold, in addition to the requirement in the 'if' key.",
+        "Conditions on the version's training metrics, warnings and report, such as 'warnings.target_leakage == 0' or 'robustness.pgd_accuracy >= 0.5'. A missing report is computed first. Promotion requires all of these conditions to hold, in addition to the requirement in the 'if' key.",
         Unset = "none"
     )]
     [Form(typeof(PromotionRulesRule))]
     public IReadOnlyList<string>? When { get; init; }
+
+    /// <summary>Whether the alias may only move to a newer, compatible version.</summary>
+    [Key(
+        "Leave the alias where it is if it points to a newer version, or if the version's inputs or outputs would break the alias's callers."
+    )]
+    public bool ForwardOnly { get; init; }
 
     /// <summary>The latency budget.</summary>
     [Key(

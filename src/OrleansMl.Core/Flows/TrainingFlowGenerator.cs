@@ -82,7 +82,7 @@ public static class TrainingFlowGenerator
         );
     }
 
-    /// <summary>Keeps the configuration's rules on warnings: a comparison would favor a version with leakage.</summary>
+    /// <summary>Keeps the configuration's rules on warnings and reports: a comparison would favor a version with leakage, and knows nothing of attacks.</summary>
     private static MappingNode PromotionOf(MappingNode configuration)
     {
         DocumentNode[] rules =
@@ -94,7 +94,7 @@ public static class TrainingFlowGenerator
             ).Where(item =>
                 item is ScalarNode rule
                 && PromotionRule.TryParse(rule.Text, out var parsed, out _)
-                && parsed.TestsWarnings
+                && (parsed.TestsWarnings || parsed.TestsReports)
             ),
         ];
         (string, DocumentNode)[] keys =

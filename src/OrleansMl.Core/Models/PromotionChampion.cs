@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Core.Models;
@@ -10,4 +11,8 @@ public sealed record PromotionChampion(
     int Version,
     IReadOnlyList<Evaluation> Evaluations,
     IReadOnlyList<TrainingWarning>? Warnings = null
-);
+)
+{
+    /// <summary>Its reports, newest first.</summary>
+    public IReadOnlyList<ReportSummary> Reports { get; init; } = [];
+}

@@ -1,10 +1,11 @@
+using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Documents.Expressions;
 
 namespace OrleansMl.Core.Models;
 
-/// <summary>A metric that a promotion rule names: <c>[champion.][split.]metric</c>, or a count of warnings: <c>[champion.]warnings[.code]</c>.</summary>
+/// <summary>A metric that a promotion rule names: <c>[champion.][split.]metric</c>, a report's <c>[champion.]section.metric</c>, or a count of warnings: <c>[champion.]warnings[.code]</c>.</summary>
 /// <param name="OfChampion">A metric of the champion.</param>
 /// <param name="Split">The split it was measured on; null: test, else validation, else cross_validation.</param>
 /// <param name="Metric">The metric's name, or the warning code; empty for all warnings.</param>
@@ -14,6 +15,9 @@ internal sealed record PromotionMetric(bool OfChampion, string? Split, string Me
 
     /// <summary>Whether the name counts warnings.</summary>
     public bool CountsWarnings { get; private init; }
+
+    /// <summary>The metric of a report that the name means; null for any other name.</summary>
+    public ReportedMetric? Reported { get; private init; }
 
     /// <summary>Reads a name.</summary>
     /// <exception cref="ExpressionException">It names no metric.</exception>
@@ -25,10 +29,18 @@ internal sealed record PromotionMetric(bool OfChampion, string? Split, string Me
             parts = parts[1..];
         if (parts is ["warnings", .. var code])
             return OfWarnings(name, ofChampion, code);
+        if (
+            parts is [var section, { Length: > 0 } metric]
+            && ModelReport.SectionNames.Contains(section)
+        )
+            return new PromotionMetric(ofChampion, null, metric)
+            {
+                Reported = new ReportedMetric(section, metric, ofChampion),
+            };
         if (parts.Length > 1 && !Splits.Contains(parts[0]))
             throw new ExpressionException(
                 name.At,
-                $"'{name.Text}': expected a split (train, validation, test or cross_validation) before the metric, got '{parts[0]}'."
+                $"'{name.Text}': expected a split (train, validation, test or cross_validation) before the metric, got '{parts[0]}'. The metric of a report is written as section.metric, with one of the sections {string.Join(", ", ModelReport.SectionNames)}."
             );
         return parts.Length is 1 or 2 && parts[^1].Length > 0
             ? new PromotionMetric(ofChampion, parts.Length == 2 ? parts[0] : null, parts[^1])

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Core.Models;
@@ -38,19 +39,23 @@ public static class PromotionPolicy
     /// <param name="candidate">The new version's scores.</param>
     /// <param name="champion">The version behind <see cref="ChampionAlias"/>.</param>
     /// <param name="warnings">The new version's warnings; null if it was not checked.</param>
+    /// <param name="reports">The new version's reports, newest first.</param>
     public static PromotionDecision? Decide(
         string alias,
         int? previous,
         IReadOnlyList<PromotionRule> rules,
         IReadOnlyList<Evaluation> candidate,
         PromotionChampion? champion,
-        IReadOnlyList<TrainingWarning>? warnings = null
+        IReadOnlyList<TrainingWarning>? warnings = null,
+        IReadOnlyList<ReportSummary>? reports = null
     )
     {
         ArgumentNullException.ThrowIfNull(rules);
         if (rules.Count == 0)
             return null;
-        var verdicts = rules.Select(rule => rule.Evaluate(candidate, champion, warnings)).ToList();
+        var verdicts = rules
+            .Select(rule => rule.Evaluate(candidate, champion, warnings, reports))
+            .ToList();
         return new PromotionDecision
         {
             Alias = alias,

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents.Expressions;
 
@@ -9,7 +10,8 @@ namespace OrleansMl.Core.Models;
 /// Comparisons (&gt;=, &lt;=, &gt;, &lt;, ==, !=) of sums and products of numbers and metrics, joined by and, or, not and parentheses. A metric
 /// is a name, with an optional split before it (<c>validation.loss</c>; without one: test, else validation), and with
 /// <c>champion.</c> before that for the version which has the alias champion now. <c>warnings.CODE</c> is the number of
-/// warnings with that code, and <c>warnings</c> the number of all warnings.
+/// warnings with that code, and <c>warnings</c> the number of all warnings. <c>robustness.pgd_accuracy</c> is a metric of the
+/// version's report.
 /// </summary>
 public sealed class PromotionRule
 {
@@ -27,7 +29,8 @@ public sealed class PromotionRule
         Text = text;
         _root = ExpressionParser.Parse(text, Language);
         var names = _root.Names.Select(PromotionMetric.Of).ToList();
-        Metrics = [.. names.Where(name => !name.CountsWarnings)];
+        Metrics = [.. names.Where(name => !name.CountsWarnings && name.Reported is null)];
+        ReportedMetrics = [.. names.Select(name => name.Reported).OfType<ReportedMetric>()];
         TestsWarnings = names.Exists(name => name.CountsWarnings);
     }
 
@@ -37,7 +40,13 @@ public sealed class PromotionRule
     /// <summary>Whether the rule counts warnings.</summary>
     public bool TestsWarnings { get; }
 
-    /// <summary>The metrics that it names.</summary>
+    /// <summary>The metrics of reports that it names.</summary>
+    public IReadOnlyList<ReportedMetric> ReportedMetrics { get; }
+
+    /// <summary>Whether the rule needs a report.</summary>
+    public bool TestsReports => ReportedMetrics.Count > 0;
+
+    /// <summary>The training metrics that it names.</summary>
     internal IReadOnlyList<PromotionMetric> Metrics { get; }
 
     /// <summary>Reads a rule.</summary>
@@ -77,24 +86,28 @@ public sealed class PromotionRule
     public PromotionVerdict Evaluate(
         IReadOnlyList<Evaluation> candidate,
         PromotionChampion? champion,
-        IReadOnlyList<TrainingWarning>? warnings = null
+        IReadOnlyList<TrainingWarning>? warnings = null,
+        IReadOnlyList<ReportSummary>? reports = null
     )
     {
         ArgumentNullException.ThrowIfNull(candidate);
-        var trial = new Trial(candidate, champion, warnings);
+        var trial = new Trial(candidate, champion, warnings, reports ?? []);
         var holds = trial.Evaluate(_root, negated: false) && !trial.Unknown;
         return new PromotionVerdict(
             holds,
-            $"'{Text}' {(holds ? "holds" : "does not hold")}: {string.Join("; ", trial.Findings)}"
+            $"'{Text}' {(holds ? "holds" : "does not hold")}: {string.Join("; ", trial.Findings.Concat(trial.Sources.Distinct()))}"
         );
     }
 
     private sealed class Trial(
         IReadOnlyList<Evaluation> candidate,
         PromotionChampion? champion,
-        IReadOnlyList<TrainingWarning>? warnings
+        IReadOnlyList<TrainingWarning>? warnings,
+        IReadOnlyList<ReportSummary> reports
     )
     {
+        public List<string> Sources { get; } = [];
+
         public List<string> Findings { get; } = [];
 
         public bool Unknown { get; private set; }
@@ -180,6 +193,8 @@ public sealed class PromotionRule
                 : "the new version";
             if (metric.CountsWarnings)
                 return CountWarnings(name, metric, who);
+            if (metric.Reported is { } reported)
+                return FindReported(reported, who);
 
             foreach (
                 var split in metric.Split is null
@@ -209,6 +224,23 @@ public sealed class PromotionRule
                 $"{who} has no metric {name.Text}; it has {(known.Count == 0 ? "none" : string.Join(", ", known))}"
             );
             return (null, "");
+        }
+
+        private (double? Value, string Text) FindReported(ReportedMetric metric, string who)
+        {
+            var stored = metric.OfChampion ? champion!.Reports : reports;
+            if (metric.FindIn(stored) is not { } report)
+            {
+                Findings.Add(metric.ExplainAbsence(stored, who));
+                return (null, "");
+            }
+
+            Sources.Add(metric.DescribeSource(report));
+            var value = report.Metrics[metric.Section][metric.Name];
+            return (
+                value,
+                $"{(metric.OfChampion ? $"champion@{champion!.Version} " : "")}{metric} {Figure(value)}"
+            );
         }
 
         private (double? Value, string Text) CountWarnings(

@@ -67,6 +67,5 @@ public sealed record ReportDocument : IUsesResources
     public IEnumerable<ResourceUse> GetImplicitUses(IReadOnlyList<string> inputs) =>
         inputs
             .Where(input => input.StartsWith("data/", StringComparison.Ordinal))
-            .Take(1)
             .Select(rows => ResourceUse.Read(ResourceKind.Dataset, rows["data/".Length..]));
 }

@@ -14,6 +14,8 @@ internal static class ReportAccess
     {
         if (report.Dataset is { } dataset)
             Caller.Require(context, Permission.Read, ResourceKind.Dataset, dataset.Name);
+        if (report.TrainingDataset is { } training)
+            Caller.Require(context, Permission.Read, ResourceKind.Dataset, training.Name);
         return Task.CompletedTask;
     }
 }

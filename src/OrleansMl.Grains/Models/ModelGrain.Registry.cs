@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
 
 namespace OrleansMl.Grains.Models;
@@ -177,6 +178,12 @@ internal sealed partial class ModelGrain
                     .ReleaseAsync(owner, cancellationToken);
             await references.ReleaseAsync(owner, cancellationToken);
             await VersionGrain(number).DeleteAsync(cancellationToken);
+
+            // No reports are stored while silos of release 0.2.0 may run.
+            if (await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken))
+                await GrainFactory
+                    .GetGrain<IModelReportGrain>($"{Name}@{number}")
+                    .DeleteAsync(cancellationToken);
         }
         await _state.CommitAsync(_state.Current with { Releasing = null });
     }

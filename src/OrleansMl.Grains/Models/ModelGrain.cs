@@ -12,6 +12,7 @@ using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
+using OrleansMl.Services.Reports.Automatic;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Trust;
 
@@ -31,6 +32,9 @@ internal sealed partial class ModelGrain(
     ProjectStorage quota,
     RoutePush push,
     RuleAudit audit,
+    IProjects projects,
+    NewVersions newVersions,
+    IClusterUpgrade upgrade,
     IOptions<ModelOptions> options,
     TimeProvider time,
     IGrainContext context,
@@ -68,13 +72,11 @@ internal sealed partial class ModelGrain(
 
         var now = time.GetUtcNow();
         var id = new ModelVersionId(Name, Snapshot().NextVersion());
-        var decision = PromotionPolicy.Decide(
-            registration.PromotionAlias,
-            FindAlias(state.Aliases, registration.PromotionAlias),
+        var (decision, deferred) = await DecidePromotionAsync(
+            id,
+            registration,
             rules,
-            registration.Evaluations,
-            rules.Count == 0 ? null : await FindChampionAsync(cancellationToken),
-            registration.Warnings
+            cancellationToken
         );
         var succession = await DecideSuccessionAsync(registration, decision, cancellationToken);
         decision = succession.Promotion;
@@ -135,6 +137,7 @@ internal sealed partial class ModelGrain(
                     Held = succession.Held,
                     Follows = succession.Follows,
                     Proposal = proposal,
+                    Deferred = deferred,
                     Shared = succession.Fits ? null : state.Shared ?? state.LastVersion,
                 },
             }
@@ -201,6 +204,10 @@ internal sealed partial class ModelGrain(
         var version = pending.Version;
         await VersionGrain(version.Id.Version).CreateAsync(version, cancellationToken);
         await HoldDatasetAsync(version, cancellationToken);
+        if (pending.Deferred is { } deferred)
+            await GrainFactory
+                .GetGrain<IReportQueueGrain>(IReportQueueGrain.Key)
+                .AddPromotionAsync(deferred, cancellationToken);
 
         var state = _state.Current;
         var next = state with
@@ -251,6 +258,7 @@ internal sealed partial class ModelGrain(
                 new ModelCommand { CommandId = pending.CommandId, Registered = version.Id.Version }
             )
         );
+        newVersions.Add(version.Id);
         if (auditEntry is not null)
             await RecordDoneAsync(auditEntry);
 

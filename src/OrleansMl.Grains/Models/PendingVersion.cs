@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Services.Reports.Automatic;
 
 namespace OrleansMl.Grains.Models;
 
@@ -26,4 +27,8 @@ internal sealed record PendingVersion
     /// <summary>The reason for proposing this version as <c>champion</c>; null if it is not proposed.</summary>
     [Id(5)]
     public string? Proposal { get; init; }
+
+    /// <summary>The promotion that waits for the version's report; null if none does.</summary>
+    [Id(6)]
+    public DeferredPromotion? Deferred { get; init; }
 }

@@ -19,6 +19,7 @@ public sealed class PromoteWork(
     ServedCalls served,
     VersionWarmUp warmUp,
     CanaryRollout rollout,
+    PromotionReports reports,
     IClusterUpgrade upgrade,
     TimeProvider time
 ) : IWork<PromoteDocument, PromotedVersion>, IDerivedWork<PromoteDocument, PromotedVersion>
@@ -35,7 +36,7 @@ public sealed class PromoteWork(
     )
     {
         ArgumentNullException.ThrowIfNull(document);
-        if (document.When is not null)
+        if (document.When is not null || document.ForwardOnly)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
                 "Promotions with 'when'",
@@ -80,6 +81,12 @@ public sealed class PromoteWork(
         var there = await model.ResolveAsync(ask.Alias, stop);
         if (there == found.Model.Version)
             return found;
+        if (ask.ForwardOnly && there > found.Model.Version)
+            return found with
+            {
+                IsPromoted = false,
+                Reason = $"the alias already points to the newer version {there}",
+            };
         if (
             ask.Alias == PromotionPolicy.ChampionAlias
             && await AwaitsAsync(found, work.Id, stop) is { } why
@@ -129,7 +136,7 @@ public sealed class PromoteWork(
             };
 
         // Rules come first: a version with target leakage would win the comparison.
-        var rules = await ApplyRulesAsync(id, ask, stop);
+        var rules = await ApplyRulesAsync(work.Id, id, ask, stop);
         if (rules is { Promoted: false })
             return new PromotedVersion
             {
@@ -154,7 +161,7 @@ public sealed class PromoteWork(
         }
         var isLasting = !deserves;
         if (deserves && change is not null)
-            (deserves, reason) = (!blocks, $"{reason}. {change}");
+            (deserves, reason) = (!blocks && !ask.ForwardOnly, $"{reason}. {change}");
         if (deserves)
         {
             try
@@ -226,6 +233,7 @@ public sealed class PromoteWork(
 
     /// <summary>Evaluates <c>when</c> as a training configuration's <c>promotion.when</c> is evaluated; null if there are no rules.</summary>
     private async Task<PromotionDecision?> ApplyRulesAsync(
+        string work,
         ModelVersionId id,
         PromoteDocument ask,
         CancellationToken stop
@@ -239,20 +247,58 @@ public sealed class PromoteWork(
         var champion = await model.ResolveAsync(PromotionPolicy.ChampionAlias, stop) is { } number
             ? await model.GetVersionAsync(number, stop)
             : null;
-        return PromotionPolicy.Decide(
+        var holder = champion is null
+            ? null
+            : new PromotionChampion(champion.Id.Version, champion.Evaluations, champion.Warnings);
+        var parsed = PromotionPolicy.Parse(rules);
+
+        // No report is computed for a version that the other rules reject.
+        var decision = PromotionPolicy.Decide(
             ask.Alias,
             previous: null,
-            PromotionPolicy.Parse(rules),
+            [.. parsed.Where(rule => !rule.TestsReports)],
             version.Evaluations,
-            champion is null
-                ? null
-                : new PromotionChampion(
-                    champion.Id.Version,
-                    champion.Evaluations,
-                    champion.Warnings
-                ),
+            holder,
             version.Warnings
         );
+        var needed = parsed
+            .SelectMany(rule => rule.ReportedMetrics)
+            .ToLookup(metric => metric.OfChampion);
+        if (decision is { Promoted: false } || needed.Count == 0)
+            return decision;
+
+        List<string> problems = [];
+        var own = await reports.GetAsync(
+            work,
+            version,
+            [.. needed[false]],
+            ask.Dataset,
+            problems,
+            stop
+        );
+        if (holder is not null)
+            holder = holder with
+            {
+                Reports = await reports.GetAsync(
+                    work,
+                    champion!,
+                    [.. needed[true]],
+                    ask.Dataset,
+                    problems,
+                    stop
+                ),
+            };
+
+        decision = PromotionPolicy.Decide(
+            ask.Alias,
+            previous: null,
+            parsed,
+            version.Evaluations,
+            holder,
+            version.Warnings,
+            own
+        )!;
+        return decision with { Reason = string.Join(". ", problems.Prepend(decision.Reason)) };
     }
 
     /// <summary>Where people decide: proposes the version, and says how that stands. Null: it may take over.</summary>

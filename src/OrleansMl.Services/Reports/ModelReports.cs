@@ -70,6 +70,7 @@ public sealed class ModelReports(
             IsFull = report.IsFull,
             Artifact = (await store.Value.PutAsync(content, cancellationToken)).Id,
             Dataset = report.Dataset,
+            TrainingDataset = report.TrainingDataset,
             IsHeldOut = report.IsHeldOut,
             Metrics = report.Sections.ToDictionary(
                 section => section.Name,
@@ -87,6 +88,9 @@ public sealed class ModelReports(
                 .Select(section => section.Name)
                 .ToArray(),
             Request = request,
+            Titles = report
+                .GetMetrics()
+                .ToDictionary(metric => metric.Key, metric => metric.Value.Title),
             CreatedAt = report.CreatedAt,
         };
         await grains

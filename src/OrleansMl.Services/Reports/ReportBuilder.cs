@@ -71,7 +71,7 @@ internal sealed partial class ReportBuilder(
             ?? throw new UnavailableException(
                 "This silo has no inference engine, so it cannot compute reports."
             );
-        var data = await loader.LoadAsync(version, dataset, request, stop);
+        var data = await loader.LoadAsync(subject, request, stop);
         foreach (var note in data.Notes)
             general.AddNote(note);
 
@@ -86,6 +86,7 @@ internal sealed partial class ReportBuilder(
         return await WriteAsync(context, general, obstacle: null, progress) with
         {
             Dataset = dataset.Id,
+            TrainingDataset = subject.Training?.Id,
             Split = data.Selection.Split,
             Rows = context.Evaluated.Count,
             IsHeldOut = context.IsHeldOut,

@@ -7,7 +7,6 @@ using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
-using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Services.Reports;
 
@@ -26,27 +25,51 @@ internal sealed class ReportDataLoader(
 
     /// <exception cref="Contracts.InvalidInputException">The dataset lacks a column that the model needs.</exception>
     public async Task<ReportData> LoadAsync(
-        ModelVersionSnapshot version,
-        DatasetManifest dataset,
+        ReportSubject subject,
         ReportDocument request,
         CancellationToken stop
     )
     {
+        var (version, dataset) = (subject.Version, subject.Dataset!);
         var target = ReportTarget.Of(version, dataset, request.Label);
         var selection = RowSelection.Of(version, dataset, request.Split);
         var reader = new OutputReader(version, target);
         using var inputs = await MatchAsync(version, dataset, target, stop);
 
         var features = SessionModel.FeaturesOf(inputs.Mapping);
-        var (others, omitted) = ChooseOtherColumns(dataset, features, target, request);
+        var weakLabels = ProbabilisticLabels.Find(dataset, target.Truth.Name);
+        var (others, omitted) = ChooseOtherColumns(dataset, features, target, request, weakLabels);
         List<DatasetColumn> schema = [.. features, .. others];
         var (maxRows, maxValues) = request.Full ? FullLimit : ShortLimit;
         var limit = Math.Clamp(maxValues / schema.Sum(ColumnRows.WidthOf), 32, maxRows);
 
-        List<Sample> samples = [new(dataset, selection.Split, limit, request.Seed)];
-        if (selection.HasTraining)
+        List<ReportSample> samples =
+        [
+            new(dataset, selection.Split, limit, request.Seed, weakLabels),
+        ];
+        if (selection.HasTraining && subject.Training is null)
             samples.Add(new(dataset, "train", limit, request.Seed));
         await ReadAsync(dataset, inputs, others, samples, stop);
+
+        if (subject.Training is { } training)
+        {
+            samples.Add(
+                new(
+                    training,
+                    training.Splits.Kind is SplitKind.Given ? "train" : RowSelection.All,
+                    limit,
+                    request.Seed
+                )
+            );
+            await ReadAsync(training, inputs, others, [samples[^1]], stop);
+            selection = selection with { MembershipObstacle = null };
+        }
+        if (weakLabels is { HasFunctionRows: true })
+            selection = selection with
+            {
+                MembershipObstacle =
+                    "labeling functions labeled the training rows, so their losses cannot be compared with those of other rows",
+            };
 
         var rows = await ScoringCalls.OffPoolAsync(
             () => samples.ConvertAll(sample => sample.Label(schema, target, reader)),
@@ -57,6 +80,10 @@ internal sealed class ReportDataLoader(
         [
             selection.Note,
             inputs.Mapping.Note,
+            weakLabels is null ? null : ProbabilisticLabels.Describe([weakLabels], selection.Split),
+            subject.Training is null
+                ? null
+                : $"The training rows are those of {subject.Training.Id}, which the model's import named.",
             unlabeled > 0
                 ? $"{unlabeled:N0} rows without a value in '{target.Truth.Name}' were left out."
                 : null,
@@ -99,7 +126,8 @@ internal sealed class ReportDataLoader(
         DatasetManifest dataset,
         IReadOnlyList<DatasetColumn> features,
         ReportTarget target,
-        ReportDocument request
+        ReportDocument request,
+        ProbabilisticLabels? weakLabels
     )
     {
         HashSet<string?> needed =
@@ -108,10 +136,16 @@ internal sealed class ReportDataLoader(
             .. target.Others,
             dataset.Splits.Group,
             dataset.Splits.Time,
+            weakLabels?.Source,
         ];
         var all = dataset
             .Schema.Where(column => column.Shape.Count == 0)
-            .ExceptBy(features.Select(feature => feature.Name), column => column.Name)
+            .ExceptBy(
+                features
+                    .Select(feature => feature.Name)
+                    .Concat(weakLabels?.Probabilities.Values ?? []),
+                column => column.Name
+            )
             .OrderByDescending(column => column.Name == target.Truth.Name)
             .ThenByDescending(column => needed.Contains(column.Name))
             .ToList();
@@ -122,7 +156,7 @@ internal sealed class ReportDataLoader(
         DatasetManifest dataset,
         RowInputs inputs,
         List<DatasetColumn> others,
-        List<Sample> samples,
+        List<ReportSample> samples,
         CancellationToken stop
     )
     {
@@ -140,7 +174,7 @@ internal sealed class ReportDataLoader(
                 var batch = batches.Current;
                 foreach (var sample in samples)
                 {
-                    if (sample.Draw(batch, first) is not { Length: > 0 } rows)
+                    if (sample.Draw(batch, read, first) is not { Length: > 0 } rows)
                         continue;
 
                     var taken = read.Index()
@@ -161,61 +195,6 @@ internal sealed class ReportDataLoader(
                 }
                 first += batch.Rows;
             }
-        }
-    }
-
-    /// <summary>A uniform sample of one split, drawn in a single pass.</summary>
-    private sealed class Sample(DatasetManifest dataset, string split, int limit, int seed)
-    {
-        private SplitMix64 _random = new((ulong)seed);
-        private long _remaining = RowSelection.CountRows(dataset, split);
-
-        public List<long> RowNumbers { get; } = [];
-
-        public List<ColumnBatch[]> Parts { get; } = [];
-
-        public int[] Draw(DatasetBatch batch, long first)
-        {
-            List<int> drawn = [];
-            foreach (var row in batch.RowsOf(split == RowSelection.All ? null : split))
-            {
-                if (_random.NextBelow(Math.Max(1, _remaining--)) >= limit - RowNumbers.Count)
-                    continue;
-                drawn.Add(row);
-                RowNumbers.Add(first + row);
-            }
-            return [.. drawn];
-        }
-
-        /// <summary>Returns the rows that have a ground truth.</summary>
-        public ReportRows Label(
-            List<DatasetColumn> schema,
-            ReportTarget target,
-            OutputReader reader
-        )
-        {
-            if (Parts.Count == 0)
-                return ReportRows.Empty;
-
-            List<ColumnBatch> columns =
-            [
-                .. schema.Select((_, i) => ColumnBatch.Join(Parts.ConvertAll(part => part[i]))),
-            ];
-            var truth = columns[schema.FindIndex(column => column.Name == target.Truth.Name)];
-            double[] targets = [.. RowNumbers.Select((_, row) => reader.ReadTruth(truth, row))];
-            var rows = new ReportRows
-            {
-                Schema = schema,
-                Columns = columns,
-                Targets = targets,
-                RowNumbers = [.. RowNumbers],
-            };
-
-            int[] labeled =
-            [
-                .. Enumerable.Range(0, rows.Count).Where(row => double.IsFinite(targets[row])),
-            ];
-            return labeled.Length == rows.Count ? rows : rows.Take(labeled);
         }
     }
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Reports.Automatic;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Reports;
@@ -27,6 +28,7 @@ public static class ReportServiceCollectionExtensions
         // Privacy
 
         services.AddSingleton<ReportDataLoader>().AddSingleton<ReportBuilder>();
+        services.AddHostedService<AutomaticReports>();
         return services.AddWork<ReportWork>(
             ReportDocument.Kind,
             rules =>

@@ -19,6 +19,9 @@ internal sealed record ReportSubject(
     string? Obstacle
 )
 {
+    /// <summary>The training data of an imported model that is evaluated on other rows; null if it is unknown or has other columns.</summary>
+    public DatasetManifest? Training { get; private init; }
+
     /// <summary>Resolves and checks a request.</summary>
     /// <exception cref="NotFoundException">The model or the dataset does not exist.</exception>
     /// <exception cref="InvalidInputException">The request names no dataset for an imported model, or a column or split that the dataset lacks.</exception>
@@ -74,6 +77,48 @@ internal sealed record ReportSubject(
         _ = new OutputReader(version, ReportTarget.Of(version, dataset, request.Label));
         foreach (var group in request.Groups)
             ReportTarget.RequireColumn(dataset, "groups", group);
-        return new(version, dataset, null);
+        return new(version, dataset, null)
+        {
+            Training = await FindTrainingAsync(
+                grains,
+                version,
+                dataset,
+                request.Split,
+                cancellationToken
+            ),
+        };
+    }
+
+    private static async Task<DatasetManifest?> FindTrainingAsync(
+        IGrainFactory grains,
+        ModelVersionSnapshot version,
+        DatasetManifest dataset,
+        string? split,
+        CancellationToken cancellationToken
+    )
+    {
+        // Another version of the training dataset would contain the training rows.
+        if (
+            version.Lineage is not { Config: null, Dataset: { } id }
+            || id.Name == dataset.Id.Name
+            || RowSelection.Of(version, dataset, split).MembershipObstacle is null
+        )
+            return null;
+
+        var training = await grains
+            .GetGrain<IDatasetGrain>(id.Name)
+            .GetVersionAsync(id.Version, cancellationToken);
+        return
+            training is not null
+            && dataset.Schema.All(column =>
+                training.Schema.Any(other => HaveSameType(column, other))
+            )
+            ? training
+            : null;
+
+        static bool HaveSameType(DatasetColumn one, DatasetColumn other) =>
+            one.Name == other.Name
+            && one.Kind == other.Kind
+            && one.Shape.SequenceEqual(other.Shape);
     }
 }

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
@@ -27,14 +28,13 @@ internal sealed class ReportWork(
     )
     {
         await upgrade.RequireAsync(IClusterUpgrade.Since020, "Model reports", cancellationToken);
-        var (version, dataset, _) = await ReportSubject.FindAsync(
-            grains,
-            document,
-            cancellationToken
-        );
-        return dataset is null
-            ? [LineageNodeIds.Of(version.Id)]
-            : [LineageNodeIds.Of(version.Id), LineageNodeIds.Of(dataset.Id)];
+        var subject = await ReportSubject.FindAsync(grains, document, cancellationToken);
+        var datasets = new[] { subject.Dataset, subject.Training }.OfType<DatasetManifest>();
+        return
+        [
+            LineageNodeIds.Of(subject.Version.Id),
+            .. datasets.Select(dataset => LineageNodeIds.Of(dataset.Id)),
+        ];
     }
 
     // Promotion rules read the newest report, so reusing an older one would not have the effect of the request.

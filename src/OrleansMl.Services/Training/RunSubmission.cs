@@ -259,6 +259,13 @@ public sealed class RunSubmission(
                 cancellationToken
             );
 
+        if (PromotionPolicy.Parse(config.Promotion?.When ?? []).Any(rule => rule.TestsReports))
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Promotion rules that test reports",
+                cancellationToken
+            );
+
         var dataDecides = await upgrade.KnowsAsync(IClusterUpgrade.Since010, cancellationToken);
         if (!dataDecides && config.IsSince010)
             await upgrade.RequireAsync(

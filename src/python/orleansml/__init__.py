@@ -27,6 +27,7 @@ from .errors import (
 from .evaluation import Evaluation, Promotion
 from .feature_view import FeatureView
 from .model_version import ModelVersion
+from .report import Report
 from .run import Run
 from .search import Search
 from .task import Task
@@ -47,6 +48,7 @@ read_features = _default.read_features
 train = _default.train
 auto = _default.auto
 evaluate = _default.evaluate
+model_report = _default.model_report
 get_run = _default.get_run
 compare_runs = _default.compare_runs
 deploy = _default.deploy
@@ -84,6 +86,7 @@ __all__ = [
     "PredictionMismatchError",
     "Promotion",
     "RateLimitError",
+    "Report",
     "Run",
     "Search",
     "Task",
@@ -107,6 +110,7 @@ __all__ = [
     "list_datasets",
     "list_models",
     "list_versions",
+    "model_report",
     "predict",
     "promote",
     "read_features",

@@ -72,6 +72,7 @@ internal sealed class BenchSilo : IAsyncDisposable
                 "http://127.0.0.1:0",
                 "--roles",
                 string.Join(',', roles),
+                "--OrleansMl:Reports:Automatic=false",
                 .. arguments,
             ]
         )

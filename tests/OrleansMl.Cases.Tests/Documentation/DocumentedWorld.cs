@@ -176,6 +176,7 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
             "http://127.0.0.1:0",
             "--json",
             "--",
+            "--OrleansMl:Reports:Automatic=false",
             "--Security:ApiKeys",
             $"root:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Key)))}"
         );

@@ -116,6 +116,7 @@ public sealed class ProjectsSilo : IAsyncLifetime
             "http://127.0.0.1:0",
             "--json",
             "--",
+            "--OrleansMl:Reports:Automatic=false",
             $"--Gateway:ImportRoots:0={Inbox}",
             $"--Security:ApiKeys=root:{Convert.ToHexStringLower(SHA256.HashData("the key of the projects test"u8))}",
             "--Silo:GatewayPort=0",

@@ -50,6 +50,7 @@ internal sealed class HostedSilo : IAsyncDisposable
                 "None",
                 "--Console:RefreshSeconds",
                 "0.2",
+                "--OrleansMl:Reports:Automatic=false",
                 .. settings.Contains("--url")
                     ? settings
                     : ["--url", "http://127.0.0.1:0", .. settings],

@@ -63,6 +63,7 @@ internal sealed class InProcessSilo : IAsyncDisposable
             "http://127.0.0.1:0",
             "--roles",
             "gateway,serve",
+            "--OrleansMl:Reports:Automatic=false",
             .. settings,
         ];
         var configuration = SiloConfiguration.Load(

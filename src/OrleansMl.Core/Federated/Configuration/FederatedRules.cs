@@ -136,6 +136,11 @@ public static class FederatedRules
                     $"{section}.when[{i}]",
                     $"'{rules[i]}': federated versions have no warnings to check, because the training data stays on the devices. Use only metrics in this condition."
                 );
+            else if (section == "stop" && rule.TestsReports)
+                yield return new(
+                    $"{section}.when[{i}]",
+                    $"'{rules[i]}': stop conditions cannot refer to a report, because rounds have none. Use this condition under 'promotion'."
+                );
             else if (section == "stop" && rules[i].Contains("champion.", StringComparison.Ordinal))
                 yield return new(
                     $"{section}.when[{i}]",

@@ -34,7 +34,7 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
 
         var lineage = version.Lineage;
         if (lineage.Config is null)
-            return OfImport(dataset, split);
+            return OfImport(version, dataset, split);
         if (dataset.Id == lineage.Dataset || dataset.Id == lineage.Data?.Source)
             return OfTrainingDataset(version, dataset, split);
 
@@ -76,26 +76,28 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
     }
 
     // The random split of an upload says nothing about what a model was trained on elsewhere.
-    private static RowSelection OfImport(DatasetManifest dataset, string? split)
+    private static RowSelection OfImport(
+        ModelVersionSnapshot version,
+        DatasetManifest dataset,
+        string? split
+    )
     {
-        split ??=
-            dataset.Splits.Kind is SplitKind.Given && CountRows(dataset, "test") > 0 ? "test" : All;
-        if (
-            split is All or "train"
-            || dataset.Splits.Kind is not SplitKind.Given
-            || CountRows(dataset, "train") == 0
-        )
-            return new(
+        var hasOwnSplits = dataset.Splits.Kind is SplitKind.Given;
+        split ??= hasOwnSplits && CountRows(dataset, "test") > 0 ? "test" : All;
+        if (hasOwnSplits && split is not (All or "train") && CountRows(dataset, "train") > 0)
+            return new(split, IsHeldOut: null, MembershipObstacle: null)
+            {
+                Note =
+                    $"The training split of {dataset.Id} is assumed to hold the rows that the model was trained on.",
+            };
+
+        return dataset.Id == version.Lineage.Dataset || (hasOwnSplits && split == "train")
+            ? new(split, IsHeldOut: false, "no held-out rows were evaluated")
+            : new(
                 split,
                 IsHeldOut: null,
-                "the model's training rows are unknown. Import its training and test files as one dataset, and report on that"
+                "the model's training rows are unknown. Name them when you import the model (--dataset), with the same columns as the evaluated rows"
             );
-
-        return new(split, IsHeldOut: null, MembershipObstacle: null)
-        {
-            Note =
-                $"The training split of {dataset.Id} is assumed to hold the rows that the model was trained on.",
-        };
     }
 
     private static RowSelection OfTrainingDataset(

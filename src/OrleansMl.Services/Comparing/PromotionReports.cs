@@ -1,0 +1,140 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Reports;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
+using OrleansMl.Core.Reports;
+using OrleansMl.Core.Trust;
+using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Comparing;
+
+/// <summary>Gets the reports that a promotion's rules need, and computes the missing ones as child tasks.</summary>
+public sealed class PromotionReports(IGrainFactory grains, IProjects projects, TimeProvider time)
+{
+    /// <summary>Returns a version's reports, after trying the short and then the full one for any missing metric.</summary>
+    /// <param name="promotion">The ID of the promotion's task.</param>
+    /// <param name="version">The version.</param>
+    /// <param name="metrics">The metrics that the rules name.</param>
+    /// <param name="dataset">The rows for a version that has neither a dataset nor a report; may be null.</param>
+    /// <param name="problems">Receives the reason if a report cannot be computed.</param>
+    /// <param name="stop">Ends the wait.</param>
+    internal async Task<IReadOnlyList<ReportSummary>> GetAsync(
+        string promotion,
+        ModelVersionSnapshot version,
+        IReadOnlyList<ReportedMetric> metrics,
+        string? dataset,
+        List<string> problems,
+        CancellationToken stop
+    )
+    {
+        if (metrics.Count == 0)
+            return [];
+
+        var grain = grains.GetGrain<IModelReportGrain>($"{version.Id}");
+        var stored = await grain.ListAsync(stop);
+        foreach (var full in new[] { false, true })
+        {
+            var usable = stored.Where(report => report.IsHeldOut != false).ToList();
+            if (metrics.All(metric => metric.FindIn(usable) is not null))
+                break;
+            if (
+                usable.Exists(report =>
+                    (report.IsFull || !full)
+                    && !metrics.Any(metric => report.FailedSections.Contains(metric.Section))
+                )
+            )
+                continue;
+
+            var request = WriteRequest(
+                version.Id,
+                usable.FirstOrDefault(),
+                version.Lineage.Dataset is null ? dataset : null,
+                full
+            );
+            if (await ComputeAsync(promotion, request, stop) is { } problem)
+            {
+                problems.Add(
+                    $"The report on {version.Id} could not be computed: {problem.TrimEnd('.')}"
+                );
+                break;
+            }
+
+            stored = await grain.ListAsync(stop);
+            if (stored is [{ IsHeldOut: false }, ..])
+                break;
+        }
+        return stored;
+    }
+
+    /// <summary>Keeps the dataset, label and settings of the version's latest report.</summary>
+    private static string WriteRequest(
+        ModelVersionId model,
+        ReportSummary? latest,
+        string? dataset,
+        bool full
+    )
+    {
+        var limits = new DocumentLimits();
+        var request = DocumentReader.Read(
+            latest?.Request ?? "{}",
+            limits,
+            new DocumentReading(limits)
+        )!;
+        request = DocumentWriter.Put(
+            request,
+            "model",
+            new ScalarNode(1, 1, $"{model}", Quoted: true)
+        );
+        request = DocumentWriter.Put(
+            request,
+            "full",
+            new ScalarNode(1, 1, full ? "true" : "false", Quoted: false)
+        );
+        if ((latest?.Dataset?.ToString() ?? dataset) is { } rows)
+            request = DocumentWriter.Put(
+                request,
+                "dataset",
+                new ScalarNode(1, 1, rows, Quoted: true)
+            );
+        return DocumentWriter.Write((MappingNode)request);
+    }
+
+    private async Task<string?> ComputeAsync(
+        string promotion,
+        string request,
+        CancellationToken stop
+    )
+    {
+        var id = projects.Qualify(
+            projects.OwnerOf(promotion),
+            $"report-{Derivations.HashOf(promotion, request)[..24]}"
+        );
+        var task = grains.GetGrain<IWorkGrain>(id);
+        var spec = new WorkSpec
+        {
+            Kind = ReportDocument.Kind,
+            Document = request,
+            SubmittedBy = $"report/{promotion}",
+        };
+        try
+        {
+            var done = await AwaitedWork.DoAsync(task, spec, time, stop);
+            return done.Phase is WorkPhase.Succeeded
+                ? null
+                : done.Error ?? $"task '{id}' was cancelled";
+        }
+        catch (Exception error) when (error is InvalidInputException or NotFoundException)
+        {
+            return error.Message;
+        }
+        catch (OperationCanceledException)
+        {
+            if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(promotion), time))
+                await AwaitedWork.CancelAsync(task, time);
+            throw;
+        }
+    }
+}

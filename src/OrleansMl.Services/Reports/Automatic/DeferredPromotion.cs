@@ -1,0 +1,46 @@
+using System.Text.Json;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Services.Comparing;
+
+namespace OrleansMl.Services.Reports.Automatic;
+
+/// <summary>The promotion rules of a registration that test a report. A <c>promote</c> task applies them, because the report comes later.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.DeferredPromotion")]
+internal sealed record DeferredPromotion
+{
+    /// <summary>The ID of the task.</summary>
+    [Id(0)]
+    public required string Task { get; init; }
+
+    [Id(1)]
+    public required ModelVersionId Version { get; init; }
+
+    [Id(2)]
+    public required string Alias { get; init; }
+
+    [Id(3)]
+    public required string[] Rules { get; init; }
+
+    [Id(4)]
+    public required DateTimeOffset RegisteredAt { get; init; }
+
+    public WorkSpec ToSpec() =>
+        new()
+        {
+            Kind = PromoteWork.Kind,
+            Document = JsonSerializer.Serialize(
+                new
+                {
+                    model = $"{Version}",
+                    alias = Alias,
+                    @if = "any",
+                    when = Rules,
+                    forward_only = true,
+                }
+            ),
+            SubmittedBy = $"report/{Version}",
+            Again = true,
+        };
+}
