@@ -55,6 +55,7 @@ internal static class ModelWatchCommands
                 ("js", f => Measure(f, WatchMeasure.JensenShannon)),
                 ("l-inf", f => Measure(f, WatchMeasure.LInfinity))
             );
+            OutOfDistribution(session, version);
             foreach (var problem in version.Problems)
                 session.Line(problem);
         }
@@ -64,6 +65,23 @@ internal static class ModelWatchCommands
             Quality(session, watch);
         if (watch.Alerts.Count > 0)
             Table(session, watch.Alerts);
+    }
+
+    private static void OutOfDistribution(CliSession session, WatchedVersion version)
+    {
+        if (version.Total is not { OutOfDistribution: { } rows, OutOfDistributionShare: { } share })
+            return;
+
+        session.Line($"Out-of-distribution rows: {rows} ({100 * share:0.#}%)");
+        if (version.OutOfDistribution is { Count: > 0 } examples)
+            session.Table(
+                examples,
+                ("request", e => e.CallId),
+                ("row", e => $"{e.Row}"),
+                ("distance / threshold", e => $"{e.Score:0.00}"),
+                ("most unusual input", e => e.Feature),
+                ("value", e => e.Value ?? "")
+            );
     }
 
     private static void Quality(CliSession session, WatchSnapshot watch) =>

@@ -68,4 +68,8 @@ public sealed record WatchPolicy
     /// <summary>How predictions are stored to be joined with ground truth; null disables quality monitoring.</summary>
     [Id(10)]
     public QualityPolicy? Quality { get; init; }
+
+    /// <summary>How rows far from the reference data are detected; null disables the detection.</summary>
+    [Id(11)]
+    public OutOfDistributionPolicy? OutOfDistribution { get; init; }
 }

@@ -52,7 +52,7 @@ public static class AlertEvaluation
         VersionProfile profile
     )
     {
-        if (rule.Measure == WatchMeasure.OutlierShare)
+        if (rule.Measure is WatchMeasure.OutlierShare or WatchMeasure.OutOfDistributionShare)
             return [(null, 0)];
         return profile
             .Features.Select((feature, index) => (Feature: (string?)feature.Name, Index: index))
@@ -68,6 +68,8 @@ public static class AlertEvaluation
     {
         if (measure == WatchMeasure.OutlierShare)
             return (double)counts.Outliers / counts.Rows;
+        if (measure == WatchMeasure.OutOfDistributionShare)
+            return WatchMeasures.OutOfDistributionShare(counts);
         return WatchMeasures
             .Of(profile.Features[index], counts.Features[index])
             .TryGetValue(measure, out var value)

@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Watching.Distance;
 
 namespace OrleansMl.Core.Watching;
 
@@ -64,16 +65,18 @@ public static class ProfileBuilder
                 .Take(MaxFeatures)
                 .Select(t => Feature(t.Tensor, t.IsOutput, columns, policy, problems)),
         ];
+        var distance = DistancePlan.Of(signature, features, columns, reference, policy, problems);
         return new VersionProfile(
             version.Id,
             columns.Known ? reference!.Id : null,
             policy.WindowSeconds,
             features,
             problems,
-            Key(features, policy.WindowSeconds)
+            Key(features, policy.WindowSeconds, distance)
         )
         {
             Packed = ReferenceEquals(signature, version.Signature) ? null : version.Signature,
+            Distance = distance,
         };
     }
 
@@ -369,7 +372,7 @@ public static class ProfileBuilder
         return expected;
     }
 
-    private static string Key(FeatureProfile[] features, int windowSeconds)
+    private static string Key(FeatureProfile[] features, int windowSeconds, DistancePlan? distance)
     {
         var text = JsonSerializer.Serialize(
             new
@@ -388,6 +391,6 @@ public static class ProfileBuilder
                 }),
             }
         );
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..16];
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text + distance?.Key)))[..16];
     }
 }

@@ -1,15 +1,18 @@
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Watching.Distance;
 
 namespace OrleansMl.Core.Watching;
 
 /// <summary>What one silo counts of a version: a counter a window, each kept until it is durable elsewhere. Thread-safe.</summary>
 /// <param name="profile">How to count.</param>
 /// <param name="limit">Windows held at most; past it the oldest is lost, when it could not be reported for as long.</param>
-public sealed class VersionCounter(VersionProfile profile, int limit)
+/// <param name="detector">The detector fitted for the profile; null if it has none.</param>
+public sealed class VersionCounter(VersionProfile profile, int limit, DistanceDetector? detector = null)
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<long, WindowCounter> _windows = [];
     private readonly Queue<OutlierExample> _outliers = new();
+    private readonly Queue<OutlierExample> _distant = new();
     private readonly RowScores _scores = new();
     private long _durable = long.MinValue;
 
@@ -29,10 +32,12 @@ public sealed class VersionCounter(VersionProfile profile, int limit)
     /// <summary>Counts a call.</summary>
     /// <param name="call">The call.</param>
     /// <param name="outliers">How outliers are found; null: not looked for.</param>
+    /// <param name="distantExamples">How many rows far from the reference to keep as examples.</param>
     /// <returns>Its rows that were outliers.</returns>
-    public int Add(WatchedCall call, OutlierPolicy? outliers)
+    public int Add(WatchedCall call, OutlierPolicy? outliers, int distantExamples = 0)
     {
         ArgumentNullException.ThrowIfNull(call);
+        var distant = detector?.Find(call.Inputs);
         lock (_gate)
         {
             // A window that was closed elsewhere takes no more: a late call counts in the next.
@@ -44,6 +49,11 @@ public sealed class VersionCounter(VersionProfile profile, int limit)
                     _windows.Remove(_windows.First().Key);
             }
             var rows = window.Add(call, outliers, _scores);
+            if (distant is not null)
+            {
+                window.AddDistances(rows, distant.Count);
+                KeepExamples(call, distant, distantExamples);
+            }
             return outliers is null ? 0 : AddOutliers(call, outliers, rows, window);
         }
     }
@@ -62,6 +72,8 @@ public sealed class VersionCounter(VersionProfile profile, int limit)
                     Profile = profile.Key,
                     Windows = [.. _windows.Values.Select(w => w.ToCounts())],
                     Outliers = [.. _outliers],
+                    OutOfDistribution = detector is null ? null : [.. _distant],
+                    Problems = detector?.Problems,
                 };
         }
     }
@@ -96,7 +108,7 @@ public sealed class VersionCounter(VersionProfile profile, int limit)
                     CallId = call.CallId,
                     Row = row,
                     Feature = profile.Features[feature].Name,
-                    Value = value is { Length: > MaxValueLength } ? value[..MaxValueLength] : value,
+                    Value = Shorten(value),
                     Score = double.IsFinite(score) ? score : null,
                 }
             );
@@ -105,6 +117,30 @@ public sealed class VersionCounter(VersionProfile profile, int limit)
         }
         return found;
     }
+
+    private void KeepExamples(WatchedCall call, IReadOnlyList<DistantRow> rows, int examples)
+    {
+        foreach (var (row, ratio, input) in rows.TakeLast(examples))
+        {
+            var tensor = call.Inputs.First(tensor => tensor.Name == input);
+            _distant.Enqueue(
+                new OutlierExample
+                {
+                    At = call.At,
+                    CallId = call.CallId,
+                    Row = row,
+                    Feature = input,
+                    Value = Shorten(InputCoordinates.Show(tensor, row)),
+                    Score = ratio,
+                }
+            );
+        }
+        while (_distant.Count > examples)
+            _distant.Dequeue();
+    }
+
+    private static string? Shorten(string? value) =>
+        value is { Length: > MaxValueLength } ? value[..MaxValueLength] : value;
 
     // Examples ride in messages.
     private const int MaxValueLength = 200;

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Watching.Distance;
 
 namespace OrleansMl.Core.Watching;
 
@@ -22,6 +23,9 @@ public sealed record VersionProfile(
 {
     /// <summary>The version's signature if it has packed inputs, whose columns are monitored one by one; otherwise null.</summary>
     public ModelSignature? Packed { get; init; }
+
+    /// <summary>How rows far from the reference are detected; null if the policy does not ask for it, or if it is impossible.</summary>
+    public DistancePlan? Distance { get; init; }
 
     /// <summary>Returns a call with a tensor for each column of its packed inputs.</summary>
     /// <param name="call">The call.</param>

@@ -21,6 +21,8 @@ public static class WatchCounts
             Calls = a.Calls + b.Calls,
             Rows = a.Rows + b.Rows,
             Outliers = a.Outliers + b.Outliers,
+            MeasuredRows = a.MeasuredRows + b.MeasuredRows,
+            OutOfDistribution = a.OutOfDistribution + b.OutOfDistribution,
             Features = [.. a.Features.Zip(b.Features, Add)],
         };
     }

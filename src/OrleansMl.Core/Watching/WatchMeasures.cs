@@ -59,6 +59,8 @@ public static class WatchMeasures
             Calls = counts.Calls,
             Rows = counts.Rows,
             Outliers = outliers ? counts.Outliers : null,
+            OutOfDistribution = counts.MeasuredRows > 0 ? counts.OutOfDistribution : null,
+            OutOfDistributionShare = OutOfDistributionShare(counts),
             Features =
             [
                 .. profile.Features.Zip(
@@ -68,6 +70,10 @@ public static class WatchMeasures
             ],
         };
     }
+
+    /// <summary>Returns the fraction of measured rows that are far from the reference; null if none was measured.</summary>
+    internal static double? OutOfDistributionShare(WindowCounts counts) =>
+        counts.MeasuredRows > 0 ? (double)counts.OutOfDistribution / counts.MeasuredRows : null;
 
     private static FeatureReport Report(
         FeatureProfile profile,

@@ -17,6 +17,8 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
     private long _calls;
     private long _rows;
     private long _outliers;
+    private long _measured;
+    private long _distant;
 
     /// <summary>Counts a call; the scores tell how far its rows are off.</summary>
     public int Add(WatchedCall call, OutlierPolicy? outliers, RowScores scores)
@@ -40,6 +42,9 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
 
     public void AddOutlier() => _outliers++;
 
+    public void AddDistances(int measured, int distant) =>
+        (_measured, _distant) = (_measured + measured, _distant + distant);
+
     public WindowCounts ToCounts() =>
         new()
         {
@@ -47,6 +52,8 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
             Calls = _calls,
             Rows = _rows,
             Outliers = _outliers,
+            MeasuredRows = _measured,
+            OutOfDistribution = _distant,
             Features = [.. _features.Select(f => f.ToCounts())],
         };
 

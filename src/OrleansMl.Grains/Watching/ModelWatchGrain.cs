@@ -133,8 +133,8 @@ internal sealed partial class ModelWatchGrain(
         var number = profile.Version.Version;
         var stored = Find(number, profile.Key);
         var open = _open.GetValueOrDefault(number);
-        IReadOnlyList<WindowCounts> running =
-            open?.Profile.Key == profile.Key ? open.Through(long.MaxValue) : [];
+        var current = open?.Profile.Key == profile.Key ? open : null;
+        IReadOnlyList<WindowCounts> running = current?.Through(long.MaxValue) ?? [];
         IReadOnlyList<WindowCounts> windows = [.. stored?.Closed ?? [], .. running];
         var counts = running.Prepend(stored?.Total).OfType<WindowCounts>();
         if (WatchCounts.Sum(counts) is not { } total)
@@ -155,13 +155,16 @@ internal sealed partial class ModelWatchGrain(
             Version = number,
             Aliases = [.. aliases.Where(a => a.Value == number).Select(a => a.Key).Order()],
             Reference = profile.Reference,
-            Problems = profile.Problems,
+            Problems = [.. profile.Problems, .. current?.Problems ?? stored?.Problems ?? []],
             Total = Report(total, stored?.Since ?? profile.BeginOf(windows[0].Window), true),
             Windows =
             [
                 .. windows.Reverse().Select(w => Report(w, profile.BeginOf(w.Window), false)),
             ],
             Outliers = open?.Outliers(watch.Outliers?.Examples ?? 0) ?? [],
+            OutOfDistribution = watch.OutOfDistribution is { } distant
+                ? current?.OutOfDistribution(distant.Examples) ?? []
+                : null,
         };
     }
 
@@ -255,7 +258,8 @@ internal sealed partial class ModelWatchGrain(
                 version,
                 closed,
                 now,
-                _options
+                _options,
+                open.Problems
             );
             done.Add((open, through));
         }

@@ -16,7 +16,8 @@ internal static class MonitoringWindowClosing
         int version,
         IReadOnlyList<WindowCounts> closed,
         DateTimeOffset now,
-        WatchOptions options
+        WatchOptions options,
+        IReadOnlyList<string>? problems = null
     )
     {
         var stored =
@@ -60,7 +61,7 @@ internal static class MonitoringWindowClosing
         [
             .. state
                 .Versions.Where(v => v.Version != version)
-                .Append(stored)
+                .Append(stored with { Problems = problems })
                 .OrderBy(v => v.Closed.Count == 0 ? 0 : v.Closed[^1].Window)
                 .TakeLast(options.VersionsPerModel),
         ];

@@ -12,8 +12,12 @@ internal sealed class OpenWindows(VersionProfile profile)
 {
     private readonly SortedDictionary<long, Dictionary<string, WindowCounts>> _windows = [];
     private readonly Dictionary<string, IReadOnlyList<OutlierExample>> _outliers = [];
+    private readonly Dictionary<string, IReadOnlyList<OutlierExample>> _distant = [];
 
     public VersionProfile Profile => profile;
+
+    /// <summary>What the silos' detector of out-of-distribution rows cannot do; null before the first report.</summary>
+    public IReadOnlyList<string>? Problems { get; private set; }
 
     public bool IsEmpty => _windows.Count == 0;
 
@@ -29,6 +33,8 @@ internal sealed class OpenWindows(VersionProfile profile)
             reporters[report.Reporter] = counts;
         }
         _outliers[report.Reporter] = report.Outliers;
+        _distant[report.Reporter] = report.OutOfDistribution ?? [];
+        Problems = report.Problems;
     }
 
     /// <summary>Returns the windows up to the given number, summed over all silos, oldest first.</summary>
@@ -45,6 +51,10 @@ internal sealed class OpenWindows(VersionProfile profile)
             _windows.Remove(_windows.First().Key);
     }
 
-    public IReadOnlyList<OutlierExample> Outliers(int most) =>
-        [.. _outliers.Values.SelectMany(o => o).OrderByDescending(o => o.At).Take(most)];
+    public IReadOnlyList<OutlierExample> Outliers(int most) => Newest(_outliers, most);
+
+    public IReadOnlyList<OutlierExample> OutOfDistribution(int most) => Newest(_distant, most);
+
+    private static OutlierExample[] Newest(Dictionary<string, IReadOnlyList<OutlierExample>> examples, int most) =>
+        [.. examples.Values.SelectMany(o => o).OrderByDescending(o => o.At).Take(most)];
 }

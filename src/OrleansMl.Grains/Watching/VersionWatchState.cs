@@ -34,4 +34,8 @@ internal sealed record VersionWatchState
     /// <summary>The number of consecutive measurements beyond the threshold, by rule and feature.</summary>
     [Id(6)]
     public IReadOnlyDictionary<string, int> Streaks { get; init; } = new Dictionary<string, int>();
+
+    /// <summary>What the detector of out-of-distribution rows cannot do; null without a detector.</summary>
+    [Id(7)]
+    public IReadOnlyList<string>? Problems { get; init; }
 }

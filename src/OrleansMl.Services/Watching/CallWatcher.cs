@@ -16,6 +16,7 @@ namespace OrleansMl.Services.Watching;
 /// </summary>
 internal sealed partial class CallWatcher(
     WatchProfiles profiles,
+    Lazy<DistanceDetectors> detectors,
     PayloadLog rows,
     PredictionLog predictions,
     ILocalSiloDetails silo,
@@ -175,15 +176,31 @@ internal sealed partial class CallWatcher(
         if (call.Serving.Revision > version.Revision)
         {
             version.Revision = call.Serving.Revision;
-            version.Loading = Task.Run(() =>
-                profiles.GetAsync(id, call.Serving, CancellationToken.None)
-            );
+            var (current, serving) = (version.Counter, call.Serving);
+            version.Loading = Task.Run(() => LoadAsync(id, serving, current));
         }
         Settle(version);
         if (version.Loading is null && version.Counter is not null)
             Count(call, version.Counter);
         else if (!version.TryHold(call))
             Done(call, "loading");
+    }
+
+    /// <summary>Returns the counter for a policy: the current one if its counts remain comparable.</summary>
+    private async Task<VersionCounter> LoadAsync(
+        ModelVersionId id,
+        ServingPolicySnapshot serving,
+        VersionCounter? current
+    )
+    {
+        var profile = await profiles.GetAsync(id, serving, CancellationToken.None);
+        if (current?.Profile.Key == profile.Key)
+            return current;
+
+        var detector = profile.Distance is { } plan
+            ? await detectors.Value.FitAsync(plan, CancellationToken.None)
+            : null;
+        return new VersionCounter(profile, _options.UnreportedWindows, detector);
     }
 
     /// <summary>Takes a profile that has come.</summary>
@@ -194,9 +211,7 @@ internal sealed partial class CallWatcher(
         version.Loading = null;
         if (loading.IsCompletedSuccessfully)
         {
-            var profile = Completed(loading);
-            if (version.Counter?.Profile.Key != profile.Key)
-                version.Counter = new VersionCounter(profile, _options.UnreportedWindows);
+            version.Counter = Completed(loading);
         }
         else
         {
@@ -213,7 +228,7 @@ internal sealed partial class CallWatcher(
         }
     }
 
-    private static VersionProfile Completed(Task<VersionProfile> task) =>
+    private static VersionCounter Completed(Task<VersionCounter> task) =>
         task.GetAwaiter().GetResult();
 
     private void Count(QueuedCall call, VersionCounter counter)
@@ -225,7 +240,8 @@ internal sealed partial class CallWatcher(
             {
                 var outliers = counter.Add(
                     counter.Profile.Unpack(call.Call, except: []),
-                    watch.Outliers
+                    watch.Outliers,
+                    watch.OutOfDistribution?.Examples ?? 0
                 );
                 WatchTelemetry.Calls.Add(1);
                 if (outliers > 0)

@@ -15,8 +15,8 @@ internal sealed class WatchedVersionCounts(ModelVersionId version)
     /// <summary>The policy's revision that the profile is read for, or was.</summary>
     public long Revision { get; set; } = -1;
 
-    /// <summary>The profile, when it is read.</summary>
-    public Task<VersionProfile>? Loading { get; set; }
+    /// <summary>The counter for that revision, while its profile is read and its detector is fitted.</summary>
+    public Task<VersionCounter>? Loading { get; set; }
 
     /// <summary>Null until the first profile is there.</summary>
     public volatile VersionCounter? Counter;

@@ -25,7 +25,7 @@ public sealed record OutlierExample
     [Id(4)]
     public string? Value { get; init; }
 
-    /// <summary>The robust z-score relative to the reference data; null for an unseen category or a missing value.</summary>
+    /// <summary>The robust z-score relative to the reference data; null for an unseen category or a missing value. For an out-of-distribution row, its distance divided by the threshold.</summary>
     [Id(5)]
     public double? Score { get; init; }
 }

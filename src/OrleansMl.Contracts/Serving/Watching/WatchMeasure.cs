@@ -37,4 +37,7 @@ public enum WatchMeasure
 
     /// <summary>The root mean squared error of the predictions. Computed from outcomes.</summary>
     RootMeanSquareError = 10,
+
+    /// <summary>The fraction of rows that are far from the reference data, 0 to 1. A model-level metric.</summary>
+    OutOfDistributionShare = 11,
 }

@@ -24,4 +24,12 @@ public sealed record WatchReport
     /// <summary>The newest outliers.</summary>
     [Id(4)]
     public IReadOnlyList<OutlierExample> Outliers { get; init; } = [];
+
+    /// <summary>The newest rows that are far from the reference data.</summary>
+    [Id(5)]
+    public IReadOnlyList<OutlierExample>? OutOfDistribution { get; init; }
+
+    /// <summary>What the silo's detector of such rows cannot do.</summary>
+    [Id(6)]
+    public IReadOnlyList<string>? Problems { get; init; }
 }

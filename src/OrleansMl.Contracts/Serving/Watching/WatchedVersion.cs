@@ -34,4 +34,8 @@ public sealed record WatchedVersion
     /// <summary>The newest outliers, newest first.</summary>
     [Id(6)]
     public IReadOnlyList<OutlierExample> Outliers { get; init; } = [];
+
+    /// <summary>The newest rows that are far from the reference data, newest first; null if the policy does not look for them.</summary>
+    [Id(7)]
+    public IReadOnlyList<OutlierExample>? OutOfDistribution { get; init; }
 }

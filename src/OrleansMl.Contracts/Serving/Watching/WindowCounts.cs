@@ -24,4 +24,12 @@ public sealed record WindowCounts
     /// <summary>One entry per input or output, in the profile's order.</summary>
     [Id(4)]
     public required IReadOnlyList<FeatureCounts> Features { get; init; }
+
+    /// <summary>The number of rows whose distance from the reference data was measured.</summary>
+    [Id(5)]
+    public long MeasuredRows { get; init; }
+
+    /// <summary>The number of measured rows that are far from the reference data.</summary>
+    [Id(6)]
+    public long OutOfDistribution { get; init; }
 }

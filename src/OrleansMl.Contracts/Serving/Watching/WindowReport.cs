@@ -28,4 +28,12 @@ public sealed record WindowReport
     /// <summary>One entry per input or output.</summary>
     [Id(5)]
     public required IReadOnlyList<FeatureReport> Features { get; init; }
+
+    /// <summary>The number of rows that are far from the reference data; null if no distance was measured.</summary>
+    [Id(6)]
+    public long? OutOfDistribution { get; init; }
+
+    /// <summary>The same as a fraction of the measured rows, 0 to 1.</summary>
+    [Id(7)]
+    public double? OutOfDistributionShare { get; init; }
 }

@@ -23,6 +23,7 @@ internal sealed partial class ModelServingGrain(
     RoutePush push,
     IProjects projects,
     ModelScopeGuard scope,
+    IClusterUpgrade upgrade,
     TimeProvider time,
     IGrainContext context,
     ILogger<ModelServingGrain> logger
@@ -54,6 +55,13 @@ internal sealed partial class ModelServingGrain(
         var problems = ServingPolicyChecks.Problems(change.Policy);
         if (problems.Count > 0)
             throw new InvalidInputException(string.Join(' ', problems));
+
+        if (change.Policy.Watch?.OutOfDistribution is not null)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Serving policies with 'watch.outOfDistribution'",
+                cancellationToken
+            );
 
         // Unchanged references are not checked again, so that a revoked share does not block other changes.
         var added = ResourceUses

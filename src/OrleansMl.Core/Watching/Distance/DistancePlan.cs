@@ -1,0 +1,74 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving;
+using OrleansMl.Core.Serving.Rows;
+
+namespace OrleansMl.Core.Watching.Distance;
+
+/// <summary>Describes the detector of out-of-distribution rows for a version. Each silo fits the same detector from it.</summary>
+/// <param name="Dataset">The reference dataset.</param>
+/// <param name="Split">The split that rows are compared with.</param>
+/// <param name="Inputs">One or more inputs.</param>
+/// <param name="FalsePositiveRate">The fraction of held-out rows beyond the threshold.</param>
+public sealed record DistancePlan(
+    DatasetManifest Dataset,
+    string Split,
+    IReadOnlyList<DistanceInput> Inputs,
+    double FalsePositiveRate
+)
+{
+    /// <summary>The start of every message about a version that has no detector.</summary>
+    public const string Unavailable =
+        "Out-of-distribution rows are not detected, so alerts on outOfDistributionShare cannot fire";
+
+    /// <summary>Equal for plans that give the same detector.</summary>
+    public string Key =>
+        $"{Dataset.Id}|{Dataset.CreatedAt:O}|{Split}|{FalsePositiveRate:R}|{string.Join('|', Inputs.Select(input => $"{input.Signature.Name}={input.Signature.Column}"))}";
+
+    /// <summary>Returns the plan, or null if the policy wants none or nothing can be compared. Adds what is left out to the problems.</summary>
+    internal static DistancePlan? Of(
+        ModelSignature signature,
+        IReadOnlyList<FeatureProfile> features,
+        ReferenceColumns columns,
+        DatasetManifest? reference,
+        WatchPolicy policy,
+        List<string> problems
+    )
+    {
+        if (policy.OutOfDistribution is not { } wanted)
+            return null;
+        if (reference is null || !columns.Known)
+        {
+            problems.Add($"{Unavailable}: this version has no reference rows.");
+            return null;
+        }
+
+        List<DistanceInput> inputs = [];
+        List<string> leftOut = [];
+        foreach (var (input, feature) in signature.Inputs.Zip(features))
+        {
+            if (columns.Find(input.Name) is { } found && IsComparable(input, found.Column))
+                inputs.Add(new(input with { Column = found.Column.Name }, feature.IsCategory));
+            else
+                leftOut.Add(input.Name);
+        }
+
+        if (inputs.Count == 0)
+        {
+            problems.Add($"{Unavailable}: no input can be compared with a column of {reference.Id}.");
+            return null;
+        }
+        if (leftOut.Count > 0)
+            problems.Add(
+                $"The out-of-distribution distance leaves out dates, optional inputs and inputs without a reference column: {ImportedColumns.Quote(leftOut)}."
+            );
+        return new DistancePlan(reference, policy.ReferenceSplit, inputs, wanted.FalsePositiveRate);
+    }
+
+    // Live dates are always later than those of the reference.
+    private static bool IsComparable(TensorSignature input, DatasetColumn column) =>
+        !input.Optional
+        && column.Kind is not ColumnKind.Date
+        && (input.Datatype != TensorDatatypes.Bytes || column.Shape.Count == 0);
+}
