@@ -87,6 +87,12 @@ public sealed class SearchSetup(
     )
     {
         var config = SearchSubject.ConfigOf(spaces[0].Space);
+        if (config.HasAdversarialKey)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Configurations with 'adversarial'",
+                cancellationToken
+            );
         if (config.HasExtraTreesKey)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,

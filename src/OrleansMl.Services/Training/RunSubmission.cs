@@ -281,6 +281,13 @@ public sealed class RunSubmission(
                 cancellationToken
             );
 
+        if (config.HasAdversarialKey)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Configurations with 'adversarial'",
+                cancellationToken
+            );
+
         if (config.HasExtraTreesKey)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,

@@ -32,4 +32,10 @@ public enum RandomPurpose
 
     /// <summary>Where an epoch starts to read a table that is streamed.</summary>
     Blocks = 10,
+
+    /// <summary>The random start or the proposals of an attack.</summary>
+    Attack = 50,
+
+    /// <summary>The corruption of rows in a model report.</summary>
+    Corruption = 51,
 }

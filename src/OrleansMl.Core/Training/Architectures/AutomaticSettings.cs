@@ -33,6 +33,7 @@ internal static class AutomaticSettings
         "trainer.gradient_clipping",
         "trainer.early_stopping",
         "trainer.augmentation",
+        "trainer.adversarial",
         "workers",
     ];
 

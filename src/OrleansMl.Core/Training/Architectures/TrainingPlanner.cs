@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Adversarial;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration;
@@ -80,6 +81,9 @@ public static class TrainingPlanner
             : completed.Members.Count > 0
                 ? EnsemblePlanner.Plan(completed, dataset, dataDecides, reading)
             : Plan(completed, columns, reading, start);
+        var adversarial = plan is { Members.Count: 0 }
+            ? AdversarialRules.Check(completed, plan.Model, dataset, reading)
+            : [];
         var folds = CrossValidationPlanner.Plan(config.CrossValidation, dataset, reading);
         errors = reading.Errors();
         if (reading.Failed)
@@ -96,6 +100,7 @@ public static class TrainingPlanner
                     .. completed.Members.Count > 0
                         ? []
                         : ProbabilisticTargets.Notes(plan.Model, dataset),
+                    .. adversarial,
                     // Members look at the columns themselves.
                     .. completed.Members.Count > 0 ? plan.Notes : PlanNotes.Of(completed, columns),
                     .. start is null ? [] : StartNotes.Of(plan, start),

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Core.Training.Adversarial;
 
 namespace OrleansMl.Core.Training.Configuration;
 
@@ -49,6 +50,10 @@ public sealed record TrainerConfig
     /// <summary>Image augmentation.</summary>
     [Key("Random augmentation of training images; off if omitted.")]
     public AugmentationConfig? Augmentation { get; init; }
+
+    /// <summary>Adversarial training.</summary>
+    [Key("Adversarial training: train on batches that a PGD attack has changed; off if omitted.")]
+    public AdversarialConfig? Adversarial { get; init; }
 
     /// <summary>Seed of initialization, order, dropout and augmentation.</summary>
     [Key("Seed for weight initialization, row order, dropout and augmentation.")]

@@ -188,6 +188,10 @@ public sealed record TrainingConfig : IUsesResources
     public bool HasExtraTreesKey =>
         Places.Keys.Any(key => key.EndsWith("trees.extra_trees", StringComparison.Ordinal));
 
+    /// <summary>Whether it, or a member of its ensemble, uses adversarial training, which release 0.2.0 cannot read.</summary>
+    public bool HasAdversarialKey =>
+        Places.Keys.Any(key => key.EndsWith("trainer.adversarial", StringComparison.Ordinal));
+
     /// <summary>Whether it learns from the inputs alone.</summary>
     internal bool LearnsRepresentation =>
         Outputs.Any(output => output.Type is FeatureType.Representation);

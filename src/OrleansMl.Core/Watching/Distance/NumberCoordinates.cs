@@ -33,7 +33,7 @@ internal sealed class NumberCoordinates : InputCoordinates
 
         _means = new double[Math.Min(length, MaxCoordinates)];
         _deviations = new double[_means.Length];
-        var rows = reference.SelectMany(Reduce).ToList();
+        var rows = reference.SelectMany(ReduceRows).ToList();
         _marksMissing = rows.Exists(row => row.Any(double.IsNaN));
         for (var i = 0; i < _means.Length; i++)
         {
@@ -54,7 +54,7 @@ internal sealed class NumberCoordinates : InputCoordinates
 
     public override void Write(InferenceTensor tensor, float[][] points, int offset)
     {
-        foreach (var (point, values) in points.Zip(Reduce(tensor)))
+        foreach (var (point, values) in points.Zip(ReduceRows(tensor)))
         {
             for (var i = 0; i < values.Length; i++)
             {
@@ -67,7 +67,7 @@ internal sealed class NumberCoordinates : InputCoordinates
         }
     }
 
-    private IEnumerable<double[]> Reduce(InferenceTensor tensor) =>
+    private IEnumerable<double[]> ReduceRows(InferenceTensor tensor) =>
         Enumerable.Range(0, TensorElement.Rows(tensor)).Select(row => Reduce(tensor, row));
 
     private double[] Reduce(InferenceTensor tensor, int row)

@@ -7,6 +7,8 @@ internal sealed class StepExtensions : IDisposable
     public StepExtensions(StepContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
+        if (context.Plan.Trainer.Adversarial is { } adversarial)
+            Transform = new AdversarialBatches(context, adversarial);
     }
 
     /// <summary>Changes each batch; null leaves batches as they are.</summary>
@@ -15,5 +17,9 @@ internal sealed class StepExtensions : IDisposable
     /// <summary>Computes each step's gradients; null uses shuffled batches and plain backpropagation.</summary>
     public IPrivateGradients? PrivateGradients { get; }
 
-    public void Dispose() => PrivateGradients?.Dispose();
+    public void Dispose()
+    {
+        (Transform as IDisposable)?.Dispose();
+        PrivateGradients?.Dispose();
+    }
 }

@@ -8,6 +8,7 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Sequences;
 using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Routing;

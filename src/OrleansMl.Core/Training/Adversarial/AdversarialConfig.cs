@@ -1,0 +1,19 @@
+using OrleansMl.Contracts.Documents;
+
+namespace OrleansMl.Core.Training.Adversarial;
+
+/// <summary>Adversarial training: each batch is replaced by the result of a PGD attack on it.</summary>
+public sealed record AdversarialConfig
+{
+    /// <summary>The largest change of a value, in the unit of <see cref="PerturbationRange"/>.</summary>
+    [Key(
+        "The largest change of each value (L∞): for pixels on a scale of 0 to 1, for numbers and vectors in standard deviations of their column."
+    )]
+    [Range(0, 10, Above = true)]
+    public required double Epsilon { get; init; }
+
+    /// <summary>The gradient steps of the attack on each batch.</summary>
+    [Key("The number of attack steps per batch. Each costs a little less than a training step.")]
+    [Range(1, 100)]
+    public int Steps { get; init; } = 3;
+}

@@ -1,0 +1,58 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+
+namespace OrleansMl.Core.Training.Adversarial;
+
+/// <summary>Rejects adversarial training where it cannot work, and says what it leaves unchanged.</summary>
+internal static class AdversarialRules
+{
+    /// <summary>Checks a planned network, which may be a member of an ensemble, and returns its notes.</summary>
+    public static IReadOnlyList<string> Check(
+        TrainingConfig config,
+        ModelPlan model,
+        DatasetManifest dataset,
+        DocumentReading reading
+    )
+    {
+        if (config.Trainer.Adversarial is not { Epsilon: var epsilon })
+            return [];
+
+        var ranges = PerturbationRange.Of(dataset, model);
+        var isChanged = model.Inputs.ToLookup(input =>
+            PerturbationRange.IsContinuous(input.Transform)
+            && ranges.GetValueOrDefault(input.Column)?.RadiusAt(epsilon) > 0
+        );
+        if (Obstacle(config, epsilon, [.. isChanged[true]]) is { } obstacle)
+            reading.ReportKey("trainer", "adversarial", obstacle);
+
+        var unchanged = isChanged[false].Select(input => $"'{input.Name}'").ToList();
+        var more = unchanged.Count > 10 ? $" and {unchanged.Count - 10} more" : "";
+        return
+        [
+            $"Adversarial training at ε = {epsilon}: the metrics logged during training are those of attacked batches, while validation and the final evaluation use clean rows.",
+            .. unchanged.Count == 0
+                ? []
+                : (string[])
+                    [
+                        $"Adversarial training does not change {string.Join(", ", unchanged.Take(10))}{more}. It changes only pixels, numbers and vectors, and integers only if ε standard deviations are at least 1.",
+                    ],
+        ];
+    }
+
+    private static string? Obstacle(TrainingConfig config, double epsilon, InputPlan[] changed)
+    {
+        if (config.Online is not null)
+            return "adversarial training cannot be combined with 'online'; remove one of them.";
+        if (config.LearnsRepresentation)
+            return "adversarial training needs labels, which an output of type representation lacks; use it when you fine-tune the model with start_from.";
+        if (config.Trainer.Optimizer.Kind is OptimizerKind.Newton)
+            return "adversarial training cannot be combined with the newton optimizer, which takes no batches; use adam.";
+        if (changed.Length == 0)
+            return $"no input can change at epsilon {epsilon}. Adversarial training changes images, numbers and vectors, and integers only if epsilon standard deviations are at least 1; raise epsilon, or remove this setting.";
+        if (epsilon >= 0.5 && changed.Any(input => input.Transform is ImageTransform))
+            return $"expected an epsilon below 0.5 for images, got {epsilon}, which can turn every image gray. Pixels range from 0 to 1, so 8 of 255 levels are 0.031.";
+        return null;
+    }
+}
