@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Reports.Robustness;
 using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Reports;
@@ -48,6 +49,10 @@ public sealed record ReportDocument : IUsesResources
     [Text("a column name", 256)]
     [Count(0, 20)]
     public IReadOnlyList<string> Groups { get; init; } = [];
+
+    /// <summary>The settings of the attacks.</summary>
+    [Key("The settings of the adversarial attacks.")]
+    public RobustnessOptions Robustness { get; init; } = new();
 
     /// <summary>The seed.</summary>
     [Key("The seed for sampling rows and for attacks.")]

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Reports.Robustness;
 using OrleansMl.Core.Training;
+using OrleansMl.Engines.Torch.Reports.Robustness;
 
 namespace OrleansMl.Engines.Torch.Reports;
 
@@ -29,6 +31,7 @@ internal static class WorkerAnalyses
         // Interpretability
 
         // Robustness
+        all[GradientAttackRequest.Analysis] = Of<GradientAttackRequest, GradientAttackResult>(AttackAnalysis.Run);
 
         // Privacy
 

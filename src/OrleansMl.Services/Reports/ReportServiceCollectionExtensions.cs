@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Reports;
+using OrleansMl.Core.Reports.Robustness;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Reports.Automatic;
 using OrleansMl.Services.Work;
@@ -24,6 +25,7 @@ public static class ReportServiceCollectionExtensions
         // Interpretability
 
         // Robustness
+        services.AddSingleton<IReportSection, RobustnessSection>();
 
         // Privacy
 

@@ -24,6 +24,7 @@ internal static class ReportsBench
     private static SortedDictionary<string, ReportsPart> Parts()
     {
         var parts = new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal);
+        parts["attacks"] = AttacksPart.RunAsync;
         return parts;
     }
 

@@ -1,0 +1,256 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Serving.Rows;
+
+namespace OrleansMl.Core.Reports.Robustness;
+
+/// <summary>Runs the attacks that a model allows, and reports their metrics, curves, examples and findings.</summary>
+internal sealed class AttackAnalysis
+{
+    private const double BudgetShare = 0.7;
+    private const int MaxElements = 32_000_000;
+    private const double NotableDamage = 0.5;
+
+    // The query attack must fool this many rows that PGD did not, to count as stronger.
+    private const int MaskedRows = 5;
+    private const double MaskedShare = 0.02;
+
+    private readonly ReportContext _context;
+    private readonly IReadOnlyList<AttackedFeature> _features;
+    private readonly SectionWriter _section;
+    private readonly RobustnessOptions _options;
+    private readonly RobustnessScore _score;
+    private readonly double[] _strengths;
+    private readonly int _main;
+    private readonly List<AttackCurve> _curves = [];
+
+    public AttackAnalysis(ReportContext context, IReadOnlyList<AttackedFeature> features, SectionWriter section)
+    {
+        (_context, _features, _section) = (context, features, section);
+        _options = context.Options.Robustness;
+        _score = new RobustnessScore(context.IsClassification);
+
+        double[] factors = context.IsFull ? [0.1, 0.25, 0.5, 1, 2] : [1];
+        _strengths = Array.ConvertAll(factors, factor => factor * _options.Epsilon);
+        _main = Array.IndexOf(factors, 1);
+    }
+
+    private bool CanMove => _features.Any(feature => feature.MovesAt(_options.Epsilon));
+
+    public void Write()
+    {
+        var fitting = Math.Max(RobustnessSection.MinimumRows, MaxElements / _features.Sum(f => f.Width));
+        var wanted = _options.Rows ?? (_context.IsFull ? 1_000 : 200);
+        var clean = AttackedRows.Sample(_context, Math.Min(wanted, fitting));
+        _section.AddMetric("epsilon", "The attacks' strength ε", _options.Epsilon);
+        _score.AddMetric(_section, "clean", "without an attack", clean.Errors);
+        AddUnits();
+
+        QueryAttacks(clean);
+        if (!CanMove)
+            _section.Skip("FGSM, PGD and the query attack", $"the model has no pixels or numbers that can change at ε = {_options.Epsilon}");
+        else if (_context.NetworkObstacle is { } obstacle)
+            _section.Skip("FGSM and PGD", obstacle);
+        else
+            GradientAttacks(clean);
+
+        if (_curves.Count == 0)
+            return;
+        AddChart();
+        AddFragility();
+        AddMasking();
+    }
+
+    private void AddUnits()
+    {
+        var epsilon = _options.Epsilon;
+        if (_features.Any(feature => feature.Role is FeatureRole.Image))
+            _section.AddNote($"At ε = {epsilon}, each pixel changes by at most {epsilon} on a scale of 0 to 1. The query attack sends bytes, which change by at most {SquareProposals.LevelsAt(epsilon)}.");
+        if (_features.Any(feature => feature.Role is FeatureRole.Number))
+            _section.AddNote($"At ε = {epsilon}, each number changes by at most {epsilon} standard deviations of its column, and stays within the column's range. Integers remain integers.");
+
+        var unchanged = _features
+            .Where(f => f.Role is FeatureRole.Fixed || (f.Role is FeatureRole.Number && !f.MovesAt(epsilon)))
+            .Select(feature => feature.Column.Name)
+            .ToList();
+        if (unchanged.Count > 0)
+            _section.AddNote($"No attack changes dates, constants, or integers for which ε allows less than 1: {ImportedColumns.Quote(unchanged)}.");
+    }
+
+    private void QueryAttacks(AttackedRows all)
+    {
+        var edits = new EditAttack(_context, _features);
+        var queries = edits.Queries + (CanMove ? _options.Queries * _strengths.Length : 0);
+        if (queries == 0)
+            return;
+
+        var affordable = (int)(BudgetShare * _context.PredictionBudget / queries);
+        if (affordable < RobustnessSection.MinimumRows)
+        {
+            _section.Skip("the query attacks", $"{RobustnessSection.TooSlow(_context)}, or lower robustness.queries");
+            return;
+        }
+
+        var clean = all.First(affordable);
+        if (clean.Count < all.Count)
+            _section.AddNote($"The query attacks use the first {clean.Count:N0} of the {all.Count:N0} attacked rows, to limit the number of predictions. Their clean {_score.Name} is {_score.Format(_score.Of(clean.Errors))}.");
+        if (CanMove)
+            Try("the query attack", () => Query(clean));
+        if (edits.Queries > 0)
+            Try("the edit attack", () => Edit(clean, edits));
+    }
+
+    private void Try(string attack, Action run)
+    {
+        try
+        {
+            run();
+        }
+        catch (InvalidInputException error)
+        {
+            _section.Skip(attack, $"the model rejects a changed row. {error.Message}");
+        }
+    }
+
+    private void Query(AttackedRows clean)
+    {
+        var attack = new QueryAttack(_context, _features);
+        var attacked = attack.Run(clean, _options.Epsilon);
+        var errors = new double[_strengths.Length][];
+        errors[_main] = attacked.Errors;
+
+        // A change that works at one strength is allowed at every greater one, so classified rows are attacked only where that is undecided.
+        for (var i = _main + 1; i < errors.Length; i++)
+        {
+            var weaker = errors[i - 1];
+            errors[i] = Rerun(weaker, i, row => weaker[row] == 0, Math.Max);
+        }
+        for (var i = _main - 1; i >= 0; i--)
+        {
+            var stronger = errors[i + 1];
+            errors[i] = Rerun(stronger, i, row => stronger[row] > 0, Math.Min);
+        }
+
+        AddCurve(new("query", "query attack", clean, errors), $"under a query attack at ε = {_options.Epsilon} with {_options.Queries:N0} queries");
+        new AttackExamples(_context, _features).Add(_section, "query_examples", $"Examples of the query attack at ε = {_options.Epsilon}", clean, attacked);
+        _section.AddNote("An attack shows that a weakness exists, not that there is no other: more queries or steps can do more damage.");
+
+        double[] Rerun(double[] known, int strength, Func<int, bool> isOpen, Func<double, double, double> combine)
+        {
+            int[] rows = [.. Enumerable.Range(0, clean.Count).Where(row => !_score.IsAccuracy || isOpen(row))];
+            var found = attack.Run(clean.Take(rows), _strengths[strength]).Errors;
+            double[] combined = [.. known];
+            for (var at = 0; at < rows.Length; at++)
+                combined[rows[at]] = combine(known[rows[at]], found[at]);
+            return combined;
+        }
+    }
+
+    private void Edit(AttackedRows clean, EditAttack attack)
+    {
+        var attacked = attack.Run(clean);
+        _score.AddMetric(_section, "edit", "after the worst single edit of a category or text", attacked.Errors);
+        new AttackExamples(_context, _features).Add(_section, "edit_examples", "Examples of single edits", clean, attacked);
+        _section.AddNote($"The edit attack tries up to {attack.Queries} single edits per row: another known category, or one word removed. Such an edit can also change the correct prediction.");
+    }
+
+    private void GradientAttacks(AttackedRows clean)
+    {
+        // Rows that are already misclassified stay so, which includes those of classes that the model lacks.
+        var open = clean.Open(_context);
+        var ranges = _features
+            .Where(feature => feature.Range is not null)
+            .DistinctBy(feature => feature.Column.Name)
+            .ToDictionary(feature => feature.Column.Name, feature => feature.Range!);
+        var result = _context.Worker!.Run<GradientAttackRequest, GradientAttackResult>(
+            GradientAttackRequest.Analysis,
+            new(clean.Rows.Take(open), _context.Output, ranges, _strengths, _options.Steps)
+        );
+
+        AddCurve(new("fgsm", "FGSM", clean, [.. result.Fgsm.Select(Merge)]), $"under FGSM at ε = {_options.Epsilon}");
+        AddCurve(new("pgd", "PGD", clean, [.. result.Pgd.Select(Merge)]), $"under PGD at ε = {_options.Epsilon} with {_options.Steps} steps");
+
+        double[] Merge(double[] found)
+        {
+            double[] errors = [.. clean.Errors];
+            for (var at = 0; at < open.Length; at++)
+                errors[open[at]] = Math.Max(errors[open[at]], found[at]);
+            return errors;
+        }
+    }
+
+    private void AddCurve(AttackCurve curve, string condition)
+    {
+        _curves.Add(curve);
+        _score.AddMetric(_section, curve.Name, condition, curve.Errors[_main]);
+    }
+
+    private void AddChart()
+    {
+        if (_strengths.Length == 1)
+            return;
+
+        _section.Add(
+            new ReportChart
+            {
+                Name = "attack_strength",
+                Title = $"{_score.Title} by attack strength",
+                Kind = ChartKind.Line,
+                XLabel = "ε",
+                YLabel = _score.Name,
+                Series =
+                [
+                    .. _curves.Select(curve => new ReportSeries
+                    {
+                        Name = curve.Title,
+                        X = [0, .. _strengths],
+                        Y = [_score.Of(curve.Clean.Errors), .. curve.Errors.Select(_score.Of)],
+                    }),
+                ],
+            }
+        );
+    }
+
+    private void AddFragility()
+    {
+        var worst = _curves.AsEnumerable().Reverse().MaxBy(Damage)!;
+        if (Damage(worst) < NotableDamage)
+            return;
+
+        _section.AddFinding(
+            FindingSeverity.Warning,
+            "adversarially_fragile",
+            _score.IsAccuracy
+                ? "Small deliberate changes of the inputs turn most correct predictions into wrong ones."
+                : "Small deliberate changes of the inputs add an error of more than half the target's standard deviation.",
+            $"{_score.Name} {_score.Format(_score.Of(worst.Errors[_main]))} at ε = {_options.Epsilon} ({worst.Title}), against {_score.Format(_score.Of(worst.Clean.Errors))} on clean rows",
+            $"If someone gains from fooling the model, train a network with trainer.adversarial: {{ epsilon: {_options.Epsilon} }}."
+        );
+
+        double Damage(AttackCurve curve) => _score.Damage(curve.Clean, _score.Of(curve.Errors[_main]));
+    }
+
+    /// <summary>Warns if the attack without gradients beats PGD on the same rows.</summary>
+    private void AddMasking()
+    {
+        if (_curves is not [{ Name: "query" } query, .., { Name: "pgd" } pgd])
+            return;
+
+        var queried = query.Errors[_main];
+        var followed = pgd.Errors[_main][..queried.Length];
+        var missed = queried.Zip(followed).Count(pair => pair.First > pair.Second);
+        var isMasked = _score.IsAccuracy
+            ? missed >= Math.Max(MaskedRows, MaskedShare * queried.Length)
+            : _score.Damage(query.Clean, _score.Of(queried)) > _score.Damage(query.Clean, _score.Of(followed)) + MaskedShare;
+        if (!isMasked)
+            return;
+
+        _section.AddFinding(
+            FindingSeverity.Warning,
+            "masked_gradients",
+            "The query attack succeeds where PGD fails, so the model's gradients are masked and PGD overstates its robustness.",
+            $"the query attack is stronger on {missed:N0} of {queried.Length:N0} rows; {_score.Name} {_score.Format(_score.Of(queried))}, against {_score.Format(_score.Of(followed))} under PGD",
+            $"Test robustness.query_{_score.Suffix} in promotion rules too, and look for saturated activations or extremely confident outputs."
+        );
+    }
+}

@@ -1,0 +1,31 @@
+namespace OrleansMl.Core.Reports.Robustness;
+
+/// <summary>The report's section on how a model copes with attacked and with corrupted inputs.</summary>
+public sealed class RobustnessSection : IReportSection
+{
+    /// <summary>An analysis is skipped if it cannot afford this many rows.</summary>
+    internal const int MinimumRows = 20;
+
+    /// <inheritdoc/>
+    public string Name => ReportSections.Robustness;
+
+    /// <inheritdoc/>
+    public void Write(ReportContext context, SectionWriter section)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        ArgumentNullException.ThrowIfNull(section);
+        if (context.Evaluated.Count == 0 || context.Features.Count == 0)
+        {
+            section.Skip("attacks and corruptions", "there are no rows to change");
+            return;
+        }
+
+        var features = AttackedFeature.Of(context);
+        new AttackAnalysis(context, features, section).Write();
+        new CorruptionAnalysis(context, features, section).Write();
+    }
+
+    /// <summary>Returns the reason for skipping an analysis that exceeds the prediction budget.</summary>
+    internal static string TooSlow(ReportContext context) =>
+        $"{MinimumRows} rows need more predictions than this report allows for this model. {(context.IsFull ? "Use a faster model" : "Run the full report")}";
+}
