@@ -234,7 +234,9 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<QualityMonitor>();
         services.AddSingleton<AlertNotices>();
         services.AddSingleton<DistanceDetectors>();
-        services.AddSingleton(p => new Lazy<DistanceDetectors>(p.GetRequiredService<DistanceDetectors>));
+        services.AddSingleton(p => new Lazy<DistanceDetectors>(
+            p.GetRequiredService<DistanceDetectors>
+        ));
         services.AddSingleton<CallWatcher>();
         services.AddSingleton<IInferenceObserver>(p => p.GetRequiredService<CallWatcher>());
         services.AddSingleton<WatchReporter>();

@@ -1,7 +1,6 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Reports.Robustness;
 using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Reports;
@@ -50,9 +49,30 @@ public sealed record ReportDocument : IUsesResources
     [Count(0, 20)]
     public IReadOnlyList<string> Groups { get; init; } = [];
 
-    /// <summary>The settings of the attacks.</summary>
-    [Key("The settings of the adversarial attacks.")]
-    public RobustnessOptions Robustness { get; init; } = new();
+    /// <summary>The attack strength.</summary>
+    [Key(
+        "The largest change of each value in an attack (L∞): for pixels on a scale of 0 to 1, for numbers and vectors in standard deviations of their column."
+    )]
+    [Range(0, 10, Above = true)]
+    public double AttackEpsilon { get; init; } = 0.1;
+
+    /// <summary>The steps of PGD.</summary>
+    [Key("The number of gradient steps of PGD.")]
+    [Range(2, 1_000)]
+    public int AttackSteps { get; init; } = 20;
+
+    /// <summary>The predictions per row that a query attack may use.</summary>
+    [Key("The number of predictions per row that a query attack may use.")]
+    [Range(10, 10_000)]
+    public int AttackQueries { get; init; } = 100;
+
+    /// <summary>The most rows to attack.</summary>
+    [Key(
+        "The largest number of rows to attack.",
+        Unset = "200 in the short report, 1,000 in the full report"
+    )]
+    [Range(20, 100_000)]
+    public int? AttackRows { get; init; }
 
     /// <summary>The seed.</summary>
     [Key("The seed for sampling rows and for attacks.")]

@@ -391,6 +391,8 @@ public static class ProfileBuilder
                 }),
             }
         );
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text + distance?.Key)))[..16];
+        return Convert.ToHexStringLower(
+            SHA256.HashData(Encoding.UTF8.GetBytes(text + distance?.Key))
+        )[..16];
     }
 }

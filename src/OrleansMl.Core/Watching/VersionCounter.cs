@@ -7,7 +7,11 @@ namespace OrleansMl.Core.Watching;
 /// <param name="profile">How to count.</param>
 /// <param name="limit">Windows held at most; past it the oldest is lost, when it could not be reported for as long.</param>
 /// <param name="detector">The detector fitted for the profile; null if it has none.</param>
-public sealed class VersionCounter(VersionProfile profile, int limit, DistanceDetector? detector = null)
+public sealed class VersionCounter(
+    VersionProfile profile,
+    int limit,
+    DistanceDetector? detector = null
+)
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<long, WindowCounter> _windows = [];

@@ -69,7 +69,9 @@ public static class WatchPolicyChecks
         var isQuality = QualityMeasures.IsQuality(rule.Measure);
         var kept =
             isQuality && watch.Quality is { } quality ? quality.KeptWindows : watch.KeptWindows;
-        var isWhole = isQuality || rule.Measure is WatchMeasure.OutlierShare or WatchMeasure.OutOfDistributionShare;
+        var isWhole =
+            isQuality
+            || rule.Measure is WatchMeasure.OutlierShare or WatchMeasure.OutOfDistributionShare;
         return
         [
             .. ResourceName.IsValid(rule.Name)
@@ -91,7 +93,8 @@ public static class WatchPolicyChecks
                     $"{where}.feature: {rule.Measure} applies to the whole model; omit the feature."
                 )
                 : [],
-            .. rule.Measure is WatchMeasure.OutOfDistributionShare && watch.OutOfDistribution is null
+            .. rule.Measure is WatchMeasure.OutOfDistributionShare
+            && watch.OutOfDistribution is null
                 ? One($"{where}: {rule.Measure} needs the section watch.outOfDistribution.")
                 : [],
             .. rule.Measure is WatchMeasure.OutlierShare && watch.Outliers is null

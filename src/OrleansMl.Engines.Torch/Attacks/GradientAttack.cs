@@ -137,7 +137,10 @@ internal sealed class GradientAttack(
         {
             var row = rows[i];
             if (IsRegression)
-                errors[row] = Math.Max(errors[row], Math.Abs(values[i] - Scaled(targets[row])) * Head.TargetScale);
+                errors[row] = Math.Max(
+                    errors[row],
+                    Math.Abs(values[i] - Scaled(targets[row])) * Head.TargetScale
+                );
             else if (Head.ClassOf(values.Slice(i * width, width)) != (int)targets[row])
                 errors[row] = 1;
         }

@@ -73,7 +73,11 @@ internal sealed class PerturbedBatch
     {
         var index = torch.tensor(rows).to(_origin.Features[0].device);
         return new PerturbedBatch(
-            new Batch(rows.Length, [.. _origin.Features.Select(Pick)], [.. _origin.Targets.Select(Pick)]),
+            new Batch(
+                rows.Length,
+                [.. _origin.Features.Select(Pick)],
+                [.. _origin.Targets.Select(Pick)]
+            ),
             Array.ConvertAll(
                 _parts,
                 part => new Part(part.Bounds, Pick(part.Values), Pick(part.Low), Pick(part.High))

@@ -31,7 +31,9 @@ internal static class WorkerAnalyses
         // Interpretability
 
         // Robustness
-        all[GradientAttackRequest.Analysis] = Of<GradientAttackRequest, GradientAttackResult>(AttackAnalysis.Run);
+        all[GradientAttackRequest.Analysis] = Of<GradientAttackRequest, GradientAttackResult>(
+            AttackAnalysis.Run
+        );
 
         // Privacy
 

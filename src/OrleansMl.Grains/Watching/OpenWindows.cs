@@ -55,6 +55,8 @@ internal sealed class OpenWindows(VersionProfile profile)
 
     public IReadOnlyList<OutlierExample> OutOfDistribution(int most) => Newest(_distant, most);
 
-    private static OutlierExample[] Newest(Dictionary<string, IReadOnlyList<OutlierExample>> examples, int most) =>
-        [.. examples.Values.SelectMany(o => o).OrderByDescending(o => o.At).Take(most)];
+    private static OutlierExample[] Newest(
+        Dictionary<string, IReadOnlyList<OutlierExample>> examples,
+        int most
+    ) => [.. examples.Values.SelectMany(o => o).OrderByDescending(o => o.At).Take(most)];
 }

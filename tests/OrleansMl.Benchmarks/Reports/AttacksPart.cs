@@ -44,16 +44,29 @@ internal static class AttacksPart
     )
     {
         var rows = (int)Math.Clamp(fullRows * options.Scale, 100, 10_000);
-        var config = TrainingModels.Config(model, $"epochs: 10, max_steps: {Math.Max(100, (int)(600 * options.Scale))}");
+        var config = TrainingModels.Config(
+            model,
+            $"epochs: 10, max_steps: {Math.Max(100, (int)(600 * options.Scale))}"
+        );
         var weights = Train(data, config, Path.Combine(folder, model));
         var plan = TrainingPlanner.Plan(config, data.Manifest).Model;
         var image = (ImageTransform)plan.Inputs[0].Transform;
-        (double Epsilon, int Steps)[] cases = [.. Strengths.SelectMany(e => new[] { (e, 1), (e, PgdSteps) })];
+        (double Epsilon, int Steps)[] cases =
+        [
+            .. Strengths.SelectMany(e => new[] { (e, 1), (e, PgdSteps) }),
+        ];
         string[] arguments =
         [
-            model, weights, options.Data, $"{rows}", Text(image.Mean[0]), Text(image.Deviation[0]),
+            model,
+            weights,
+            options.Data,
+            $"{rows}",
+            Text(image.Mean[0]),
+            Text(image.Deviation[0]),
             string.Join(',', plan.Heads[0].Classes),
-            .. cases.Select(c => $"{Text(c.Epsilon)},{c.Steps},{Text(c.Epsilon * Math.Min(1, PerturbedBatch.StepSize(c.Steps)))}"),
+            .. cases.Select(c =>
+                $"{Text(c.Epsilon)},{c.Steps},{Text(c.Epsilon * Math.Min(1, PerturbedBatch.StepSize(c.Steps)))}"
+            ),
         ];
 
         List<(double Accuracy, double Seconds)[]> ours = [];
@@ -61,8 +74,18 @@ internal static class AttacksPart
         for (var round = 0; round < options.Rounds; round++)
         {
             ours.Add(Attack(data, plan, weights, rows, cases));
-            var result = await PythonPeer.RunAsync(options, "attacks_art.py", arguments, cancellationToken);
-            peer.Add([.. result.GetProperty("cases").EnumerateArray().Select(c => (c[0].GetDouble(), c[1].GetDouble()))]);
+            var result = await PythonPeer.RunAsync(
+                options,
+                "attacks_art.py",
+                arguments,
+                cancellationToken
+            );
+            peer.Add([
+                .. result
+                    .GetProperty("cases")
+                    .EnumerateArray()
+                    .Select(c => (c[0].GetDouble(), c[1].GetDouble())),
+            ]);
         }
 
         List<BenchRow> results = [];
@@ -71,7 +94,12 @@ internal static class AttacksPart
             var name = $"{(steps == 1 ? "FGSM" : $"PGD-{steps}")}, {model}, ε = {Text(epsilon)}";
             var (mine, theirs) = (ours[0][i].Accuracy, peer[0][i].Accuracy);
             results.Add(
-                BenchRow.AtMost($"{name}: difference from ART's accuracy", "points", Math.Round(100 * Math.Abs(mine - theirs), 6), 0.5) with
+                BenchRow.AtMost(
+                    $"{name}: difference from ART's accuracy",
+                    "points",
+                    Math.Round(100 * Math.Abs(mine - theirs), 6),
+                    0.5
+                ) with
                 {
                     Note = $"{mine:0.0000} against {theirs:0.0000} on {rows:N0} images",
                 }
@@ -115,12 +143,22 @@ internal static class AttacksPart
         torch.set_num_threads(1);
         var file = SafetensorsFile.Read(weights);
         using var parameters = NetworkParameters.Initialize(plan, seed: 0, torch.CPU);
-        parameters.Set([.. parameters.All.Select(p => file.Get(p.Spec.Name).AsSingles().ToArray())]);
+        parameters.Set([
+            .. parameters.All.Select(p => file.Get(p.Spec.Name).AsSingles().ToArray()),
+        ]);
 
-        var table = new TableLoader(data).Load(plan, data.Manifest, ["memory"], CancellationToken.None).Validation.First(rows);
+        var table = new TableLoader(data)
+            .Load(plan, data.Manifest, ["memory"], CancellationToken.None)
+            .Validation.First(rows);
         var labels = ((TargetColumn.Category)table.Targets[0]).Classes;
         double[] targets = [.. Enumerable.Range(0, rows).Select(row => (double)labels[row][0])];
-        var attack = new GradientAttack(new Network(plan, parameters), 0, PerturbationRange.Of(data.Manifest, plan), torch.CPU, () => { });
+        var attack = new GradientAttack(
+            new Network(plan, parameters),
+            0,
+            PerturbationRange.Of(data.Manifest, plan),
+            torch.CPU,
+            () => { }
+        );
 
         // The peer warms up in the same way.
         attack.Run(table.First(Math.Min(rows, 256)), targets, Strengths[0], steps: 2);

@@ -16,7 +16,15 @@ public sealed class OutOfDistributionTests
     {
         Outliers = new(),
         OutOfDistribution = new() { FalsePositiveRate = 0.02 },
-        Alerts = [new() { Name = "far", Measure = WatchMeasure.OutOfDistributionShare, Above = 0.1 }],
+        Alerts =
+        [
+            new()
+            {
+                Name = "far",
+                Measure = WatchMeasure.OutOfDistributionShare,
+                Above = 0.1,
+            },
+        ],
     };
 
     private static readonly ModelVersionSnapshot Version = WatchWorld.Version with
@@ -41,14 +49,19 @@ public sealed class OutOfDistributionTests
     [Theory]
     [InlineData("weight")]
     [InlineData("size")]
-    public void Unusual_combinations_of_normal_values_raise_an_alert_that_single_columns_miss(string swapped)
+    public void Unusual_combinations_of_normal_values_raise_an_alert_that_single_columns_miss(
+        string swapped
+    )
     {
         // Each column keeps its distribution, but one belongs to a person of the opposite height.
         var people = People(400, seed: 2).OrderBy(person => person.Height).ToList();
         Person[] mixed =
         [
-            .. people
-                .Zip(people.AsEnumerable().Reverse(), (a, b) => swapped == "size" ? a with { Size = b.Size } : a with { Weight = b.Weight }),
+            .. people.Zip(
+                people.AsEnumerable().Reverse(),
+                (a, b) =>
+                    swapped == "size" ? a with { Size = b.Size } : a with { Weight = b.Weight }
+            ),
         ];
 
         var (counter, counts) = Count(4_000, mixed);
@@ -56,7 +69,10 @@ public sealed class OutOfDistributionTests
         Assert.Equal(0, counts.Outliers);
         Assert.InRange((double)counts.OutOfDistribution / counts.MeasuredRows, 0.7, 1);
         Assert.Equal("far", Assert.Single(Alerts(counter, counts)).Rule);
-        Assert.Equal([397, 398, 399], counter.Report("silo")!.OutOfDistribution!.Select(example => example.Row));
+        Assert.Equal(
+            [397, 398, 399],
+            counter.Report("silo")!.OutOfDistribution!.Select(example => example.Row)
+        );
     }
 
     [Fact]
@@ -65,7 +81,11 @@ public sealed class OutOfDistributionTests
         var (counter, counts) = Count(30, People(400, seed: 2));
 
         Assert.Equal(0, counts.MeasuredRows);
-        Assert.Contains("expected at least 20 reference rows", Assert.Single(counter.Report("silo")!.Problems!), StringComparison.Ordinal);
+        Assert.Contains(
+            "expected at least 20 reference rows",
+            Assert.Single(counter.Report("silo")!.Problems!),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -74,7 +94,10 @@ public sealed class OutOfDistributionTests
         var profile = ProfileBuilder.Build(Version, null, Policy);
 
         Assert.Null(profile.Distance);
-        Assert.Contains(profile.Problems, problem => problem.Contains("cannot fire", StringComparison.Ordinal));
+        Assert.Contains(
+            profile.Problems,
+            problem => problem.Contains("cannot fire", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -110,7 +133,16 @@ public sealed class OutOfDistributionTests
             Schema = schema,
             Statistics = statistics.ToStatistics(),
             Rows = people.Length,
-            Shards = [new() { Artifact = default, Rows = people.Length, Bytes = 1, SinceVersion = 1 }],
+            Shards =
+            [
+                new()
+                {
+                    Artifact = default,
+                    Rows = people.Length,
+                    Bytes = 1,
+                    SinceVersion = 1,
+                },
+            ],
         };
 
         var profile = ProfileBuilder.Build(Version, manifest, Policy);
@@ -124,7 +156,13 @@ public sealed class OutOfDistributionTests
                 [
                     Numbers("height", live.Select(person => person.Height)),
                     Numbers("weight", live.Select(person => person.Weight)),
-                    WatchWorld.Data("size", "BYTES", TensorValues.OfTexts(live.Select(person => person.Size)), live.Length, 1),
+                    WatchWorld.Data(
+                        "size",
+                        "BYTES",
+                        TensorValues.OfTexts(live.Select(person => person.Size)),
+                        live.Length,
+                        1
+                    ),
                 ],
             },
             Policy.Outliers,
@@ -133,11 +171,31 @@ public sealed class OutOfDistributionTests
         return (counter, counter.Report("silo")!.Windows[0]);
 
         InferenceTensor Numbers(string name, IEnumerable<double> values) =>
-            WatchWorld.Data(name, "FP32", MemoryMarshal.AsBytes(values.Select(value => (float)value).ToArray().AsSpan()).ToArray(), live.Length, 1);
+            WatchWorld.Data(
+                name,
+                "FP32",
+                MemoryMarshal
+                    .AsBytes(values.Select(value => (float)value).ToArray().AsSpan())
+                    .ToArray(),
+                live.Length,
+                1
+            );
     }
 
-    private static IReadOnlyList<AlertSnapshot> Alerts(VersionCounter counter, WindowCounts counts) =>
-        AlertEvaluation.AfterWindow(Policy, counter.Profile, [counts], [], new Dictionary<string, int>(), WatchWorld.Now).Raised;
+    private static IReadOnlyList<AlertSnapshot> Alerts(
+        VersionCounter counter,
+        WindowCounts counts
+    ) =>
+        AlertEvaluation
+            .AfterWindow(
+                Policy,
+                counter.Profile,
+                [counts],
+                [],
+                new Dictionary<string, int>(),
+                WatchWorld.Now
+            )
+            .Raised;
 
     private static Person[] People(int count, int seed)
     {
@@ -147,12 +205,21 @@ public sealed class OutOfDistributionTests
             .. Enumerable
                 .Range(0, count)
                 .Select(_ => 150 + (50 * random.NextDouble()))
-                .Select(height => new Person(height, height - 105 + (10 * random.NextDouble()), height < 175 ? "small" : "large")),
+                .Select(height => new Person(
+                    height,
+                    height - 105 + (10 * random.NextDouble()),
+                    height < 175 ? "small" : "large"
+                )),
         ];
     }
 
     private static TensorSignature Input(string name, string datatype) =>
-        new() { Name = name, Datatype = datatype, Shape = [-1, 1] };
+        new()
+        {
+            Name = name,
+            Datatype = datatype,
+            Shape = [-1, 1],
+        };
 
     private sealed record Person(double Height, double Weight, string Size);
 }

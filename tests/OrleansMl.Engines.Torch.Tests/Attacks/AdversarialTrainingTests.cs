@@ -17,7 +17,13 @@ public sealed class AdversarialTrainingTests : IDisposable
     {
         // The first pixel always shows the label, by 0.08. The second shows it by 1, but is wrong in every tenth row.
         var data = new MemoryDataset(400)
-            .Image("image", 1, 2, 1, row => [(byte)(118 + (row % 2 * 20)), (byte)(row % 2 == 1 ^ row % 20 < 2 ? 255 : 0)])
+            .Image(
+                "image",
+                1,
+                2,
+                1,
+                row => [(byte)(118 + (row % 2 * 20)), (byte)(row % 2 == 1 ^ row % 20 < 2 ? 255 : 0)]
+            )
             .Boolean("odd", row => row % 2 == 1);
 
         var plain = Weights("");
@@ -58,16 +64,29 @@ public sealed class AdversarialTrainingTests : IDisposable
         var whole = _bench.Train(data, config, first);
         var resumed = _bench.Train(data, config, second, first.Checkpoints[0].Path);
 
-        Assert.Equal(TrainingBench.Sha256(whole.WeightsPath), TrainingBench.Sha256(resumed.WeightsPath));
+        Assert.Equal(
+            TrainingBench.Sha256(whole.WeightsPath),
+            TrainingBench.Sha256(resumed.WeightsPath)
+        );
     }
 
     [Theory]
-    [InlineData("age, type: number", "", "model_type: trees", "does not apply to model_type: trees")]
+    [InlineData(
+        "age, type: number",
+        "",
+        "model_type: trees",
+        "does not apply to model_type: trees"
+    )]
     [InlineData("age, type: number", ", optimizer: { type: newton }", "", "the newton optimizer")]
     [InlineData("age, type: number", "", "online: { topic: clicks }", "combined with 'online'")]
     [InlineData("city, type: category", "", "", "no input can change")]
     [InlineData("visits, type: number", "", "", "no input can change")]
-    public void A_combination_that_cannot_work_is_rejected_by_name(string input, string trainer, string more, string message)
+    public void A_combination_that_cannot_work_is_rejected_by_name(
+        string input,
+        string trainer,
+        string more,
+        string message
+    )
     {
         var config = $$"""
             model: m
@@ -78,7 +97,9 @@ public sealed class AdversarialTrainingTests : IDisposable
             {{more}}
             """;
 
-        var error = Assert.Throws<InvalidInputException>(() => TrainingPlanner.Plan(config, Examples.Customers(50).Manifest));
+        var error = Assert.Throws<InvalidInputException>(() =>
+            TrainingPlanner.Plan(config, Examples.Customers(50).Manifest)
+        );
 
         Assert.Contains("trainer.adversarial", error.Message, StringComparison.Ordinal);
         Assert.Contains(message, error.Message, StringComparison.Ordinal);

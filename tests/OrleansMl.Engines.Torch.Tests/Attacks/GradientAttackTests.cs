@@ -16,14 +16,20 @@ public sealed class GradientAttackTests
     [Theory]
     [InlineData(1)]
     [InlineData(20)]
-    public void Numbers_move_by_standard_deviations_within_their_range_and_integers_stay_integers(int steps)
+    public void Numbers_move_by_standard_deviations_within_their_range_and_integers_stay_integers(
+        int steps
+    )
     {
         var data = new MemoryDataset(Rows)
             .Number("size", Size)
             .Integer("rooms", row => row % 20)
             .Boolean("garden", row => row % 2 == 0)
             .Number("price", row => row);
-        var plan = Plan(data, "{ name: size, type: number }, { name: rooms, type: number }, { name: garden, type: binary }", "{ name: price, type: number }");
+        var plan = Plan(
+            data,
+            "{ name: size, type: number }, { name: rooms, type: number }, { name: garden, type: binary }",
+            "{ name: price, type: number }"
+        );
         var ranges = PerturbationRange.Of(data.Manifest, plan);
         double[] tooLow = [.. Enumerable.Repeat(-1_000.0, Rows)];
 
@@ -35,7 +41,11 @@ public sealed class GradientAttackTests
         {
             var size = Math.Min(0.3, (ranges["size"].Maximum - Size(row)) / ranges["size"].Unit);
             var rooms = Math.Min(1, row % 20) / ranges["rooms"].Unit;
-            Assert.Equal((size + rooms) * plan.Heads[0].TargetScale, attacked[row] - clean[row], 1e-3);
+            Assert.Equal(
+                (size + rooms) * plan.Heads[0].TargetScale,
+                attacked[row] - clean[row],
+                1e-3
+            );
         }
 
         static double Size(int row) => 50 + (row * 7 % 100);
@@ -49,15 +59,29 @@ public sealed class GradientAttackTests
         var data = new MemoryDataset(Rows)
             .Image("image", 1, 2, 1, row => [(byte)row, (byte)(row % 7 * 8)])
             .Boolean("dark", row => row % 2 == 0);
-        var plan = Plan(data, "{ name: image, type: image, preprocessing: { scaling: standardize }, encoder: { type: flatten } }", "{ name: dark, type: binary }");
+        var plan = Plan(
+            data,
+            "{ name: image, type: image, preprocessing: { scaling: standardize }, encoder: { type: flatten } }",
+            "{ name: dark, type: binary }"
+        );
         var image = (ImageTransform)plan.Inputs[0].Transform;
 
         // The logit is positive while the two pixels sum to more than 0.5.
         var bias = ((2 * image.Mean[0]) - 0.5f) / image.Deviation[0];
-        var errors = Attack(data, plan, [1, 1], bias, [.. Enumerable.Repeat(1.0, Rows)], 0.12, steps);
+        var errors = Attack(
+            data,
+            plan,
+            [1, 1],
+            bias,
+            [.. Enumerable.Repeat(1.0, Rows)],
+            0.12,
+            steps
+        );
 
         Assert.Equal(
-            Enumerable.Range(0, Rows).Select(row => Lowest((byte)row) + Lowest(row % 7 * 8) > 0.5 ? 0.0 : 1),
+            Enumerable
+                .Range(0, Rows)
+                .Select(row => Lowest((byte)row) + Lowest(row % 7 * 8) > 0.5 ? 0.0 : 1),
             errors
         );
 
@@ -66,17 +90,36 @@ public sealed class GradientAttackTests
 
     private static ModelPlan Plan(MemoryDataset data, string inputs, string output) =>
         TrainingPlanner
-            .Plan($"{{ model: m, dataset: memory, input_features: [{inputs}], output_features: [{output}] }}", data.Manifest)
+            .Plan(
+                $"{{ model: m, dataset: memory, input_features: [{inputs}], output_features: [{output}] }}",
+                data.Manifest
+            )
             .Model;
 
-    private static double[] Attack(MemoryDataset data, ModelPlan plan, float[] weights, float bias, double[] targets, double epsilon, int steps)
+    private static double[] Attack(
+        MemoryDataset data,
+        ModelPlan plan,
+        float[] weights,
+        float bias,
+        double[] targets,
+        double epsilon,
+        int steps
+    )
     {
         using var parameters = NetworkParameters.Initialize(plan, seed: 0, torch.CPU);
         parameters.Set([weights, [bias]]);
-        var table = new TableLoader(data).Load(plan, data.Manifest, ["0"], TestContext.Current.CancellationToken).Train;
+        var table = new TableLoader(data)
+            .Load(plan, data.Manifest, ["0"], TestContext.Current.CancellationToken)
+            .Train;
         var ranges = PerturbationRange.Of(data.Manifest, plan);
 
-        var errors = new GradientAttack(new Network(plan, parameters), 0, ranges, torch.CPU, () => { }).Run(table, targets, epsilon, steps);
+        var errors = new GradientAttack(
+            new Network(plan, parameters),
+            0,
+            ranges,
+            torch.CPU,
+            () => { }
+        ).Run(table, targets, epsilon, steps);
 
         Assert.All(parameters.Trained, parameter => Assert.Null(parameter.Tensor.grad));
         return errors;

@@ -18,37 +18,48 @@ internal sealed class AttackAnalysis
     private readonly ReportContext _context;
     private readonly IReadOnlyList<AttackedFeature> _features;
     private readonly SectionWriter _section;
-    private readonly RobustnessOptions _options;
+    private readonly ReportDocument _options;
+    private readonly double _epsilon;
     private readonly RobustnessScore _score;
     private readonly double[] _strengths;
     private readonly int _main;
     private readonly List<AttackCurve> _curves = [];
 
-    public AttackAnalysis(ReportContext context, IReadOnlyList<AttackedFeature> features, SectionWriter section)
+    public AttackAnalysis(
+        ReportContext context,
+        IReadOnlyList<AttackedFeature> features,
+        SectionWriter section
+    )
     {
         (_context, _features, _section) = (context, features, section);
-        _options = context.Options.Robustness;
+        (_options, _epsilon) = (context.Options, context.Options.AttackEpsilon);
         _score = new RobustnessScore(context.IsClassification);
 
         double[] factors = context.IsFull ? [0.1, 0.25, 0.5, 1, 2] : [1];
-        _strengths = Array.ConvertAll(factors, factor => factor * _options.Epsilon);
+        _strengths = Array.ConvertAll(factors, factor => factor * _epsilon);
         _main = Array.IndexOf(factors, 1);
     }
 
-    private bool CanMove => _features.Any(feature => feature.MovesAt(_options.Epsilon));
+    private bool CanMove => _features.Any(feature => feature.MovesAt(_epsilon));
 
     public void Write()
     {
-        var fitting = Math.Max(RobustnessSection.MinimumRows, MaxElements / _features.Sum(f => f.Width));
-        var wanted = _options.Rows ?? (_context.IsFull ? 1_000 : 200);
+        var fitting = Math.Max(
+            RobustnessSection.MinimumRows,
+            MaxElements / _features.Sum(f => f.Width)
+        );
+        var wanted = _options.AttackRows ?? (_context.IsFull ? 1_000 : 200);
         var clean = AttackedRows.Sample(_context, Math.Min(wanted, fitting));
-        _section.AddMetric("epsilon", "The attacks' strength ε", _options.Epsilon);
+        _section.AddMetric("epsilon", "The attacks' strength ε", _epsilon);
         _score.AddMetric(_section, "clean", "without an attack", clean.Errors);
         AddUnits();
 
         QueryAttacks(clean);
         if (!CanMove)
-            _section.Skip("FGSM, PGD and the query attack", $"the model has no pixels or numbers that can change at ε = {_options.Epsilon}");
+            _section.Skip(
+                "FGSM, PGD and the query attack",
+                $"the model has no pixels or numbers that can change at ε = {_epsilon}"
+            );
         else if (_context.NetworkObstacle is { } obstacle)
             _section.Skip("FGSM and PGD", obstacle);
         else
@@ -63,37 +74,50 @@ internal sealed class AttackAnalysis
 
     private void AddUnits()
     {
-        var epsilon = _options.Epsilon;
         if (_features.Any(feature => feature.Role is FeatureRole.Image))
-            _section.AddNote($"At ε = {epsilon}, each pixel changes by at most {epsilon} on a scale of 0 to 1. The query attack sends bytes, which change by at most {SquareProposals.LevelsAt(epsilon)}.");
+            _section.AddNote(
+                $"At ε = {_epsilon}, each pixel changes by at most {_epsilon} on a scale of 0 to 1. The query attack sends bytes, which change by at most {SquareProposals.LevelsAt(_epsilon)}."
+            );
         if (_features.Any(feature => feature.Role is FeatureRole.Number))
-            _section.AddNote($"At ε = {epsilon}, each number changes by at most {epsilon} standard deviations of its column, and stays within the column's range. Integers remain integers.");
+            _section.AddNote(
+                $"At ε = {_epsilon}, each number changes by at most {_epsilon} standard deviations of its column, and stays within the column's range. Integers remain integers."
+            );
 
         var unchanged = _features
-            .Where(f => f.Role is FeatureRole.Fixed || (f.Role is FeatureRole.Number && !f.MovesAt(epsilon)))
+            .Where(f =>
+                f.Role is FeatureRole.Fixed
+                || (f.Role is FeatureRole.Number && !f.MovesAt(_epsilon))
+            )
             .Select(feature => feature.Column.Name)
             .ToList();
         if (unchanged.Count > 0)
-            _section.AddNote($"No attack changes dates, constants, or integers for which ε allows less than 1: {ImportedColumns.Quote(unchanged)}.");
+            _section.AddNote(
+                $"No attack changes dates, constants, or integers for which ε allows less than 1: {ImportedColumns.Quote(unchanged)}."
+            );
     }
 
     private void QueryAttacks(AttackedRows all)
     {
         var edits = new EditAttack(_context, _features);
-        var queries = edits.Queries + (CanMove ? _options.Queries * _strengths.Length : 0);
+        var queries = edits.Queries + (CanMove ? _options.AttackQueries * _strengths.Length : 0);
         if (queries == 0)
             return;
 
         var affordable = (int)(BudgetShare * _context.PredictionBudget / queries);
         if (affordable < RobustnessSection.MinimumRows)
         {
-            _section.Skip("the query attacks", $"{RobustnessSection.TooSlow(_context)}, or lower robustness.queries");
+            _section.Skip(
+                "the query attacks",
+                $"{RobustnessSection.TooSlow(_context)}, or lower attack_queries"
+            );
             return;
         }
 
         var clean = all.First(affordable);
         if (clean.Count < all.Count)
-            _section.AddNote($"The query attacks use the first {clean.Count:N0} of the {all.Count:N0} attacked rows, to limit the number of predictions. Their clean {_score.Name} is {_score.Format(_score.Of(clean.Errors))}.");
+            _section.AddNote(
+                $"The query attacks use the first {clean.Count:N0} of the {all.Count:N0} attacked rows, to limit the number of predictions. Their clean {_score.Name} is {_score.Format(_score.Of(clean.Errors))}."
+            );
         if (CanMove)
             Try("the query attack", () => Query(clean));
         if (edits.Queries > 0)
@@ -115,7 +139,7 @@ internal sealed class AttackAnalysis
     private void Query(AttackedRows clean)
     {
         var attack = new QueryAttack(_context, _features);
-        var attacked = attack.Run(clean, _options.Epsilon);
+        var attacked = attack.Run(clean, _epsilon);
         var errors = new double[_strengths.Length][];
         errors[_main] = attacked.Errors;
 
@@ -131,13 +155,32 @@ internal sealed class AttackAnalysis
             errors[i] = Rerun(stronger, i, row => stronger[row] > 0, Math.Min);
         }
 
-        AddCurve(new("query", "query attack", clean, errors), $"under a query attack at ε = {_options.Epsilon} with {_options.Queries:N0} queries");
-        new AttackExamples(_context, _features).Add(_section, "query_examples", $"Examples of the query attack at ε = {_options.Epsilon}", clean, attacked);
-        _section.AddNote("An attack shows that a weakness exists, not that there is no other: more queries or steps can do more damage.");
+        AddCurve(
+            new("query", "query attack", clean, errors),
+            $"under a query attack at ε = {_epsilon} with {_options.AttackQueries:N0} queries"
+        );
+        new AttackExamples(_context, _features).Add(
+            _section,
+            "query_examples",
+            $"Examples of the query attack at ε = {_epsilon}",
+            clean,
+            attacked
+        );
+        _section.AddNote(
+            "An attack shows that a weakness exists, not that there is no other: more queries or steps can do more damage."
+        );
 
-        double[] Rerun(double[] known, int strength, Func<int, bool> isOpen, Func<double, double, double> combine)
+        double[] Rerun(
+            double[] known,
+            int strength,
+            Func<int, bool> isOpen,
+            Func<double, double, double> combine
+        )
         {
-            int[] rows = [.. Enumerable.Range(0, clean.Count).Where(row => !_score.IsAccuracy || isOpen(row))];
+            int[] rows =
+            [
+                .. Enumerable.Range(0, clean.Count).Where(row => !_score.IsAccuracy || isOpen(row)),
+            ];
             var found = attack.Run(clean.Take(rows), _strengths[strength]).Errors;
             double[] combined = [.. known];
             for (var at = 0; at < rows.Length; at++)
@@ -149,9 +192,22 @@ internal sealed class AttackAnalysis
     private void Edit(AttackedRows clean, EditAttack attack)
     {
         var attacked = attack.Run(clean);
-        _score.AddMetric(_section, "edit", "after the worst single edit of a category or text", attacked.Errors);
-        new AttackExamples(_context, _features).Add(_section, "edit_examples", "Examples of single edits", clean, attacked);
-        _section.AddNote($"The edit attack tries up to {attack.Queries} single edits per row: another known category, or one word removed. Such an edit can also change the correct prediction.");
+        _score.AddMetric(
+            _section,
+            "edit",
+            "after the worst single edit of a category or text",
+            attacked.Errors
+        );
+        new AttackExamples(_context, _features).Add(
+            _section,
+            "edit_examples",
+            "Examples of single edits",
+            clean,
+            attacked
+        );
+        _section.AddNote(
+            $"The edit attack tries up to {attack.Queries} single edits per row: another known category, or one word removed. Such an edit can also change the correct prediction."
+        );
     }
 
     private void GradientAttacks(AttackedRows clean)
@@ -164,11 +220,17 @@ internal sealed class AttackAnalysis
             .ToDictionary(feature => feature.Column.Name, feature => feature.Range!);
         var result = _context.Worker!.Run<GradientAttackRequest, GradientAttackResult>(
             GradientAttackRequest.Analysis,
-            new(clean.Rows.Take(open), _context.Output, ranges, _strengths, _options.Steps)
+            new(clean.Rows.Take(open), _context.Output, ranges, _strengths, _options.AttackSteps)
         );
 
-        AddCurve(new("fgsm", "FGSM", clean, [.. result.Fgsm.Select(Merge)]), $"under FGSM at ε = {_options.Epsilon}");
-        AddCurve(new("pgd", "PGD", clean, [.. result.Pgd.Select(Merge)]), $"under PGD at ε = {_options.Epsilon} with {_options.Steps} steps");
+        AddCurve(
+            new("fgsm", "FGSM", clean, [.. result.Fgsm.Select(Merge)]),
+            $"under FGSM at ε = {_epsilon}"
+        );
+        AddCurve(
+            new("pgd", "PGD", clean, [.. result.Pgd.Select(Merge)]),
+            $"under PGD at ε = {_epsilon} with {_options.AttackSteps} steps"
+        );
 
         double[] Merge(double[] found)
         {
@@ -223,11 +285,12 @@ internal sealed class AttackAnalysis
             _score.IsAccuracy
                 ? "Small deliberate changes of the inputs turn most correct predictions into wrong ones."
                 : "Small deliberate changes of the inputs add an error of more than half the target's standard deviation.",
-            $"{_score.Name} {_score.Format(_score.Of(worst.Errors[_main]))} at ε = {_options.Epsilon} ({worst.Title}), against {_score.Format(_score.Of(worst.Clean.Errors))} on clean rows",
-            $"If someone gains from fooling the model, train a network with trainer.adversarial: {{ epsilon: {_options.Epsilon} }}."
+            $"{_score.Name} {_score.Format(_score.Of(worst.Errors[_main]))} at ε = {_epsilon} ({worst.Title}), against {_score.Format(_score.Of(worst.Clean.Errors))} on clean rows",
+            $"If someone gains from fooling the model, train a network with trainer.adversarial: {{ epsilon: {_epsilon} }}."
         );
 
-        double Damage(AttackCurve curve) => _score.Damage(curve.Clean, _score.Of(curve.Errors[_main]));
+        double Damage(AttackCurve curve) =>
+            _score.Damage(curve.Clean, _score.Of(curve.Errors[_main]));
     }
 
     /// <summary>Warns if the attack without gradients beats PGD on the same rows.</summary>
@@ -241,7 +304,8 @@ internal sealed class AttackAnalysis
         var missed = queried.Zip(followed).Count(pair => pair.First > pair.Second);
         var isMasked = _score.IsAccuracy
             ? missed >= Math.Max(MaskedRows, MaskedShare * queried.Length)
-            : _score.Damage(query.Clean, _score.Of(queried)) > _score.Damage(query.Clean, _score.Of(followed)) + MaskedShare;
+            : _score.Damage(query.Clean, _score.Of(queried))
+                > _score.Damage(query.Clean, _score.Of(followed)) + MaskedShare;
         if (!isMasked)
             return;
 

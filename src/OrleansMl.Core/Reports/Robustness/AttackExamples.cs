@@ -11,7 +11,13 @@ internal sealed class AttackExamples(ReportContext context, IReadOnlyList<Attack
     private const int MaxImageBytes = 250_000;
 
     /// <summary>Adds the rows whose error grew most: as images if the attack changed any, and otherwise as a table.</summary>
-    public void Add(SectionWriter section, string name, string title, AttackedRows clean, AttackedRows attacked)
+    public void Add(
+        SectionWriter section,
+        string name,
+        string title,
+        AttackedRows clean,
+        AttackedRows attacked
+    )
     {
         var rows = Enumerable
             .Range(0, clean.Count)
@@ -24,7 +30,8 @@ internal sealed class AttackExamples(ReportContext context, IReadOnlyList<Attack
 
         var image = features.FirstOrDefault(feature =>
             feature is { Role: FeatureRole.Image, Width: <= MaxImageBytes }
-            && !Pixels(clean, feature, rows[0]).Span.SequenceEqual(Pixels(attacked, feature, rows[0]).Span)
+            && !Pixels(clean, feature, rows[0])
+                .Span.SequenceEqual(Pixels(attacked, feature, rows[0]).Span)
         );
         if (image is not null)
         {
@@ -33,15 +40,18 @@ internal sealed class AttackExamples(ReportContext context, IReadOnlyList<Attack
                 {
                     Name = name,
                     Title = title,
-                    Description = "Each original is followed by its changed copy. The captions give the model's predictions.",
+                    Description =
+                        "Each original is followed by its changed copy. The captions give the model's predictions.",
                     PerRow = 4,
                     Images =
                     [
-                        .. rows.SelectMany(row => new[]
-                        {
-                            Image(clean, image, row, $"row {clean.Rows.RowNumbers[row]}"),
-                            Image(attacked, image, row, "changed"),
-                        }),
+                        .. rows.SelectMany(row =>
+                            new[]
+                            {
+                                Image(clean, image, row, $"row {clean.Rows.RowNumbers[row]}"),
+                                Image(attacked, image, row, "changed"),
+                            }
+                        ),
                     ],
                 }
             );
@@ -85,18 +95,32 @@ internal sealed class AttackExamples(ReportContext context, IReadOnlyList<Attack
         };
 
     private ReportCell Show(double value) =>
-        context.IsClassification ? (ReportCell)context.Classes.ElementAtOrDefault((int)value) : value;
+        context.IsClassification
+            ? (ReportCell)context.Classes.ElementAtOrDefault((int)value)
+            : value;
 
     private string Changes(ReportRows before, ReportRows after, int row)
     {
-        var changes = features.Select(feature => Change(feature, before, after, row)).OfType<string>().ToList();
+        var changes = features
+            .Select(feature => Change(feature, before, after, row))
+            .OfType<string>()
+            .ToList();
         var more = changes.Count > MaxChanges ? $" and {changes.Count - MaxChanges} more" : "";
         return string.Join(", ", changes.Take(MaxChanges)) + more;
     }
 
-    private static string? Change(AttackedFeature feature, ReportRows before, ReportRows after, int row)
+    private static string? Change(
+        AttackedFeature feature,
+        ReportRows before,
+        ReportRows after,
+        int row
+    )
     {
-        var (name, old, changed) = (feature.Column.Name, before.Columns[feature.Index], after.Columns[feature.Index]);
+        var (name, old, changed) = (
+            feature.Column.Name,
+            before.Columns[feature.Index],
+            after.Columns[feature.Index]
+        );
         if (feature.Column.Shape.Count > 0)
         {
             var elements = (row * feature.Width)..((row + 1) * feature.Width);

@@ -53,15 +53,24 @@ internal sealed record AttackedFeature(int Index, DatasetColumn Column, FeatureR
         var values = known.Columns[index];
         if (column.Kind is not (ColumnKind.Text or ColumnKind.Boolean))
         {
-            var range = context.Dataset is { } dataset ? PerturbationRange.Of(dataset, column.Name) : null;
+            var range = context.Dataset is { } dataset
+                ? PerturbationRange.Of(dataset, column.Name)
+                : null;
             range ??= Measure(values, known.Count * feature.Width, column);
             if (range is null)
                 return feature;
-            if (column.Kind is ColumnKind.Vector || !IsCoded(context, column, range, values, known.Count))
+            if (
+                column.Kind is ColumnKind.Vector
+                || !IsCoded(context, column, range, values, known.Count)
+            )
                 return feature with { Role = FeatureRole.Number, Range = range };
         }
 
-        var texts = Enumerable.Range(0, known.Count).Select(row => Cells.Text(values, row)).OfType<string>().ToList();
+        var texts = Enumerable
+            .Range(0, known.Count)
+            .Select(row => Cells.Text(values, row))
+            .OfType<string>()
+            .ToList();
         if (IsFreeText(context, column, texts))
             return feature with { Role = FeatureRole.Text };
 
@@ -92,7 +101,9 @@ internal sealed record AttackedFeature(int Index, DatasetColumn Column, FeatureR
             return true;
 
         return range is { Minimum: 0, Maximum: 1 }
-            && Enumerable.Range(0, rows).All(row => Cells.Number(values, row) is 0 or 1 or double.NaN);
+            && Enumerable
+                .Range(0, rows)
+                .All(row => Cells.Number(values, row) is 0 or 1 or double.NaN);
     }
 
     private static bool IsFreeText(ReportContext context, DatasetColumn column, List<string> texts)
@@ -109,7 +120,11 @@ internal sealed record AttackedFeature(int Index, DatasetColumn Column, FeatureR
     // A feature that was joined from a feature view has no statistics in the dataset.
     private static PerturbationRange? Measure(ColumnBatch values, int count, DatasetColumn column)
     {
-        var numbers = Enumerable.Range(0, count).Select(i => Cells.Number(values, i)).Where(double.IsFinite).ToList();
+        var numbers = Enumerable
+            .Range(0, count)
+            .Select(i => Cells.Number(values, i))
+            .Where(double.IsFinite)
+            .ToList();
         if (numbers.Count == 0)
             return null;
 

@@ -27,21 +27,31 @@ internal sealed class CorruptionAnalysis(
             return;
 
         var (most, elements) = context.IsFull ? (5_000, 2_000_000) : (1_000, 160_000);
-        var affordable = (int)(BudgetShare * context.PredictionBudget / (Levels * corruptions.Count));
+        var affordable = (int)(
+            BudgetShare * context.PredictionBudget / (Levels * corruptions.Count)
+        );
         if (affordable < RobustnessSection.MinimumRows)
         {
             section.Skip("corruptions", RobustnessSection.TooSlow(context));
             return;
         }
 
-        var fitting = Math.Max(RobustnessSection.MinimumRows, elements / features.Sum(f => f.Width));
+        var fitting = Math.Max(
+            RobustnessSection.MinimumRows,
+            elements / features.Sum(f => f.Width)
+        );
         var clean = AttackedRows.Sample(context, Math.Min(Math.Min(most, affordable), fitting));
         List<(Corruption Corruption, double[] Scores)> results = [];
         foreach (var corruption in corruptions)
         {
             try
             {
-                results.Add((corruption, [.. corruption.Levels.Select(level => Measure(clean, corruption, level))]));
+                results.Add(
+                    (
+                        corruption,
+                        [.. corruption.Levels.Select(level => Measure(clean, corruption, level))]
+                    )
+                );
             }
             catch (InvalidInputException error)
             {
@@ -61,8 +71,14 @@ internal sealed class CorruptionAnalysis(
         foreach (var feature in features.Where(corruption.AppliesTo))
         {
             var column = rows.Columns[feature.Index];
-            if (corruption == TableCorruptions.Missing && column is { Missing: null, Numbers: null, Texts: null })
-                rows = rows.With(feature.Index, column = column with { Missing = new bool[rows.Count] });
+            if (
+                corruption == TableCorruptions.Missing
+                && column is { Missing: null, Numbers: null, Texts: null }
+            )
+                rows = rows.With(
+                    feature.Index,
+                    column = column with { Missing = new bool[rows.Count] }
+                );
 
             // Every level draws the same numbers, so that its curve shows the level and not the luck of the draw.
             var random = SplitMix64.For(context.Seed, RandomPurpose.Corruption, feature.Index);
@@ -72,7 +88,10 @@ internal sealed class CorruptionAnalysis(
         return _score.Of(AttackedRows.Of(context, rows, context.Model.Predict(rows).Values).Errors);
     }
 
-    private void AddResults(AttackedRows clean, List<(Corruption Corruption, double[] Scores)> results)
+    private void AddResults(
+        AttackedRows clean,
+        List<(Corruption Corruption, double[] Scores)> results
+    )
     {
         var before = _score.Of(clean.Errors);
         section.AddMetric(
@@ -121,20 +140,29 @@ internal sealed class CorruptionAnalysis(
                 Categories = ["clean", "mild", "medium", "severe"],
                 Series =
                 [
-                    .. results.Select(result => new ReportSeries { Name = result.Corruption.Name, Y = [before, .. result.Scores] }),
+                    .. results.Select(result => new ReportSeries
+                    {
+                        Name = result.Corruption.Name,
+                        Y = [before, .. result.Scores],
+                    }),
                 ],
             }
         );
     }
 
-    private void AddFinding(AttackedRows clean, List<(Corruption Corruption, double[] Scores)> results)
+    private void AddFinding(
+        AttackedRows clean,
+        List<(Corruption Corruption, double[] Scores)> results
+    )
     {
         var (corruption, scores) = results.MaxBy(result => _score.Damage(clean, result.Scores[1]));
         if (_score.Damage(clean, scores[1]) < NotableDamage)
             return;
 
         section.AddFinding(
-            _score.Damage(clean, scores[0]) < NotableDamage ? FindingSeverity.Info : FindingSeverity.Warning,
+            _score.Damage(clean, scores[0]) < NotableDamage
+                ? FindingSeverity.Info
+                : FindingSeverity.Warning,
             "corruption_sensitive",
             $"The model is sensitive to {corruption.Title}.",
             $"{_score.Name} {_score.Format(scores[1])} at level {corruption.Levels[1]} ({corruption.Unit}), against {_score.Format(_score.Of(clean.Errors))} on clean rows",

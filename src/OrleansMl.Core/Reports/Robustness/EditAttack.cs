@@ -9,9 +9,11 @@ internal sealed class EditAttack(ReportContext context, IReadOnlyList<AttackedFe
     private readonly (AttackedFeature Feature, int Choice)[] _edits =
     [
         .. features
-            .SelectMany(feature => Enumerable.Range(0, ChoicesOf(feature)).Select(choice => (feature, choice)))
+            .SelectMany(feature =>
+                Enumerable.Range(0, ChoicesOf(feature)).Select(choice => (feature, choice))
+            )
             .OrderBy(edit => edit.choice)
-            .Take(context.Options.Robustness.Queries),
+            .Take(context.Options.AttackQueries),
     ];
 
     /// <summary>The number of edits that are tried on each row.</summary>
@@ -24,7 +26,10 @@ internal sealed class EditAttack(ReportContext context, IReadOnlyList<AttackedFe
         var chosen = new (int Column, string Value)?[clean.Count];
         foreach (var (feature, choice) in _edits)
         {
-            var values = Enumerable.Range(0, clean.Count).Select(row => Edit(clean.Rows, row, feature, choice)).ToList();
+            var values = Enumerable
+                .Range(0, clean.Count)
+                .Select(row => Edit(clean.Rows, row, feature, choice))
+                .ToList();
             int[] open = [.. worst.Open(context).Where(row => values[row] is not null)];
             if (open.Length == 0)
                 continue;
@@ -32,13 +37,20 @@ internal sealed class EditAttack(ReportContext context, IReadOnlyList<AttackedFe
             var candidates = clean.Rows.Take(open);
             for (var at = 0; at < open.Length; at++)
                 Cells.SetText(candidates.Columns[feature.Index], at, values[open[at]]!);
-            var edited = AttackedRows.Of(context, candidates, context.Model.Predict(candidates).Values);
+            var edited = AttackedRows.Of(
+                context,
+                candidates,
+                context.Model.Predict(candidates).Values
+            );
 
             foreach (var (at, row) in open.Index())
             {
                 if (edited.Errors[at] <= worst.Errors[row])
                     continue;
-                (worst.Errors[row], worst.Predicted[row]) = (edited.Errors[at], edited.Predicted[at]);
+                (worst.Errors[row], worst.Predicted[row]) = (
+                    edited.Errors[at],
+                    edited.Predicted[at]
+                );
                 chosen[row] = (feature.Index, values[row]!);
             }
         }

@@ -6,28 +6,83 @@ namespace OrleansMl.Core.Reports.Robustness;
 /// <summary>Common corruptions of images. Lengths are fractions of the shorter side, so that levels mean the same at any resolution.</summary>
 internal static class ImageCorruptions
 {
-    private const string AddImages = "Add such images to the training data if they can occur in production.";
+    private const string AddImages =
+        "Add such images to the training data if they can occur in production.";
 
-    private delegate void ImageChange(Span<byte> pixels, Size size, double level, ref SplitMix64 random);
+    private delegate void ImageChange(
+        Span<byte> pixels,
+        Size size,
+        double level,
+        ref SplitMix64 random
+    );
 
     public static IReadOnlyList<Corruption> All { get; } =
     [
-        Of("pixel_noise", "pixel noise", "standard deviation", [0.04, 0.08, 0.16], AddImages, Noise),
+        Of(
+            "pixel_noise",
+            "pixel noise",
+            "standard deviation",
+            [0.04, 0.08, 0.16],
+            AddImages,
+            Noise
+        ),
         Of("blur", "blur", "radius as a fraction of the side", [0.02, 0.04, 0.08], AddImages, Blur),
-        Of("brightness", "a change of brightness", "added or subtracted", [0.1, 0.2, 0.3], Augment("brightness"), Brightness),
+        Of(
+            "brightness",
+            "a change of brightness",
+            "added or subtracted",
+            [0.1, 0.2, 0.3],
+            Augment("brightness"),
+            Brightness
+        ),
         Of("contrast", "lower contrast", "fraction lost", [0.2, 0.4, 0.6], AddImages, Contrast),
-        Of("shift", "a shift", "fraction of the side", [0.04, 0.08, 0.16], Augment("crop_padding"), Shift),
-        Of("occlusion", "occlusion", "fraction of the area", [0.05, 0.1, 0.2], Augment("erase"), Occlusion),
+        Of(
+            "shift",
+            "a shift",
+            "fraction of the side",
+            [0.04, 0.08, 0.16],
+            Augment("crop_padding"),
+            Shift
+        ),
+        Of(
+            "occlusion",
+            "occlusion",
+            "fraction of the area",
+            [0.05, 0.1, 0.2],
+            Augment("erase"),
+            Occlusion
+        ),
     ];
 
     private static string Augment(string key) =>
         $"If this can occur in production, train with such images, for example with trainer.augmentation.{key}.";
 
-    private static Corruption Of(string name, string title, string unit, double[] levels, string advice, ImageChange change)
+    private static Corruption Of(
+        string name,
+        string title,
+        string unit,
+        double[] levels,
+        string advice,
+        ImageChange change
+    )
     {
-        return new(name, title, unit, levels, advice, feature => feature.Role is FeatureRole.Image, Apply);
+        return new(
+            name,
+            title,
+            unit,
+            levels,
+            advice,
+            feature => feature.Role is FeatureRole.Image,
+            Apply
+        );
 
-        void Apply(AttackedFeature feature, ColumnBatch column, int row, double level, ref SplitMix64 random) =>
+        void Apply(
+            AttackedFeature feature,
+            ColumnBatch column,
+            int row,
+            double level,
+            ref SplitMix64 random
+        ) =>
             change(
                 column.Pixels.AsSpan(row * feature.Width, feature.Width),
                 new Size(feature.Column.Shape[0], feature.Column.Shape[1], feature.Column.Shape[2]),
@@ -48,9 +103,19 @@ internal static class ImageCorruptions
         for (var channel = 0; channel < size.Channels; channel++)
         {
             for (var y = 0; y < size.Height; y++)
-                BlurLine(pixels[((y * size.Stride) + channel)..], size.Width, size.Channels, radius);
+                BlurLine(
+                    pixels[((y * size.Stride) + channel)..],
+                    size.Width,
+                    size.Channels,
+                    radius
+                );
             for (var x = 0; x < size.Width; x++)
-                BlurLine(pixels[((x * size.Channels) + channel)..], size.Height, size.Stride, radius);
+                BlurLine(
+                    pixels[((x * size.Channels) + channel)..],
+                    size.Height,
+                    size.Stride,
+                    radius
+                );
         }
     }
 
@@ -71,11 +136,18 @@ internal static class ImageCorruptions
         for (var i = 0; i < count; i++)
         {
             sum += line[i + margin + whole] - line[i];
-            pixels[i * step] = ToByte(weight * (sum + (fraction * (line[i] + line[i + (2 * margin)]))));
+            pixels[i * step] = ToByte(
+                weight * (sum + (fraction * (line[i] + line[i + (2 * margin)])))
+            );
         }
     }
 
-    private static void Brightness(Span<byte> pixels, Size size, double level, ref SplitMix64 random)
+    private static void Brightness(
+        Span<byte> pixels,
+        Size size,
+        double level,
+        ref SplitMix64 random
+    )
     {
         var shift = 255 * level * ((2 * random.NextBelow(2)) - 1);
         foreach (ref var pixel in pixels)

@@ -48,7 +48,8 @@ internal sealed class NumberProposals : IProposals
 
         for (var left = random.NextBelow(Math.Max(2, _cells.Length / 3)); left >= 0; left--)
         {
-            var position = random.NextDouble() < InteriorShare ? random.NextDouble() : random.NextBelow(2);
+            var position =
+                random.NextDouble() < InteriorShare ? random.NextDouble() : random.NextBelow(2);
             Set(target, at, row, (int)random.NextBelow(_cells.Length), position);
         }
     }
@@ -57,7 +58,10 @@ internal sealed class NumberProposals : IProposals
     private void Set(ReportRows target, int at, int row, int cell, double? position)
     {
         var (feature, element) = _cells[cell];
-        var original = Cells.Number(_origin.Columns[feature.Index], (row * feature.Width) + element);
+        var original = Cells.Number(
+            _origin.Columns[feature.Index],
+            (row * feature.Width) + element
+        );
         if (!double.IsFinite(original))
             return;
 

@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Reports.Robustness;
 /// <summary>A black-box attack by random search: it keeps each proposed change that makes the model's prediction no better.</summary>
 internal sealed class QueryAttack(ReportContext context, IReadOnlyList<AttackedFeature> features)
 {
-    private readonly int _queries = context.Options.Robustness.Queries;
+    private readonly int _queries = context.Options.AttackQueries;
 
     /// <summary>Attacks rows at some ε. The returned errors are the worst that any query reached.</summary>
     public AttackedRows Run(AttackedRows clean, double epsilon)
@@ -29,7 +29,11 @@ internal sealed class QueryAttack(ReportContext context, IReadOnlyList<AttackedF
             for (var at = 0; at < open.Length; at++)
             {
                 var row = open[at];
-                var error = AttackedRows.ErrorOf(context, predictions.Values[at], candidates.Targets[at]);
+                var error = AttackedRows.ErrorOf(
+                    context,
+                    predictions.Values[at],
+                    candidates.Targets[at]
+                );
                 var loss = Loss(predictions, at, clean, row);
                 if (loss < losses[row] && error <= worst.Errors[row])
                     continue;
@@ -47,11 +51,13 @@ internal sealed class QueryAttack(ReportContext context, IReadOnlyList<AttackedF
     {
         var moving = features.Where(feature => feature.MovesAt(epsilon)).ToLookup(f => f.Role);
         var hasNumbers = moving.Contains(FeatureRole.Number);
-        var rounds = _queries / Math.Max(1, moving[FeatureRole.Image].Count() + (hasNumbers ? 1 : 0));
+        var rounds =
+            _queries / Math.Max(1, moving[FeatureRole.Image].Count() + (hasNumbers ? 1 : 0));
 
         List<IProposals> proposals =
         [
-            .. moving[FeatureRole.Image].Select(image => new SquareProposals(image, origin, epsilon, Math.Max(1, rounds))),
+            .. moving[FeatureRole.Image]
+                .Select(image => new SquareProposals(image, origin, epsilon, Math.Max(1, rounds))),
         ];
         if (hasNumbers)
             proposals.Add(new NumberProposals(moving[FeatureRole.Number], origin, epsilon, rounds));
@@ -61,7 +67,11 @@ internal sealed class QueryAttack(ReportContext context, IReadOnlyList<AttackedF
     /// <summary>The first round changes all features; later rounds take turns between each image and the numbers.</summary>
     private void Propose(List<IProposals> proposals, ReportRows target, int at, int row, int round)
     {
-        var random = SplitMix64.For(context.Seed, RandomPurpose.Attack, (target.RowNumbers[at] * _queries) + round);
+        var random = SplitMix64.For(
+            context.Seed,
+            RandomPurpose.Attack,
+            (target.RowNumbers[at] * _queries) + round
+        );
         if (round > 0)
         {
             var (earlier, turn) = Math.DivRem(round - 1, proposals.Count);

@@ -24,7 +24,12 @@ internal sealed record RobustnessScore(bool IsAccuracy)
     public string Format(double score) => IsAccuracy ? $"{score:0.000}" : $"{(ReportCell)score}";
 
     /// <summary>Adds the metric <c>{prefix}_accuracy</c> or <c>{prefix}_mae</c> with its 95% confidence interval.</summary>
-    public void AddMetric(SectionWriter section, string prefix, string condition, double[] errors) =>
+    public void AddMetric(
+        SectionWriter section,
+        string prefix,
+        string condition,
+        double[] errors
+    ) =>
         section.AddMetric(
             $"{prefix}_{Suffix}",
             $"{Title} {condition} ({errors.Length:N0} rows)",

@@ -41,8 +41,9 @@ internal static class TableCorruptions
             [0.05, 0.1, 0.3],
             "If new categories can appear, alert on them with watch.outliers, and retrain when they do.",
             feature =>
-                feature is { Role: FeatureRole.Category, Column.Kind: ColumnKind.Text }
-                    or { Column.Kind: ColumnKind.Integer, Values.Count: > 2 },
+                feature
+                    is { Role: FeatureRole.Category, Column.Kind: ColumnKind.Text }
+                        or { Column.Kind: ColumnKind.Integer, Values.Count: > 2 },
             Unseen
         ),
         new(
@@ -56,7 +57,13 @@ internal static class TableCorruptions
         ),
     ];
 
-    private static void Noise(AttackedFeature feature, ColumnBatch column, int row, double level, ref SplitMix64 random)
+    private static void Noise(
+        AttackedFeature feature,
+        ColumnBatch column,
+        int row,
+        double level,
+        ref SplitMix64 random
+    )
     {
         var range = feature.Range!;
         for (var i = row * feature.Width; i < (row + 1) * feature.Width; i++)
@@ -66,11 +73,21 @@ internal static class TableCorruptions
                 continue;
 
             var noisy = value + (level * range.Unit * Corruption.NextNormal(ref random));
-            Cells.SetNumber(column, i, Math.Clamp(noisy, Math.Min(value, range.Minimum), Math.Max(value, range.Maximum)));
+            Cells.SetNumber(
+                column,
+                i,
+                Math.Clamp(noisy, Math.Min(value, range.Minimum), Math.Max(value, range.Maximum))
+            );
         }
     }
 
-    private static void Remove(AttackedFeature feature, ColumnBatch column, int row, double level, ref SplitMix64 random)
+    private static void Remove(
+        AttackedFeature feature,
+        ColumnBatch column,
+        int row,
+        double level,
+        ref SplitMix64 random
+    )
     {
         if (random.NextDouble() >= level)
             return;
@@ -81,14 +98,26 @@ internal static class TableCorruptions
             column.Miss(row);
     }
 
-    private static void Unseen(AttackedFeature feature, ColumnBatch column, int row, double level, ref SplitMix64 random)
+    private static void Unseen(
+        AttackedFeature feature,
+        ColumnBatch column,
+        int row,
+        double level,
+        ref SplitMix64 random
+    )
     {
         if (random.NextDouble() < level)
             Cells.SetText(column, row, column.Texts is null ? $"{UnseenInteger}" : UnseenText);
     }
 
     /// <summary>Swaps two neighboring letters in some words.</summary>
-    private static void Typos(AttackedFeature feature, ColumnBatch column, int row, double level, ref SplitMix64 random)
+    private static void Typos(
+        AttackedFeature feature,
+        ColumnBatch column,
+        int row,
+        double level,
+        ref SplitMix64 random
+    )
     {
         if (column.Texts![row] is not { } text)
             return;

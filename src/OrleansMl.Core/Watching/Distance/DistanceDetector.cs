@@ -123,7 +123,10 @@ public sealed class DistanceDetector
     private double Calibrate(float[][] heldOut, DistancePlan plan)
     {
         Array.ForEach(heldOut, _whitening!.Apply);
-        var distances = heldOut.Select(point => Measure(point, enough: 0).Distance).Order().ToList();
+        var distances = heldOut
+            .Select(point => Measure(point, enough: 0).Distance)
+            .Order()
+            .ToList();
 
         var beyond = (int)((distances.Count + 1) * plan.FalsePositiveRate);
         if (beyond == 0)

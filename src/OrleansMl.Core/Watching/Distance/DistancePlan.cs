@@ -56,7 +56,9 @@ public sealed record DistancePlan(
 
         if (inputs.Count == 0)
         {
-            problems.Add($"{Unavailable}: no input can be compared with a column of {reference.Id}.");
+            problems.Add(
+                $"{Unavailable}: no input can be compared with a column of {reference.Id}."
+            );
             return null;
         }
         if (leftOut.Count > 0)

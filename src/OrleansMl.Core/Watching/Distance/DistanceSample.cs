@@ -47,7 +47,10 @@ public sealed class DistanceSample
 
         var all = plan.Dataset.Shards;
         var count = Math.Min(all.Count, MaxShards);
-        Shards = [.. Enumerable.Range(0, count).Select(i => all[(int)((long)i * all.Count / count)])];
+        Shards =
+        [
+            .. Enumerable.Range(0, count).Select(i => all[(int)((long)i * all.Count / count)]),
+        ];
 
         var read = (double)Shards.Sum(shard => shard.Rows) / Math.Max(1, plan.Dataset.Rows);
         var own = read * RowsWhere(split => split == plan.Split);
@@ -89,7 +92,10 @@ public sealed class DistanceSample
 
         void Keep(List<int> rows, List<IReadOnlyList<InferenceTensor>> kept)
         {
-            if (rows.Count > 0 && _inputs.Read(batch.Columns, [.. rows]) is { Rows.Length: > 0 } read)
+            if (
+                rows.Count > 0
+                && _inputs.Read(batch.Columns, [.. rows]) is { Rows.Length: > 0 } read
+            )
                 kept.Add(read.Tensors);
         }
     }

@@ -37,7 +37,10 @@ internal sealed class NumberCoordinates : InputCoordinates
         _marksMissing = rows.Exists(row => row.Any(double.IsNaN));
         for (var i = 0; i < _means.Length; i++)
         {
-            var values = rows.Select(row => row[i]).Where(double.IsFinite).DefaultIfEmpty().ToList();
+            var values = rows.Select(row => row[i])
+                .Where(double.IsFinite)
+                .DefaultIfEmpty()
+                .ToList();
             var mean = _means[i] = values.Average();
             var deviation = Math.Sqrt(values.Average(value => (value - mean) * (value - mean)));
             // Any real change of a constant column is far; rounding is not.

@@ -11,14 +11,26 @@ internal static class AttackAnalysis
     {
         var output = context.Plan.Heads.Select(head => head.Name).ToList().IndexOf(request.Output);
         if (output < 0)
-            throw new InvalidInputException($"The network has no output '{request.Output}' to attack.");
+            throw new InvalidInputException(
+                $"The network has no output '{request.Output}' to attack."
+            );
 
         // The request has the targets, so the rows need not have the label columns of any head.
         var table = context.Encode(request.Rows, context.Plan with { Heads = [] });
-        var attack = new GradientAttack(context.Network, output, request.Ranges, context.Device, context.Pulse);
+        var attack = new GradientAttack(
+            context.Network,
+            output,
+            request.Ranges,
+            context.Device,
+            context.Pulse
+        );
         return new GradientAttackResult(Curve(steps: 1), Curve(request.Steps));
 
         double[][] Curve(int steps) =>
-            [.. request.Strengths.Select(epsilon => attack.Run(table, request.Rows.Targets, epsilon, steps))];
+            [
+                .. request.Strengths.Select(epsilon =>
+                    attack.Run(table, request.Rows.Targets, epsilon, steps)
+                ),
+            ];
     }
 }
