@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Interpretability.Scores;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Serving;
 
@@ -30,6 +31,7 @@ public static class OnnxEngineServices
         );
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<IInferenceEngine, OnnxInferenceEngine>();
+        services.TryAddSingleton<IScoreLayerReader, OnnxInferenceEngine>();
         return services;
     }
 }

@@ -25,6 +25,7 @@ using OrleansMl.Gateway.Serving.Grpc;
 using OrleansMl.Gateway.Serving.Invocations;
 using OrleansMl.Gateway.Serving.Pipelines;
 using OrleansMl.Gateway.Serving.Repository;
+using OrleansMl.Gateway.Serving.Shap;
 using OrleansMl.Gateway.Training;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Gateway.Work;
@@ -74,6 +75,7 @@ public static class GatewayEndpoints
         FederatedDeviceEndpoints.Map(app);
         WatchEndpoints.Map(app);
         PredictEndpoints.Map(app);
+        ShapEndpoints.Map(app);
         InvocationEndpoints.Map(app);
         TopicEndpoints.Map(app);
         GroupEndpoints.Map(app);

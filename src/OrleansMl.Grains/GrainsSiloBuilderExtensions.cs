@@ -227,6 +227,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<IExplanationReferences>(p => p.GetRequiredService<WatchProfiles>());
         services.AddSingleton<TreeExplainer>();
         services.AddSingleton<ModelExplainer>();
+        services.AddSingleton<ShapExplainer>();
         services.AddSingleton<PayloadCommits>();
         services.AddSingleton<PayloadLog>();
         services.AddSingleton<PredictionLog>();

@@ -25,6 +25,10 @@ internal static class ReportCommand
             "--against VERSION",
             "Compare with the report of this version: a number, an alias, or name@reference for another model."
         );
+        var export = command.Option<string?>(
+            "--export DIR",
+            "Also write the report's tables and per-row values, such as SHAP values and losses, as CSV files."
+        );
         var again = command.Option<bool>("--again", "Compute the report even if it is stored.");
         command.Examples(
             "oml model report churn@3",
@@ -37,6 +41,8 @@ internal static class ReportCommand
         {
             var request = requestOf(session, session.Get(model));
             var report = await GetAsync(session, request, session.Get(again));
+            if (session.Get(export) is { } folder)
+                await ReportExport.WriteAsync(session, report, folder);
             if (session.Get(against) is { } other)
             {
                 var reference = other.Contains('@', StringComparison.Ordinal)

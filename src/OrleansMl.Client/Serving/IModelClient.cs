@@ -40,6 +40,14 @@ public interface IModelClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="ModelClient.ComputeShapValuesAsync"/>
+    Task<ShapResponse> ComputeShapValuesAsync(
+        IReadOnlyList<IReadOnlyDictionary<string, object?>> instances,
+        IReadOnlyList<IReadOnlyDictionary<string, object?>> background,
+        ShapOptions? options = null,
+        CancellationToken cancellationToken = default
+    );
+
     /// <inheritdoc cref="ModelClient.WithTarget"/>
     IModelClient WithTarget(string column);
 

@@ -149,6 +149,36 @@ public sealed class ModelClient : IModelClient
             );
     }
 
+    /// <summary>Computes interventional SHAP values: exactly for trees and linear models, and by sampling for others.</summary>
+    /// <param name="instances">The rows to explain.</param>
+    /// <param name="background">1 to 1,000 rows to compare them with, such as a random sample of the training data.</param>
+    /// <param name="options">The output and the class to explain; null: the defaults.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> if a row or an option is invalid, or the request is too expensive.</exception>
+    public Task<ShapResponse> ComputeShapValuesAsync(
+        IReadOnlyList<IReadOnlyDictionary<string, object?>> instances,
+        IReadOnlyList<IReadOnlyDictionary<string, object?>> background,
+        ShapOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(instances);
+        ArgumentNullException.ThrowIfNull(background);
+        return Path("api/v1/models")
+            .Add("shap")
+            .PostAsync<ShapResponse>(
+                GatewayContent.Json(
+                    new
+                    {
+                        instances,
+                        background,
+                        options,
+                    }
+                ),
+                cancellationToken
+            );
+    }
+
     /// <summary>Predicts the rows of a file in any importable format. The file and the predictions are streamed, whatever their size.</summary>
     /// <param name="open">Opens the file; called for each attempt.</param>
     /// <param name="name">Its name, for messages.</param>

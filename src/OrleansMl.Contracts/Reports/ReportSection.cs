@@ -15,6 +15,9 @@ public sealed record ReportSection
     /// <summary>The tables.</summary>
     public IReadOnlyList<ReportTable> Tables { get; init; } = [];
 
+    /// <summary>Per-row values behind the results, such as SHAP values and losses. They are exported, not displayed.</summary>
+    public IReadOnlyList<ReportTable> Data { get; init; } = [];
+
     /// <summary>The charts.</summary>
     public IReadOnlyList<ReportChart> Charts { get; init; } = [];
 

@@ -74,6 +74,44 @@ public sealed record ReportDocument : IUsesResources
     [Range(20, 100_000)]
     public int? AttackRows { get; init; }
 
+    /// <summary>The class that attributions explain.</summary>
+    [Key(
+        "The class that SHAP values, partial dependence and integrated gradients explain.",
+        Unset = "the positive class, or each row's most probable class"
+    )]
+    [Text("a class label", 256)]
+    public string? ExplainedClass { get; init; }
+
+    /// <summary>The steps of integrated gradients.</summary>
+    [Key("The number of steps of integrated gradients.")]
+    [Range(1, 2_000)]
+    public int IgSteps { get; init; } = 50;
+
+    /// <summary>The inspected layer.</summary>
+    [Key(
+        "The layer of a network whose most activating rows are shown, such as combiner.1.",
+        Unset = "for images, the last activation"
+    )]
+    [Text("a layer name", 512)]
+    public string? Layer { get; init; }
+
+    /// <summary>The inspected units.</summary>
+    [Key(
+        "The units or channels of that layer to show, counted from 0.",
+        Unset = "the five that vary most"
+    )]
+    [Range(0, int.MaxValue)]
+    [Count(0, 16)]
+    public IReadOnlyList<int> Units { get; init; } = [];
+
+    /// <summary>The number of shadow models.</summary>
+    [Key(
+        "The number of shadow models for membership inference. It is rounded up to an even number of at least 4; 0 turns the attack off.",
+        Unset = "4 to 16, depending on the training time"
+    )]
+    [Range(0, 64)]
+    public int? ShadowModels { get; init; }
+
     /// <summary>The seed.</summary>
     [Key("The seed for sampling rows and for attacks.")]
     [Range(0, int.MaxValue)]

@@ -9,6 +9,15 @@ public sealed record ReportPredictions(double[] Values, double[]? Probabilities,
     /// <summary>Probabilities are clipped to this minimum in the cross-entropy.</summary>
     public const double MinProbability = 1e-15;
 
+    /// <summary>The name of what <see cref="Losses"/> returns.</summary>
+    public string LossName =>
+        this switch
+        {
+            { ClassCount: 0 } => "squared error",
+            { Probabilities: null } => "0/1 loss",
+            _ => "log loss",
+        };
+
     /// <summary>Returns one row's probability of a class; without probabilities, 1 for the predicted class and 0 for the others.</summary>
     public double ProbabilityOf(int row, int label)
     {

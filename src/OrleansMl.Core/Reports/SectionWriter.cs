@@ -10,6 +10,7 @@ public sealed class SectionWriter(string name)
     private readonly List<ReportMetric> _metrics = [];
     private readonly List<ReportFinding> _findings = [];
     private readonly List<ReportTable> _tables = [];
+    private readonly List<ReportTable> _data = [];
     private readonly List<ReportChart> _charts = [];
     private readonly List<ReportGallery> _galleries = [];
     private readonly List<string> _notes = [];
@@ -74,6 +75,9 @@ public sealed class SectionWriter(string name)
     /// <summary>Adds a table.</summary>
     public void Add(ReportTable table) => _tables.Add(table);
 
+    /// <summary>Adds per-row values for export; see <see cref="ReportSection.Data"/>.</summary>
+    public void AddData(ReportTable table) => _data.Add(table);
+
     /// <summary>Adds a chart.</summary>
     public void Add(ReportChart chart) => _charts.Add(chart);
 
@@ -101,6 +105,7 @@ public sealed class SectionWriter(string name)
             Title = $"{char.ToUpperInvariant(name[0])}{name[1..]}",
             Metrics = [.. _metrics],
             Tables = [.. _tables],
+            Data = [.. _data],
             Charts = [.. _charts],
             Galleries = [.. _galleries],
             Notes = [.. _notes.Distinct()],

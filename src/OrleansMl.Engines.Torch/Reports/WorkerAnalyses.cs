@@ -1,7 +1,11 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Reports.Membership;
 using OrleansMl.Core.Reports.Robustness;
 using OrleansMl.Core.Training;
+using OrleansMl.Engines.Torch.Reports.Interpretability;
+using OrleansMl.Engines.Torch.Reports.Membership;
 using OrleansMl.Engines.Torch.Reports.Robustness;
 
 namespace OrleansMl.Engines.Torch.Reports;
@@ -29,6 +33,7 @@ internal static class WorkerAnalyses
         // Debugging
 
         // Interpretability
+        all[GradientRequest.Analysis] = Of<GradientRequest, GradientResult>(GradientAnalysis.Run);
 
         // Robustness
         all[GradientAttackRequest.Analysis] = Of<GradientAttackRequest, GradientAttackResult>(
@@ -36,6 +41,7 @@ internal static class WorkerAnalyses
         );
 
         // Privacy
+        all[ShadowRequest.Analysis] = Of<ShadowRequest, ShadowResult>(ShadowModels.Run);
 
         return all;
     }

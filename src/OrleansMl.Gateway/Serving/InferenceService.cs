@@ -240,7 +240,7 @@ internal sealed class InferenceService(
         return route.Version;
     }
 
-    private ValueTask<InferenceRoute> RouteAsync(
+    public ValueTask<InferenceRoute> RouteAsync(
         string model,
         string reference,
         HttpContext context

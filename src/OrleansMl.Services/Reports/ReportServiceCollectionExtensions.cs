@@ -1,5 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Reports;
+using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Reports.Membership;
 using OrleansMl.Core.Reports.Robustness;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Reports.Automatic;
@@ -23,11 +25,14 @@ public static class ReportServiceCollectionExtensions
         // Debugging
 
         // Interpretability
+        services.AddSingleton<IReportSection, InterpretabilitySection>();
+        services.AddSingleton<IReportSection, GradientSection>();
 
         // Robustness
         services.AddSingleton<IReportSection, RobustnessSection>();
 
         // Privacy
+        services.AddSingleton<IReportSection, MembershipSection>();
 
         services.AddSingleton<ReportDataLoader>().AddSingleton<ReportBuilder>();
         services.AddHostedService<AutomaticReports>();

@@ -2,7 +2,7 @@
 
 import pandas as pd
 
-from . import _metrics, _predictions
+from . import _metrics, _predictions, _shap
 from ._display import Displayed
 from ._transport import Json, Transport
 
@@ -47,6 +47,26 @@ class ModelVersion(Displayed):
     def predict(self, rows: _predictions.Rows, *, errors: _predictions.OnError = "raise") -> pd.DataFrame:
         """Returns this version's predictions: see `Client.predict`."""
         return _predictions.predict(self._transport, self.name, str(self.version), rows, errors)
+
+    def shap_values(
+        self,
+        rows: _predictions.Rows,
+        background: _predictions.Rows,
+        *,
+        explained_class: str | int | None = None,
+        output: str | None = None,
+        samples: int = 4,
+        seed: int = 42,
+    ) -> pd.DataFrame:
+        """Returns interventional SHAP values, with a row per row of `rows` and a column per input.
+
+        `background` holds up to 1,000 rows to compare with, such as a sample of the training data. The values are
+        exact for trees and linear models; otherwise they are estimated from `samples` feature orders per row.
+        The result's `attrs` hold the `method`, the `scale`, and each row's `base_values` and explained `classes`.
+        """
+        label = str(explained_class).lower() if isinstance(explained_class, bool) else explained_class
+        options = {"class": None if label is None else str(label), "output": output, "samples": samples, "seed": seed}
+        return _shap.shap_values(self._transport, self.raw, rows, background, options)
 
     def _title(self) -> str:
         task = self.raw["signature"].get("task", "unknown")

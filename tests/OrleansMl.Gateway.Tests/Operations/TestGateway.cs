@@ -170,6 +170,7 @@ public sealed class TestGateway : IAsyncDisposable
         services.AddSingleton<IExplanationReferences, WorldReferences>();
         services.AddSingleton<TreeExplainer>();
         services.AddSingleton<ModelExplainer>();
+        services.AddSingleton<ShapExplainer>();
         Port<IDeviceRegistry, MemoryDeviceRegistry>(services);
         services.AddSingleton<IKnownDevices>(p => p.GetRequiredService<MemoryDeviceRegistry>());
         Port<IUpdateIntake, WorldIntake>(services);

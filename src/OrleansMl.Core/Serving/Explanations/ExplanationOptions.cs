@@ -21,6 +21,16 @@ public sealed class ExplanationOptions
     [Range(1, 100_000_000)]
     public int MaxEvaluations { get; set; } = 20_000;
 
+    /// <summary>Maximum rows evaluated for one request for sampled SHAP values. Exact SHAP values may take 1,000 times as many steps through trees.</summary>
+    /// <value>The default is 2,000,000.</value>
+    [Range(1, 1_000_000_000)]
+    public int MaxShapEvaluations { get; set; } = 2_000_000;
+
+    /// <summary>Maximum requests for SHAP values that a silo holds. It computes one at a time, and rejects further ones as overloaded.</summary>
+    /// <value>The default is 8.</value>
+    [Range(1, 1_000)]
+    public int MaxShapRequests { get; set; } = 8;
+
     /// <summary>Rows per model call, if the model supports batches. Larger batches are faster, but delay other calls longer.</summary>
     /// <value>The default is 64.</value>
     [Range(1, 100_000)]

@@ -10,6 +10,9 @@ internal sealed record PlayerMap(IReadOnlyList<long> Shape, int[] Players)
 {
     private const int PatchesPerSide = 7;
 
+    /// <summary>The side of an image's patches, in pixels; 0 for other inputs.</summary>
+    public int Side { get; private init; }
+
     public int Count => (int)Shape.Aggregate(1L, (a, b) => a * b);
 
     /// <summary>The players of an input; the patch is what the request asks for.</summary>
@@ -58,6 +61,6 @@ internal sealed record PlayerMap(IReadOnlyList<long> Shape, int[] Players)
             var at = plane == 1 ? (pixel * channels) + c : (c * plane) + pixel;
             players[at] = (y / patch * across) + (x / patch);
         }
-        return new([(height + patch - 1) / patch, across], players);
+        return new([(height + patch - 1) / patch, across], players) { Side = patch };
     }
 }

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace OrleansMl.Core.Training.Trees;
 
 /// <summary>One tree, as LightGBM's text has it. A decision that holds goes left; a child below 0 is the leaf ~child.</summary>
-public sealed class DecisionTree
+public sealed class DecisionTree : ISplitTree
 {
     /// <summary>What the line with each decision's feature begins with.</summary>
     public const string FeaturesKey = "split_feature=";
@@ -92,10 +92,11 @@ public sealed class DecisionTree
                 )),
         ];
 
-    private bool GoesLeft(int decision, float value)
+    /// <inheritdoc/>
+    public bool GoesLeft(int decision, double value)
     {
         if ((_kinds[decision] & IsCategory) == 0)
-            return float.IsNaN(value) ? SendsMissingLeft(decision) : value <= Thresholds[decision];
+            return double.IsNaN(value) ? SendsMissingLeft(decision) : value <= Thresholds[decision];
         if (!(value >= 0))
             return false;
         var place = (int)Thresholds[decision];

@@ -62,14 +62,16 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
             : isOfTwo && element == 0 ? -1
             : 1;
         var shift = head.TargetShift + (head.TargetOffset ?? 0);
-        var shapley = new TreeShapley(ours, other, PlayersOf(playerOf), players);
+        var shapley = new TreeShapley([Widen(other)], PlayersOf(playerOf), players);
+        double[][] rows = [Widen(ours)];
+        double[][] contributions = [new double[players]];
         for (var i = place; i < learnt.Trees.Count; i += score.Length)
-            shapley.Add(learnt.Trees[i]);
+            shapley.Add(learnt.Trees[i], scale, rows, contributions);
         return (
             new AttributionResult(
                 (score[place] * scale) + shift,
                 (begin[place] * scale) + shift,
-                [.. shapley.Contributions.Select(part => part * scale)]
+                contributions[0]
             ),
             element
         );
@@ -89,6 +91,8 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
         }
         return head;
     }
+
+    private static double[] Widen(float[] row) => Array.ConvertAll(row, value => (double)value);
 
     private int[] PlayersOf(Func<string, int, int> playerOf) =>
         [

@@ -44,7 +44,7 @@ public sealed class ModelExplainer(
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(explain);
         var signature = await signatures.GetAsync(route.Version, cancellationToken);
-        var output = Output(route.Version, signature, explain);
+        var output = Output(route.Version, signature, explain.Output, "explain.output");
         PlayerMap[] maps = [.. request.Inputs.Select(i => PlayerMap.Of(i, Patch(explain)))];
         var rows = Rows(request.Inputs);
         CheckCost(rows, maps.Sum(map => map.Count), explain);
@@ -156,14 +156,16 @@ public sealed class ModelExplainer(
                 $"explain.patch: expected 1 or more, got {explain.Patch}."
             );
 
-    private static string Output(
+    /// <summary>Returns the named output, or else the probabilities, or else the first numeric output.</summary>
+    internal static string Output(
         ModelVersionId version,
         ModelSignature signature,
-        ExplanationRequest explain
+        string? name,
+        string key
     )
     {
         var numbers = signature.Outputs.Where(o => o.Datatype != TensorDatatypes.Bytes).ToList();
-        if (explain.Output is null)
+        if (name is null)
             return (
                     numbers.Find(o => o.Name.Contains("probabilit", StringComparison.Ordinal))
                     ?? numbers.Find(o => o.Datatype.StartsWith("FP", StringComparison.Ordinal))
@@ -172,10 +174,10 @@ public sealed class ModelExplainer(
                 ?? throw new InvalidInputException(
                     $"model {version}: the model has no numeric output to explain."
                 );
-        return numbers.Exists(o => o.Name == explain.Output)
-            ? explain.Output
+        return numbers.Exists(o => o.Name == name)
+            ? name
             : throw new InvalidInputException(
-                $"model {version}: explain.output: expected a numeric output ({string.Join(", ", numbers.Select(o => $"'{o.Name}'"))}), got '{explain.Output}'."
+                $"model {version}: {key}: expected a numeric output ({string.Join(", ", numbers.Select(o => $"'{o.Name}'"))}), got '{name}'."
             );
     }
 

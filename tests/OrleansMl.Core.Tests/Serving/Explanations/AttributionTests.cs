@@ -1,6 +1,5 @@
 using CsCheck;
 using OrleansMl.Core.Serving.Explanations;
-using OrleansMl.Services.Serving.Explanations;
 
 namespace OrleansMl.Core.Tests.Serving.Explanations;
 

@@ -134,6 +134,8 @@ internal static class AccessTable
         POST /v2/models/{model}/versions/{version}/infer
         POST /api/v1/models/{model}/predict
         POST /api/v1/models/{model}/versions/{reference}/predict
+        POST /api/v1/models/{model}/shap
+        POST /api/v1/models/{model}/versions/{reference}/shap
         POST /api/v1/models/{model}/invocations
         POST /api/v1/models/{model}/versions/{reference}/invocations
         POST /api/v1/models/{model}/predict/file

@@ -1,6 +1,4 @@
-using OrleansMl.Core.Serving.Explanations;
-
-namespace OrleansMl.Services.Serving.Explanations;
+namespace OrleansMl.Core.Serving.Explanations;
 
 /// <summary>
 /// Tells how much each of several players adds to a value: the features of a row, to a model's output. The value of a set of players

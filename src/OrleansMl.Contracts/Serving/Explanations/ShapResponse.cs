@@ -1,0 +1,23 @@
+namespace OrleansMl.Contracts.Serving.Explanations;
+
+/// <summary>Interventional SHAP values of some rows against a background set.</summary>
+public sealed record ShapResponse
+{
+    /// <summary>The explained version.</summary>
+    public required Models.ModelVersionId Model { get; init; }
+
+    /// <summary>The explained output.</summary>
+    public required string Output { get; init; }
+
+    /// <summary><c>tree</c> or <c>linear</c>, which are exact, or <c>sampled</c>.</summary>
+    public required string Method { get; init; }
+
+    /// <summary>The unit of the values: <c>output</c>, <c>probability</c>, <c>log-odds</c>, <c>logit</c> (before the softmax) or <c>log</c>.</summary>
+    public required string Scale { get; init; }
+
+    /// <summary>The input columns. If the only input is a vector or an image, its elements or patches.</summary>
+    public required IReadOnlyList<string> Features { get; init; }
+
+    /// <summary>One explanation per row of the request.</summary>
+    public required IReadOnlyList<ShapRow> Rows { get; init; }
+}

@@ -1,0 +1,9 @@
+namespace OrleansMl.Core.Reports.Interpretability;
+
+/// <summary>The response to a <see cref="GradientRequest"/>.</summary>
+/// <param name="Rows">One attribution per explained row.</param>
+/// <param name="Activations">For each of the request's rows, the activation of each unit of the layer; a channel's is its mean over the image.</param>
+public sealed record GradientResult(
+    IReadOnlyList<GradientAttribution> Rows,
+    IReadOnlyList<float[]> Activations
+);

@@ -1,0 +1,129 @@
+using System.Security.Cryptography;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Reports.Rows;
+using OrleansMl.Core.Serving.Explanations;
+
+namespace OrleansMl.Core.Reports.Membership;
+
+/// <summary>The rows that a membership attack must tell apart. They should differ in nothing but whether the model was trained on them.</summary>
+/// <param name="Members">Positions in <see cref="ReportContext.Training"/>.</param>
+/// <param name="NonMembers">Positions in <see cref="ReportContext.Evaluated"/>.</param>
+internal sealed record MembershipRows(int[] Members, int[] NonMembers)
+{
+    private const int MaxRows = 30_000;
+    private const int MinWindow = 200;
+
+    /// <summary>Why rows were not assigned to the splits independently, which a bound on ε requires; null if they were.</summary>
+    public string? Dependence { get; private init; }
+
+    /// <summary>Whether the two sides come from different periods, so that drift looks like membership.</summary>
+    public bool IsShifted { get; private init; }
+
+    /// <summary>Chooses the rows, and notes what limits the comparison.</summary>
+    public static MembershipRows Choose(ReportContext context, SectionWriter section)
+    {
+        var rows = new MembershipRows(
+            ExplainedSample.Draw(context.Training.Count, MaxRows, context.Seed),
+            ExplainedSample.Draw(context.Evaluated.Count, MaxRows, context.Seed)
+        );
+        var warnings = context.Version.Warnings ?? [];
+        if (warnings.Any(warning => warning.Code == TrainingWarningCodes.TrainTestOverlap))
+            rows = rows.WithoutCopies(context, section);
+        NoteTraining(context, section);
+
+        var splits = context.Dataset?.Splits ?? new SplitPolicy();
+        if (splits.Time is { } time)
+            return rows.NearestInTime(context, time, section);
+        if (splits.Group is { } group)
+        {
+            section.AddNote(
+                $"The dataset is split by '{group}', so the attack tells whether a row's group was in the training data. Its intervals treat rows as independent, and may be too narrow."
+            );
+            return rows with
+            {
+                Dependence = $"the dataset is split by '{group}', but ε protects single rows",
+            };
+        }
+
+        if (splits.Kind is SplitKind.Given)
+            section.AddNote(
+                "The splits were given at import. If the held-out rows were not drawn at random from the same data, that difference also looks like membership."
+            );
+        return rows;
+    }
+
+    private static void NoteTraining(ReportContext context, SectionWriter section)
+    {
+        if (context.Version.Lineage.Parent is { } parent)
+            section.AddNote(
+                $"The model was fine-tuned from {parent}. Rows count as members if they are in the training split, whichever version was trained on them."
+            );
+        if (
+            ReportTarget.ConfigOf(context.Version)?.Trainer.MaxSteps is not null
+            && context.Run?.Progress is { Epoch: <= 1 }
+        )
+            section.AddNote(
+                "Training ended within its first epoch (max_steps). Training rows that it never reached count as members, so the attack may look weaker than it is."
+            );
+    }
+
+    /// <summary>Training leaves out the copies of held-out rows if it can; if it cannot, those held-out rows are members in effect.</summary>
+    private MembershipRows WithoutCopies(ReportContext context, SectionWriter section)
+    {
+        var (members, others) = (Fingerprints(context.Training), Fingerprints(context.Evaluated));
+        var shared = members.Intersect(others).ToHashSet();
+        var kept = new MembershipRows(
+            [.. Members.Where(row => !shared.Contains(members[row]))],
+            [.. NonMembers.Where(row => !shared.Contains(others[row]))]
+        );
+        section.AddNote(
+            $"{Members.Length - kept.Members.Length:N0} training rows and {NonMembers.Length - kept.NonMembers.Length:N0} held-out rows were left out of the attack, because the same inputs occur on both sides. Copies of rows that were not sampled remain, and weaken the attack."
+        );
+        return kept with
+        {
+            Dependence = "the dataset has duplicate rows, but ε protects single rows",
+        };
+
+        long[] Fingerprints(ReportRows rows)
+        {
+            var inputs = context.Model.Encode(rows).Select(RowPerturbation.Rows).ToList();
+            using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+            var fingerprints = new long[rows.Count];
+            for (var row = 0; row < rows.Count; row++)
+            {
+                foreach (var input in inputs)
+                    hash.AppendData(input[row].Span);
+                fingerprints[row] = BitConverter.ToInt64(hash.GetHashAndReset());
+            }
+            return fingerprints;
+        }
+    }
+
+    /// <summary>Keeps the latest members and the earliest non-members, between which the data has drifted least.</summary>
+    private MembershipRows NearestInTime(ReportContext context, string time, SectionWriter section)
+    {
+        var window = Math.Max(MinWindow, NonMembers.Length / 2);
+        section.AddNote(
+            $"The dataset is split by time ('{time}'), so the attack compares the latest training rows with the earliest held-out rows. Drift between them still looks like membership; to separate the two, train on a random split."
+        );
+        return new MembershipRows(
+            [.. Members.OrderByDescending(TimeOf(context.Training)).Take(window)],
+            [.. NonMembers.OrderBy(TimeOf(context.Evaluated)).Take(window)]
+        )
+        {
+            Dependence = "the dataset is split by time, so drift could pass for a privacy leak",
+            IsShifted = true,
+        };
+
+        Func<int, IComparable?> TimeOf(ReportRows rows) =>
+            rows.Columns.ElementAtOrDefault(rows.IndexOf(time)) switch
+            {
+                { Integers: { } integers } => row => integers[row],
+                { Numbers: { } numbers } => row => numbers[row],
+                { Texts: { } texts } => row => texts[row],
+                _ => row => rows.RowNumbers[row],
+            };
+    }
+}

@@ -1,0 +1,224 @@
+using OrleansMl.Contracts.Reports;
+
+namespace OrleansMl.Core.Reports.Membership;
+
+/// <summary>Tests whether a model's predictions reveal which rows it was trained on.</summary>
+public sealed class MembershipSection : IReportSection
+{
+    private const int MinRows = 20;
+
+    /// <summary>An attack is reported if its AUC is above this with 95% confidence.</summary>
+    private const double AcceptableAuc = 0.55;
+
+    /// <inheritdoc/>
+    public string Name => ReportSections.Privacy;
+
+    /// <inheritdoc/>
+    public void Write(ReportContext context, SectionWriter section)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        ArgumentNullException.ThrowIfNull(section);
+        if (context.MembershipObstacle is { } obstacle)
+        {
+            section.Skip("membership inference", obstacle);
+            return;
+        }
+
+        var rows = MembershipRows.Choose(context, section);
+        if (Math.Min(rows.Members.Length, rows.NonMembers.Length) < MinRows)
+        {
+            section.Skip(
+                "membership inference",
+                $"it needs {MinRows} training rows and {MinRows} held-out rows, and has {rows.Members.Length:N0} and {rows.NonMembers.Length:N0}"
+            );
+            return;
+        }
+
+        var losses = context.TrainingPredictions.Losses(context.Training.Targets);
+        var byLoss = AttackByLoss(context, rows, losses, section);
+        AddEpsilon(context, rows, byLoss, section);
+
+        AttackSummary? byShadows = null;
+        try
+        {
+            byShadows = ShadowAttack.Run(context, rows, section);
+        }
+        finally
+        {
+            // A failed worker must not hide what the losses showed.
+            List<AttackSummary> attacks = byShadows is null ? [byLoss] : [byLoss, byShadows];
+            AddCurves(attacks, section);
+            AddRowsAtRisk(context, rows, losses, attacks[^1], section);
+            AddFinding(context, rows, attacks.MaxBy(attack => attack.Auc.Interval.Low)!, section);
+        }
+    }
+
+    private static AttackSummary AttackByLoss(
+        ReportContext context,
+        MembershipRows rows,
+        double[] memberLosses,
+        SectionWriter section
+    )
+    {
+        var otherLosses = context.Predictions.Losses(context.Evaluated.Targets);
+        var attack = new AttackSummary(
+            "membership",
+            "loss-threshold attack",
+            [.. rows.Members.Select(row => -memberLosses[row])],
+            [.. rows.NonMembers.Select(row => -otherLosses[row])]
+        );
+        attack.AddMetrics(section);
+        section.AddNote(
+            $"The loss-threshold attack guesses that rows with a low {context.Predictions.LossName} were trained on. It compares {rows.Members.Length:N0} training rows with {rows.NonMembers.Length:N0} held-out rows; an AUC of 0.5 is guessing."
+        );
+        section.AddData(
+            new ReportTable
+            {
+                Name = "membership_losses",
+                Title = "Losses of members and non-members",
+                Columns = ["row_number", "member", "loss"],
+                Rows =
+                [
+                    .. rows
+                        .Members.Order()
+                        .Select(row => Export(context.Training, row, 1, memberLosses)),
+                    .. rows
+                        .NonMembers.Order()
+                        .Select(row => Export(context.Evaluated, row, 0, otherLosses)),
+                ],
+            }
+        );
+        return attack;
+
+        static ReportCell[] Export(ReportRows from, int row, int member, double[] losses) =>
+            [(double)from.RowNumbers[row], member, losses[row]];
+    }
+
+    private static void AddEpsilon(
+        ReportContext context,
+        MembershipRows rows,
+        AttackSummary attack,
+        SectionWriter section
+    )
+    {
+        if (rows.Dependence is { } dependence)
+        {
+            section.Skip("the lower bound on ε", dependence);
+            return;
+        }
+
+        var bound = attack.Attack.EpsilonLowerBound(0, context.Seed);
+        section.AddMetric(
+            "epsilon_lower_bound",
+            "Lower bound on ε from the attack, at 95% confidence",
+            bound,
+            higherIsBetter: false
+        );
+    }
+
+    private static void AddCurves(List<AttackSummary> attacks, SectionWriter section) =>
+        section.Add(
+            new ReportChart
+            {
+                Name = "membership_roc",
+                Title = "Membership inference",
+                Description =
+                    "A curve above the diagonal means that the attack recognizes training rows.",
+                Kind = ChartKind.Line,
+                XLabel = "false-positive rate",
+                YLabel = "true-positive rate",
+                Series =
+                [
+                    .. attacks.Select(attack => attack.ToCurve()),
+                    new ReportSeries
+                    {
+                        Name = "guessing",
+                        X = [0, 1],
+                        Y = [0, 1],
+                        IsReference = true,
+                    },
+                ],
+            }
+        );
+
+    private static void AddRowsAtRisk(
+        ReportContext context,
+        MembershipRows rows,
+        double[] losses,
+        AttackSummary attack,
+        SectionWriter section
+    )
+    {
+        var caveat =
+            attack.Auc.Interval.Low > 0.5
+                ? ""
+                : " The attack is no better than guessing overall, so these rows may stand out by chance.";
+        section.Add(
+            new ReportTable
+            {
+                Name = "rows_at_risk",
+                Title = "Training rows most at risk",
+                Description =
+                    $"The rows that the {attack.Title} is most certain of. To find a row, it must also accuse the given fraction of held-out rows.{caveat}",
+                Columns = ["row_number", context.Label, "loss", "false-positive rate"],
+                Rows =
+                [
+                    .. attack
+                        .MostExposed()
+                        .Select(each => Row(rows.Members[each.Member], each.FalsePositiveRate)),
+                ],
+            }
+        );
+
+        ReportCell[] Row(int row, double falsePositiveRate)
+        {
+            var target = context.Training.Targets[row];
+            var label = context.IsClassification
+                ? context.Classes[(int)target]
+                : (ReportCell)target;
+            return
+            [
+                (double)context.Training.RowNumbers[row],
+                label,
+                losses[row],
+                falsePositiveRate,
+            ];
+        }
+    }
+
+    private static void AddFinding(
+        ReportContext context,
+        MembershipRows rows,
+        AttackSummary attack,
+        SectionWriter section
+    )
+    {
+        var (auc, interval) = attack.Auc;
+        if (interval.Low <= AcceptableAuc)
+            return;
+
+        var figure =
+            $"AUC {auc:0.000} ({interval.Low:0.000} to {interval.High:0.000}) of the {attack.Title}; 0.5 is guessing";
+        var remedy = context.Plan switch
+        {
+            { Trees: not null } => "use fewer or smaller trees, or a higher min_data_in_leaf",
+            _ => "regularize the model, stop training earlier, or train with differential privacy",
+        };
+        if (rows.IsShifted)
+            section.AddFinding(
+                FindingSeverity.Info,
+                "membership_or_drift",
+                "Training rows can be told from later rows, either because the model memorized them or because the data drifted.",
+                figure,
+                "Train on a random split of the same rows to see which it is."
+            );
+        else
+            section.AddFinding(
+                FindingSeverity.Warning,
+                "membership_inference",
+                "The model's predictions reveal which rows it was trained on.",
+                figure,
+                $"If being in the data is sensitive, {remedy}."
+            );
+    }
+}

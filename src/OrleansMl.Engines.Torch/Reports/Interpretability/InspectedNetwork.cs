@@ -1,0 +1,81 @@
+using OrleansMl.Core.Interpretability;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Layers;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Models;
+using TorchSharp;
+
+namespace OrleansMl.Engines.Torch.Reports.Interpretability;
+
+/// <summary>Runs a network from continuous inputs up to any layer. A category is no continuous input, so its embedding takes its place.</summary>
+internal sealed class InspectedNetwork(Network network)
+{
+    private readonly LayerCompiler _compiler = new(network.Parameters);
+
+    /// <summary>The inputs that share each tensor.</summary>
+    public IReadOnlyList<InputGroup> Groups { get; } = InputGroup.Of(network.Plan);
+
+    /// <summary>Returns one float tensor per group.</summary>
+    public IReadOnlyList<torch.Tensor> Embed(Batch batch) =>
+        [
+            .. batch.Features.Select(
+                (x, group) => IsCategory(group) ? Run(ListOf(group), EncoderOf(group), x) : x
+            ),
+        ];
+
+    /// <summary>Returns a head's logits or value from the result of <see cref="Embed"/>.</summary>
+    public torch.Tensor Forward(IReadOnlyList<torch.Tensor> embedded, HeadPlan head) =>
+        Run(ParameterNames.Head(head.Name), head.Layers, Combine(embedded));
+
+    /// <summary>Returns a layer's output as rows × units; a channel's is its mean over the image.</summary>
+    public torch.Tensor Activations(Batch batch, NetworkLayer layer)
+    {
+        var (layers, input) = InputOf(batch, layer.List);
+        var output = Run(layer.List, [.. layers.Take(layer.Index + 1)], input);
+        return output.Dimensions == 4 ? output.mean([2, 3]) : output;
+    }
+
+    private (IReadOnlyList<Layer> Layers, torch.Tensor Input) InputOf(Batch batch, string list)
+    {
+        for (var group = 0; group < Groups.Count; group++)
+        {
+            if (ListOf(group) == list)
+                return (EncoderOf(group), ChannelsFirst(batch.Features[group]));
+        }
+
+        var head = network.Plan.Heads.FirstOrDefault(each =>
+            ParameterNames.Head(each.Name) == list
+        );
+        return head is null
+            ? (network.Plan.Combiner, Encode(Embed(batch)))
+            : (head.Layers, Combine(Embed(batch)));
+    }
+
+    private torch.Tensor Combine(IReadOnlyList<torch.Tensor> embedded) =>
+        Run(ParameterNames.Combiner, network.Plan.Combiner, Encode(embedded));
+
+    private torch.Tensor Encode(IReadOnlyList<torch.Tensor> embedded) =>
+        torch.cat(
+            [
+                .. embedded.Select(
+                    (x, group) =>
+                        IsCategory(group)
+                            ? x
+                            : Run(ListOf(group), EncoderOf(group), ChannelsFirst(x))
+                ),
+            ],
+            1
+        );
+
+    private torch.Tensor Run(string list, IReadOnlyList<Layer> layers, torch.Tensor x) =>
+        _compiler.Compile(list, layers)(x, training: false);
+
+    private static torch.Tensor ChannelsFirst(torch.Tensor x) =>
+        x.Dimensions == 4 ? x.permute(0, 3, 1, 2) : x;
+
+    private bool IsCategory(int group) => Groups[group].Inputs[0].Transform is CategoryTransform;
+
+    private string ListOf(int group) => ParameterNames.Encoder(Groups[group].Inputs[0].Name);
+
+    private IReadOnlyList<Layer> EncoderOf(int group) => Groups[group].Inputs[0].Encoder;
+}
