@@ -1,4 +1,4 @@
-using OrleansMl.Console.Charts;
+using OrleansMl.Core.Reports.Rendering;
 
 namespace OrleansMl.Console.Tests.Charts;
 

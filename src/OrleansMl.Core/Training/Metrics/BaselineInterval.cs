@@ -1,3 +1,5 @@
+using OrleansMl.Core.Training.Architectures;
+
 namespace OrleansMl.Core.Training.Metrics;
 
 /// <summary>
@@ -8,6 +10,36 @@ internal static class BaselineInterval
 {
     /// <summary>Standard errors that a gain must exceed: one in twenty models that are no better does by luck.</summary>
     public const double Errors = 1.645;
+
+    /// <summary>Compares a classifier with its baseline, by the metric that suits its classes and its training.</summary>
+    /// <param name="confusion">The model's predictions.</param>
+    /// <param name="baseline">The baseline.</param>
+    /// <param name="rocAuc">The model's ROC AUC, if it has one.</param>
+    /// <param name="head">The output's plan, if it is known.</param>
+    /// <param name="hasThreshold">Whether a decision threshold replaces the most probable class.</param>
+    public static (string Metric, bool IsBetter) Compare(
+        ConfusionMatrix confusion,
+        OutputBaseline baseline,
+        double? rocAuc,
+        HeadPlan? head,
+        bool hasThreshold
+    )
+    {
+        var isRanked = hasThreshold || head?.Tag is not null || ClassImbalance.MisleadsAccuracy(baseline.ClassRows);
+        if (isRanked && rocAuc is { } area)
+            return (MetricNames.RocAuc, RanksBetter(area, confusion));
+
+        // Class weights trade accuracy for recall on purpose.
+        if (head is { ClassWeights.Count: > 0 })
+            return (MetricNames.MacroRecall, IsBetter(confusion));
+
+        var most = baseline.MostFrequent;
+        var right = Enumerable.Range(0, confusion.Classes).Sum(c => confusion[c, c]);
+        return (
+            MetricNames.Accuracy,
+            IsBetter(right - confusion[most, most], confusion.Actual(most) - confusion[most, most])
+        );
+    }
 
     /// <summary>By rows that only one of the two got right.</summary>
     public static bool IsBetter(long onlyModel, long onlyBaseline)

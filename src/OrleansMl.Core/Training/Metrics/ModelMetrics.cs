@@ -201,25 +201,10 @@ public sealed class ModelMetrics
             return Number(head).IsBetterThanBaseline;
 
         var prefix = MetricNames.Prefix(_heads[head].Name, _heads.Count);
-        if (
-            (
-                classes.Threshold is not null
-                || _heads[head].Tag is not null
-                || ClassImbalance.MisleadsAccuracy(_baselines[head].ClassRows)
-            ) && metrics.TryGetValue(prefix + MetricNames.RocAuc, out var rocAuc)
-        )
-            return BaselineInterval.RanksBetter(rocAuc, confusion);
-
-        // Class weights trade accuracy for recall on purpose.
-        if (_heads[head].ClassWeights.Count > 0)
-            return BaselineInterval.IsBetter(confusion);
-
-        var most = _baselines[head].MostFrequent;
-        var right = Enumerable.Range(0, confusion.Classes).Sum(c => confusion[c, c]);
-        return BaselineInterval.IsBetter(
-            right - confusion[most, most],
-            confusion.Actual(most) - confusion[most, most]
-        );
+        double? rocAuc = metrics.TryGetValue(prefix + MetricNames.RocAuc, out var area) ? area : null;
+        return BaselineInterval
+            .Compare(confusion, _baselines[head], rocAuc, _heads[head], classes.Threshold is not null)
+            .IsBetter;
     }
 
     private OutputSummary Summarize(int head)

@@ -112,7 +112,7 @@ public sealed class MetricIntervals
     }
 
     /// <summary>The interval of Wilson (1927) at the number of independent rows that would have this variance.</summary>
-    private static ConfidenceInterval Wilson(double value, Variance variance, double cases)
+    internal static ConfidenceInterval Wilson(double value, Variance variance, double cases)
     {
         // One more case of each outcome: a perfect score has no variance, but is not certain.
         var smoothed = ((value * cases) + 1) / (cases + 2);

@@ -1,9 +1,9 @@
 using System.Globalization;
 
-namespace OrleansMl.Console.Charts;
+namespace OrleansMl.Core.Reports.Rendering;
 
 /// <summary>An axis: from values to places, with marks at round values.</summary>
-internal sealed class ChartScale
+public sealed class ChartScale
 {
     private readonly double _from;
     private readonly double _to;
@@ -24,7 +24,7 @@ internal sealed class ChartScale
         if (low > high)
             (low, high) = (0, 1);
         // A curve without height lies in the middle.
-        if (low == high)
+        if (high - low <= Math.Abs(low) * 1e-12)
         {
             var around = low == 0 ? 1 : Math.Abs(low) * 0.1;
             (low, high) = (low - around, high + around);
@@ -49,12 +49,17 @@ internal sealed class ChartScale
     public string Label(double mark)
     {
         var rounded = Math.Abs(mark) < Step / 1e6 ? 0 : mark;
-        if (Math.Abs(rounded) >= 1e6 || Step < 1e-4)
+        var digits = Math.Max(0, -(int)Math.Floor(Math.Log10(Step)));
+
+        // Abbreviations would give neighboring marks of a narrow axis the same text.
+        var isNarrow = Step < Math.Abs(rounded) / 100;
+        if (isNarrow && Math.Abs(rounded) < 1e15 && digits <= 15)
+            return rounded.ToString($"F{digits}", CultureInfo.InvariantCulture);
+        if (rounded != 0 && (Math.Abs(rounded) >= 1e6 || Step < 1e-4))
             return rounded.ToString("0.##e+0", CultureInfo.InvariantCulture);
         if (Math.Abs(rounded) >= 10_000)
             return (rounded / 1000).ToString("0.#", CultureInfo.InvariantCulture) + "k";
-        var digits = Math.Max(0, -(int)Math.Floor(Math.Log10(Step)));
-        return rounded.ToString($"F{digits}", CultureInfo.InvariantCulture);
+        return rounded.ToString(Step < 1e-4 ? "0" : $"F{digits}", CultureInfo.InvariantCulture);
     }
 
     private static double Round(double step)

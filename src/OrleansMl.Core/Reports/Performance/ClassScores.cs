@@ -1,0 +1,97 @@
+using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Training.Metrics;
+
+namespace OrleansMl.Core.Reports.Performance;
+
+/// <summary>Reports the confusion matrix and the scores of each class.</summary>
+internal static class ClassScores
+{
+    private const int MaxMatrixClasses = 20;
+    private const int MaxTableClasses = 100;
+    private const int MaxNamedClasses = 5;
+
+    /// <summary>With fewer rows, a class may go unpredicted by chance.</summary>
+    private const int MinClassRows = 5;
+
+    public static void Write(ScoredRows scored, ConfusionMatrix confusion, SectionWriter section)
+    {
+        var labels = scored.Context.Classes;
+        int[] present = [.. Enumerable.Range(0, labels.Count).Where(c => confusion.Actual(c) + confusion.Predicted(c) > 0)];
+
+        section.Add(Matrix(confusion, labels, present));
+        section.Add(
+            new ReportTable
+            {
+                Name = "classes",
+                Title = "Scores by class",
+                Description = present.Length > MaxTableClasses
+                    ? $"The {MaxTableClasses} of {present.Length:N0} classes with the lowest F1."
+                    : "The class with the lowest F1 comes first.",
+                Columns = ["class", "rows", "predicted", "precision", "recall", "f1"],
+                Rows =
+                [
+                    .. present
+                        .OrderBy(confusion.F1)
+                        .Take(MaxTableClasses)
+                        .Select(IReadOnlyList<ReportCell> (c) =>
+                            [
+                                labels[c],
+                                confusion.Actual(c),
+                                confusion.Predicted(c),
+                                confusion.Predicted(c) > 0 ? confusion.Precision(c) : double.NaN,
+                                confusion.Actual(c) > 0 ? confusion.Recall(c) : double.NaN,
+                                confusion.F1(c),
+                            ]
+                        ),
+                ],
+            }
+        );
+
+        var missed = present.Where(c => confusion.Predicted(c) == 0 && confusion.Actual(c) >= MinClassRows).ToList();
+        if (missed.Count == 0)
+            return;
+
+        var more = missed.Count > MaxNamedClasses ? $" and {missed.Count - MaxNamedClasses} more classes" : "";
+        section.AddFinding(
+            FindingSeverity.Warning,
+            "class_never_predicted",
+            $"The model never predicts {string.Join(", ", missed.Take(MaxNamedClasses).Select(c => $"'{labels[c]}'"))}{more}.",
+            $"recall 0 on {missed.Sum(confusion.Actual):N0} of {confusion.Total:N0} rows",
+            labels.Count == 2
+                ? "Lower the decision threshold, for example with threshold: f1 on the output."
+                : "Train with more rows of each such class, or with class weights."
+        );
+    }
+
+    private static ReportChart Matrix(ConfusionMatrix confusion, IReadOnlyList<string> labels, int[] present)
+    {
+        var isComplete = present.Length <= MaxMatrixClasses;
+        int[] shown =
+        [
+            .. present
+                .OrderByDescending(c => confusion.Actual(c) + confusion.Predicted(c) - (2 * confusion[c, c]))
+                .Take(MaxMatrixClasses)
+                .Order(),
+        ];
+        return new ReportChart
+        {
+            Name = "confusion_matrix",
+            Title = "Confusion matrix",
+            Description = isComplete
+                ? "The diagonal counts the correct predictions."
+                : $"The {MaxMatrixClasses} of {present.Length:N0} classes that are involved in the most errors.",
+            Kind = ChartKind.HeatMap,
+            XLabel = "Predicted",
+            YLabel = "Actual",
+            Categories = [.. shown.Select(c => labels[c])],
+            Series =
+            [
+                .. shown.Select(actual => new ReportSeries
+                {
+                    Name = labels[actual],
+                    Y = [.. shown.Select(predicted => (double)confusion[actual, predicted])],
+                }),
+            ],
+        };
+    }
+}

@@ -1,0 +1,147 @@
+using OrleansMl.Contracts.Reports;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Reports.Performance.Slices;
+using OrleansMl.Core.Training.Metrics;
+
+namespace OrleansMl.Core.Reports.Performance;
+
+/// <summary>Reports the metrics of each group of rows in a column that the user named.</summary>
+internal static class GroupScores
+{
+    private const string PositiveRate = "positive_rate";
+    private const string SelectionRate = "predicted_positive_rate";
+    private const string FalsePositiveRate = "false_positive_rate";
+    private const string MeanResidual = "mean_residual";
+    private const int MaxBars = 20;
+
+    /// <summary>The metrics of the table, as far as the groups have them.</summary>
+    private static readonly string[] TwoClassMetrics =
+        [MetricNames.RocAuc, MetricNames.Precision, MetricNames.Recall, FalsePositiveRate, PositiveRate, SelectionRate];
+    private static readonly string[] OtherMetrics =
+        [MetricNames.MacroF1, MetricNames.LogLoss, MetricNames.Covered, MetricNames.RootMeanSquaredError, MetricNames.R2, MeanResidual];
+
+    public static void Write(ScoredRows scored, string column, SectionWriter section)
+    {
+        var rows = scored.Context.Evaluated;
+        var index = rows.IndexOf(column);
+        if (index < 0 || BinnedColumn.ForGroups(rows.Schema[index], rows.Columns[index], rows.Count) is not { } bins)
+        {
+            section.Fail($"Cannot group by '{column}': expected a column of numbers, dates, booleans or text in the evaluated rows.");
+            return;
+        }
+
+        var groups = scored.All
+            .GroupBy(row => bins.Bins[row])
+            .OrderBy(group => group.Key)
+            .Select(group => Score(scored, bins.Label(group.Key), [.. group]))
+            .ToList();
+        var name = string.Concat(column.Select(c => char.IsLetterOrDigit(c) ? char.ToLowerInvariant(c) : '_'));
+
+        section.Add(Table(scored, column, name, groups));
+        section.Add(Chart(scored, column, name, groups));
+
+        var large = groups.FindAll(group => group.Rows.Length >= SliceSearch.MinRows);
+        if (large.Count < groups.Count)
+            section.AddNote($"{groups.Count - large.Count} of the {groups.Count} groups of '{column}' have fewer than {SliceSearch.MinRows} rows, so they do not count towards its worst score and gap.");
+        if (large.Count == 0)
+            return;
+
+        var (metric, scores) = (scored.MainMetric, large.ConvertAll(group => group.Metrics[scored.MainMetric]));
+        var higherIsBetter = MetricNames.HigherIsBetter(metric);
+        section.AddMetric($"worst_{metric}_by_{name}", $"Worst {metric} by {column}", higherIsBetter ? scores.Min() : scores.Max(), higherIsBetter);
+        section.AddMetric($"{metric}_gap_by_{name}", $"Largest {metric} gap by {column}", scores.Max() - scores.Min(), higherIsBetter: false);
+        if (groups.Count > 1)
+            FindWeakGroup(scored, column, large, section);
+    }
+
+    private static Group Score(ScoredRows scored, string label, int[] rows)
+    {
+        var accumulator = scored.Accumulate(rows);
+        var metrics = scored.Defined(accumulator.Compute());
+        if (accumulator is not ClassMetrics { Confusion: var confusion })
+            metrics[MeanResidual] = rows.Average(row => scored.Targets[row] - scored.Predicted[row]);
+        else if (scored.Context.PositiveClass is { } positive)
+        {
+            // A rate without any cases is NaN, which leaves its cell empty; a 0 would look like a measurement.
+            double found = confusion[positive, positive];
+            metrics[MetricNames.Precision] = found / confusion.Predicted(positive);
+            metrics[MetricNames.Recall] = found / confusion.Actual(positive);
+            metrics[FalsePositiveRate] = (confusion.Predicted(positive) - found) / confusion.Actual(1 - positive);
+            metrics[PositiveRate] = (double)confusion.Actual(positive) / rows.Length;
+            metrics[SelectionRate] = (double)confusion.Predicted(positive) / rows.Length;
+        }
+        return new Group(label, rows, metrics, scored.MainInterval(accumulator, rows));
+    }
+
+    private static ReportTable Table(ScoredRows scored, string column, string name, List<Group> groups)
+    {
+        var shown = Array.FindAll(
+            scored.Context.PositiveClass is null ? OtherMetrics : TwoClassMetrics,
+            metric => groups.Exists(group => group.Metrics.ContainsKey(metric))
+        );
+        return new ReportTable
+        {
+            Name = $"groups_{name}",
+            Title = $"Scores by {column}",
+            Columns = [column, "rows", scored.MainMetric, "95% interval", .. shown],
+            Rows =
+            [
+                .. groups.Select(IReadOnlyList<ReportCell> (group) =>
+                    [
+                        group.Label,
+                        group.Rows.Length,
+                        group.Metrics[scored.MainMetric],
+                        ScoredRows.Format(group.Interval),
+                        .. shown.Select(metric => (ReportCell)group.Metrics.GetValueOrDefault(metric, double.NaN)),
+                    ]
+                ),
+            ],
+        };
+    }
+
+    private static ReportChart Chart(ScoredRows scored, string column, string name, List<Group> groups)
+    {
+        var shown = groups.Take(MaxBars).ToList();
+        return new ReportChart
+        {
+            Name = $"groups_{name}",
+            Title = $"Score by {column}",
+            Description = $"The lines are 95% confidence intervals.{(shown.Count < groups.Count ? $" The {MaxBars} largest groups are shown." : "")}",
+            Kind = ChartKind.Bar,
+            XLabel = column,
+            YLabel = scored.MainMetric,
+            Categories = [.. shown.Select(group => group.Label)],
+            Series =
+            [
+                new ReportSeries
+                {
+                    Name = scored.MainMetric,
+                    Y = [.. shown.Select(group => group.Metrics[scored.MainMetric])],
+                    Low = [.. shown.Select(group => group.Interval?.Low ?? double.NaN)],
+                    High = [.. shown.Select(group => group.Interval?.High ?? double.NaN)],
+                },
+            ],
+        };
+    }
+
+    private static void FindWeakGroup(ScoredRows scored, string column, List<Group> groups, SectionWriter section)
+    {
+        var test = new SliceTest(scored.Errors, scored.All);
+        var (weakest, evidence) = groups
+            .Select(group => (Group: group, Evidence: test.Evidence(group.Rows, scored.Dependence)))
+            .MaxBy(tested => tested.Evidence);
+        var comparisons = groups.Count * scored.Context.Options.Groups.Count;
+        if (evidence < Math.Log(comparisons / SliceSearch.Significance))
+            return;
+
+        section.AddFinding(
+            FindingSeverity.Warning,
+            "weak_group",
+            $"The model is significantly worse for the group '{weakest.Label}' of '{column}'.",
+            WeakSlices.Compare(scored, weakest.Rows),
+            "Check that the group has enough training rows and that its labels are as reliable as the others."
+        );
+    }
+
+    private sealed record Group(string Label, int[] Rows, Dictionary<string, double> Metrics, ConfidenceInterval? Interval);
+}

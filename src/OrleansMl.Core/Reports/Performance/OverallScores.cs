@@ -1,0 +1,117 @@
+using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Metrics.Intervals;
+
+namespace OrleansMl.Core.Reports.Performance;
+
+/// <summary>Reports the metrics of all rows with their intervals, and compares them with the baseline's.</summary>
+internal static class OverallScores
+{
+    private static readonly (string Name, string Title)[] Titles =
+    [
+        (MetricNames.Accuracy, "Accuracy"),
+        (MetricNames.RocAuc, "ROC AUC"),
+        (MetricNames.PrAuc, "PR AUC"),
+        (MetricNames.Precision, "Precision"),
+        (MetricNames.Recall, "Recall"),
+        (MetricNames.F1, "F1"),
+        (MetricNames.MacroF1, "Macro F1"),
+        (MetricNames.MacroPrecision, "Macro precision"),
+        (MetricNames.MacroRecall, "Macro recall"),
+        (MetricNames.ClassesOff, "Mean distance in classes"),
+        (MetricNames.LogLoss, "Log loss"),
+        (MetricNames.Pinball, "Pinball loss"),
+        (MetricNames.Covered, "Coverage of the quantile"),
+        (MetricNames.RootMeanSquaredError, "Root mean squared error"),
+        (MetricNames.MeanAbsoluteError, "Mean absolute error"),
+        (MetricNames.R2, "R²"),
+    ];
+
+    public static void Write(ScoredRows scored, SectionWriter section)
+    {
+        var context = scored.Context;
+        var estimator = new MetricIntervals(scored.Dependence);
+        var intervals = scored.Overall.ComputeIntervals(estimator, scored.Metrics);
+        var reported = Array.FindAll(Titles, metric => scored.Metrics.ContainsKey(metric.Name));
+        foreach (var (name, title) in reported)
+        {
+            section.AddMetric(
+                name,
+                MetricNames.OfTwoClasses.Contains(name) && context.PositiveClass is { } positive
+                    ? $"{title} for '{context.Classes[positive]}'"
+                    : title,
+                scored.Metrics[name],
+                name == MetricNames.Covered ? null : MetricNames.HigherIsBetter(name),
+                intervals.GetValueOrDefault(name)
+            );
+        }
+
+        if (intervals.Count > 0)
+            section.AddNote($"The 95% confidence intervals {estimator.Method}.");
+        if (scored.Head is { Threshold: { } threshold } && context.PositiveClass is { } predicted)
+            section.AddNote($"The model predicts '{context.Classes[predicted]}' above a probability of {ScoredRows.Format(threshold.Value)}.");
+
+        CompareWithBaseline(scored, [.. reported.Select(metric => metric.Name)], section);
+    }
+
+    private static void CompareWithBaseline(ScoredRows scored, string[] names, SectionWriter section)
+    {
+        var (baseline, constant, metric, isBetter) = scored.Overall is ClassMetrics classes
+            ? CompareClasses(scored, classes)
+            : CompareNumbers(scored, (NumberMetrics)scored.Overall);
+
+        // With two classes, the macro averages add width but no insight.
+        var shown = Array.FindAll(
+            names,
+            name => baseline.ContainsKey(name) && !(names.Contains(MetricNames.F1) && name.StartsWith("macro", StringComparison.Ordinal))
+        );
+        section.Add(
+            new ReportTable
+            {
+                Name = "baseline",
+                Title = "Model and baseline",
+                Description = $"The baseline ignores the inputs and always predicts {constant}.",
+                Columns = ["predictor", .. shown],
+                Rows =
+                [
+                    ["model", .. shown.Select(name => (ReportCell)scored.Metrics[name])],
+                    ["baseline", .. shown.Select(name => (ReportCell)baseline[name])],
+                ],
+            }
+        );
+        if (isBetter)
+            return;
+
+        var (own, other) = (scored.Metrics[metric], baseline[metric]);
+        var isAhead = MetricNames.HigherIsBetter(metric) ? own > other : own < other;
+        section.AddFinding(
+            isAhead ? FindingSeverity.Warning : FindingSeverity.Critical,
+            "no_better_than_baseline",
+            $"The model is {(isAhead ? "not significantly" : "no")} better than always predicting {constant}.",
+            $"{metric} {ScoredRows.Format(own)} against {ScoredRows.Format(other)} on {scored.All.Length:N0} rows",
+            isAhead
+                ? "Evaluate on more rows, or add inputs that carry information about the target."
+                : "Check that the labels belong to their rows and that the inputs carry information about the target."
+        );
+    }
+
+    private static (IReadOnlyDictionary<string, double>, string, string, bool) CompareClasses(ScoredRows scored, ClassMetrics classes)
+    {
+        var (metric, isBetter) = BaselineInterval.Compare(
+            classes.Confusion,
+            scored.Baseline,
+            scored.Metrics.TryGetValue(MetricNames.RocAuc, out var rocAuc) ? rocAuc : null,
+            scored.Head,
+            scored.Head?.Threshold is not null
+        );
+        return (classes.Compute(scored.Baseline), $"'{scored.Context.Classes[scored.Baseline.MostFrequent]}'", metric, isBetter);
+    }
+
+    private static (IReadOnlyDictionary<string, double>, string, string, bool) CompareNumbers(ScoredRows scored, NumberMetrics numbers) =>
+        (
+            numbers.ComputeBaseline(),
+            ScoredRows.Format(scored.Baseline.Mean),
+            scored.Context.Quantile is null ? MetricNames.RootMeanSquaredError : MetricNames.Pinball,
+            numbers.IsBetterThanBaseline
+        );
+}

@@ -1,0 +1,69 @@
+using System.Globalization;
+using OrleansMl.Contracts.Reports;
+using OrleansMl.Contracts.Training;
+
+namespace OrleansMl.Core.Reports.Rendering;
+
+/// <summary>The wording and number formats that all renderings of a report share.</summary>
+internal static class ReportFormat
+{
+    public const string NoFindings = "No findings.";
+
+    public static string Title(ModelReport report) =>
+        $"{(report.IsFull ? "Full" : "Short")} report on {report.Model}";
+
+    /// <summary>Formats a number like a table cell; empty if it is not finite.</summary>
+    public static string Number(double value) => ((ReportCell)value).ToString();
+
+    /// <summary>Formats a number with three significant digits, for a label in a chart.</summary>
+    public static string Short(double value) =>
+        Math.Abs(value) switch
+        {
+            >= 1e9 or (> 0 and < 1e-4) => value.ToString("0.#e+0", CultureInfo.InvariantCulture),
+            >= 100 => value.ToString("0", CultureInfo.InvariantCulture),
+            _ => value.ToString("G3", CultureInfo.InvariantCulture),
+        };
+
+    public static string Interval(ConfidenceInterval? interval) =>
+        interval is null ? "" : $"{Number(interval.Low)} to {Number(interval.High)}";
+
+    /// <summary>Shortens a label, without splitting a surrogate pair.</summary>
+    public static string Shorten(string text, int length) =>
+        text.Length <= length
+            ? text
+            : $"{text[..(char.IsHighSurrogate(text[length - 2]) ? length - 2 : length - 1)]}…";
+
+    /// <summary>Returns whether a column holds numbers, which are aligned right.</summary>
+    public static bool IsNumeric(ReportTable table, int column) =>
+        table.Rows.Any(row => row.ElementAtOrDefault(column).Number is not null);
+
+    /// <summary>Returns a chart's values as a table; null for a chart of many single points.</summary>
+    public static ReportTable? ValuesOf(ReportChart chart)
+    {
+        const int MaxPoints = 60;
+        var series = chart.Series.Where(each => !each.IsReference).ToList();
+        if (chart.Kind is ChartKind.HeatMap)
+            return Table(
+                [$"{chart.YLabel} \\ {chart.XLabel}", .. chart.Categories],
+                series.Select(IReadOnlyList<ReportCell> (row) => [row.Name, .. row.Y.Select(value => (ReportCell)value)])
+            );
+
+        if (chart.Kind is ChartKind.Bar || (chart.Kind is ChartKind.Line && series.TrueForAll(each => each.X.Count == 0)))
+            return Table(
+                [chart.XLabel, .. series.Select(each => each.Name)],
+                chart.Categories.Select(IReadOnlyList<ReportCell> (category, i) =>
+                    [category, .. series.Select(each => (ReportCell)(i < each.Y.Count ? each.Y[i] : double.NaN))]
+                )
+            );
+
+        if (chart.Kind is ChartKind.Scatter || series.Sum(each => each.Y.Count) > MaxPoints)
+            return null;
+        return Table(
+            ["series", chart.XLabel, chart.YLabel],
+            series.SelectMany(each => each.X.Zip(each.Y, IReadOnlyList<ReportCell> (x, y) => [each.Name, x, y]))
+        );
+
+        ReportTable Table(IReadOnlyList<string> columns, IEnumerable<IReadOnlyList<ReportCell>> rows) =>
+            new() { Name = chart.Name, Title = chart.Title, Description = chart.Description, Columns = columns, Rows = [.. rows] };
+    }
+}
