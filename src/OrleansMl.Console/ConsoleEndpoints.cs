@@ -14,6 +14,7 @@ using OrleansMl.Console.Models;
 using OrleansMl.Console.Notebooks;
 using OrleansMl.Console.Operations;
 using OrleansMl.Console.Projects;
+using OrleansMl.Console.Reports;
 using OrleansMl.Console.Search;
 using OrleansMl.Console.Training;
 using OrleansMl.Console.Trust;
@@ -48,6 +49,7 @@ public static class ConsoleEndpoints
         RunPages.Map(pages);
         ExperimentPages.Map(pages);
         ModelPages.Map(pages);
+        ReportPages.Map(pages);
         FederatedPages.Map(pages);
         WorkPages.Map(pages);
         NotebookPages.Map(pages);

@@ -4,6 +4,7 @@ using OrleansMl.Client;
 using OrleansMl.Client.Reports;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Reports.Rendering;
 
 namespace OrleansMl.Cli.Reports;
 
@@ -30,8 +31,10 @@ internal static class ReportCommand
             "Also write the report's tables and per-row values, such as SHAP values and losses, as CSV files."
         );
         var again = command.Option<bool>("--again", "Compute the report even if it is stored.");
+        var html = command.Option<string?>("--html FILE", "Also save the report as one self-contained HTML file with plots.");
         command.Examples(
             "oml model report churn@3",
+            "oml model report churn@3 --html churn.html",
             "oml model report churn@3 --full --group region",
             "oml model report churn@3 --against champion",
             "oml model report imported@1 --data customers --label churned"
@@ -43,6 +46,12 @@ internal static class ReportCommand
             var report = await GetAsync(session, request, session.Get(again));
             if (session.Get(export) is { } folder)
                 await ReportExport.WriteAsync(session, report, folder);
+            if (session.Get(html) is { } file)
+            {
+                await File.WriteAllTextAsync(file, ReportHtml.Render(report), session.Stopping);
+                session.Note($"Saved {file}");
+            }
+
             if (session.Get(against) is { } other)
             {
                 var reference = other.Contains('@', StringComparison.Ordinal)
@@ -56,7 +65,7 @@ internal static class ReportCommand
                 return ExitCodes.Done;
             }
 
-            session.Result(report, () => Show(session, report));
+            session.Result(report, () => ReportText.Write(report, session.Environment.Out));
             return report.Sections.Any(section => section.Error is not null)
                 ? ExitCodes.Failed
                 : ExitCodes.Done;
@@ -98,17 +107,6 @@ internal static class ReportCommand
             request.Full && !session.Json ? new TaskNotes(session) : null,
             session.Stopping
         );
-    }
-
-    private static void Show(CliSession session, ModelReport report)
-    {
-        session.Line($"{report.Model}: {report.Basis}");
-        foreach (var finding in report.Findings)
-            session.Line(
-                $"{finding.Severity}: {finding.Message} ({finding.Figure}) {finding.Advice}"
-            );
-        foreach (var (name, metric) in report.GetMetrics())
-            session.Line($"{name} {metric.Value:G4}");
     }
 
     /// <summary>Writes a line to standard error whenever a long report has advanced.</summary>

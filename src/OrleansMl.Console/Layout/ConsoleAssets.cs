@@ -1,9 +1,11 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Reports.Rendering;
 using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Console.Layout;
@@ -17,7 +19,9 @@ internal sealed class ConsoleAssets
         ("mark.svg", "image/svg+xml"),
         ("console.js", "text/javascript; charset=utf-8"),
         ("blazor.web.js", "text/javascript; charset=utf-8"),
-    }.ToDictionary(file => file.Item1, file => Load(file.Item1, file.Item2));
+    }.Select(file => (Name: file.Item1, Type: file.Item2, Content: ReadResource(file.Item1)))
+        .Append((Name: "report.css", Type: "text/css; charset=utf-8", Content: Encoding.UTF8.GetBytes(ReportHtml.StyleSheet)))
+        .ToDictionary(file => file.Name, file => Prepare(file.Type, file.Content));
 
     /// <summary>The address of a file from the pages' base, which changes with its content.</summary>
     public string this[string name] => $"assets/{name}?v={_assets[name].Hash}";
@@ -54,7 +58,7 @@ internal sealed class ConsoleAssets
         return response.Body.WriteAsync(body, context.RequestAborted).AsTask();
     }
 
-    private static Asset Load(string name, string type)
+    private static byte[] ReadResource(string name)
     {
         using var stream =
             typeof(ConsoleAssets).Assembly.GetManifestResourceStream(name)
@@ -63,6 +67,11 @@ internal sealed class ConsoleAssets
             );
         var plain = new byte[stream.Length];
         stream.ReadExactly(plain);
+        return plain;
+    }
+
+    private static Asset Prepare(string type, byte[] plain)
+    {
         using var zipped = new MemoryStream();
         using (var gzip = new GZipStream(zipped, CompressionLevel.Optimal, leaveOpen: true))
             gzip.Write(plain);

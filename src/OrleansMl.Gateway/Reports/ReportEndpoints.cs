@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -6,6 +7,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Reports.Rendering;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Reports;
@@ -32,9 +34,30 @@ internal static class ReportEndpoints
             )
             .TakesQuery("full", FullHelp, JsonSchemaType.Boolean);
         version
+            .MapGet("/report.html", DownloadAsync)
+            .WithSummary("Download a version's report as one self-contained HTML file with plots")
+            .TakesQuery("full", FullHelp, JsonSchemaType.Boolean)
+            .Produces<Stream>(StatusCodes.Status200OK, "text/html");
+        version
             .MapGet("/report/comparison/{against}", CompareAsync)
             .WithSummary("Compare a version's report with that of another version of the model")
             .TakesQuery("full", FullHelp, JsonSchemaType.Boolean);
+    }
+
+    /// <summary>Responds with the report as an HTML file. The console offers the same download.</summary>
+    public static async Task<IResult> DownloadAsync(string model, string reference, ModelReports reports, HttpContext context)
+    {
+        var report = await ReadAsync(model, reference, reports, context);
+
+        var headers = context.Response.Headers;
+        headers.ContentSecurityPolicy = ReportHtml.Policy;
+        headers.XContentTypeOptions = "nosniff";
+        headers.CacheControl = "no-store";
+        return Results.File(
+            Encoding.UTF8.GetBytes(ReportHtml.Render(report)),
+            "text/html; charset=utf-8",
+            $"{report.Model.Name}-{report.Model.Version}-report.html"
+        );
     }
 
     private static async Task<ModelReport> ReadAsync(

@@ -3,6 +3,7 @@ using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Interpretability;
 using OrleansMl.Core.Reports.Membership;
 using OrleansMl.Core.Reports.Robustness;
+using OrleansMl.Core.Reports.Performance;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Reports.Automatic;
 using OrleansMl.Services.Work;
@@ -21,6 +22,7 @@ public static class ReportServiceCollectionExtensions
     )
     {
         // Performance
+        services.AddSingleton<IReportSection, PerformanceSection>();
 
         // Debugging
 

@@ -42,6 +42,7 @@ public sealed class AccessibilityTests(ConsoleWorld world, Browser browser)
                 "/console/models",
                 $"/console/models/{ConsoleWorld.Model}",
                 $"/console/models/{ConsoleWorld.Model}/versions/1",
+                $"/console/models/{ConsoleWorld.Model}/versions/1/report",
                 $"/console/models/{ConsoleWorld.Model}/alias?alias=champion&version=2",
                 "/console/federated",
                 $"/console/federated/{federated}",

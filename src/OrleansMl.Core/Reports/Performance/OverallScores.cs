@@ -48,8 +48,8 @@ internal static class OverallScores
 
         if (intervals.Count > 0)
             section.AddNote($"The 95% confidence intervals {estimator.Method}.");
-        if (scored.Head is { Threshold: { } threshold } && context.PositiveClass is { } predicted)
-            section.AddNote($"The model predicts '{context.Classes[predicted]}' above a probability of {ScoredRows.Format(threshold.Value)}.");
+        if (scored.Threshold is { } threshold && context.PositiveClass is { } predicted)
+            section.AddNote($"The model predicts '{context.Classes[predicted]}' above a probability of {ScoredRows.Format(threshold)}.");
 
         CompareWithBaseline(scored, [.. reported.Select(metric => metric.Name)], section);
     }
@@ -102,7 +102,7 @@ internal static class OverallScores
             scored.Baseline,
             scored.Metrics.TryGetValue(MetricNames.RocAuc, out var rocAuc) ? rocAuc : null,
             scored.Head,
-            scored.Head?.Threshold is not null
+            scored.Threshold is not null
         );
         return (classes.Compute(scored.Baseline), $"'{scored.Context.Classes[scored.Baseline.MostFrequent]}'", metric, isBetter);
     }

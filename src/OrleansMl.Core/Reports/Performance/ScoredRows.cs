@@ -31,6 +31,10 @@ internal sealed class ScoredRows
     /// <summary>The output's plan; null for an imported model or an ensemble.</summary>
     public HeadPlan? Head { get; }
 
+    /// <summary>The probability above which the positive class is predicted; null if the model predicts the most probable class.</summary>
+    public double? Threshold =>
+        Context.Version.Signature.Outputs.FirstOrDefault(output => output.Name == Context.Output)?.Threshold?.Value;
+
     /// <summary>Each row's error: 0 or 1 for a class, otherwise the absolute error or the pinball loss.</summary>
     public double[] Errors { get; }
 

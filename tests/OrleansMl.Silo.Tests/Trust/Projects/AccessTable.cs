@@ -33,6 +33,7 @@ internal static class AccessTable
         GET /api/v1/models/{model}/versions/{reference}/report
         GET /api/v1/models/{model}/versions/{reference}/report/comparison/{against}
         IModelReportGrain.ListAsync => $@1
+        GET /api/v1/models/{model}/versions/{reference}/report.html
         GET /api/v1/models/{model}/history
         IModelGrain.GetAsync
         IModelGrain.GetVersionAsync
