@@ -31,7 +31,10 @@ internal static class ReportCommand
             "Also write the report's tables and per-row values, such as SHAP values and losses, as CSV files."
         );
         var again = command.Option<bool>("--again", "Compute the report even if it is stored.");
-        var html = command.Option<string?>("--html FILE", "Also save the report as one self-contained HTML file with plots.");
+        var html = command.Option<string?>(
+            "--html FILE",
+            "Also save the report as one self-contained HTML file with plots."
+        );
         command.Examples(
             "oml model report churn@3",
             "oml model report churn@3 --html churn.html",

@@ -19,8 +19,15 @@ internal sealed class ConsoleAssets
         ("mark.svg", "image/svg+xml"),
         ("console.js", "text/javascript; charset=utf-8"),
         ("blazor.web.js", "text/javascript; charset=utf-8"),
-    }.Select(file => (Name: file.Item1, Type: file.Item2, Content: ReadResource(file.Item1)))
-        .Append((Name: "report.css", Type: "text/css; charset=utf-8", Content: Encoding.UTF8.GetBytes(ReportHtml.StyleSheet)))
+    }
+        .Select(file => (Name: file.Item1, Type: file.Item2, Content: ReadResource(file.Item1)))
+        .Append(
+            (
+                Name: "report.css",
+                Type: "text/css; charset=utf-8",
+                Content: Encoding.UTF8.GetBytes(ReportHtml.StyleSheet)
+            )
+        )
         .ToDictionary(file => file.Name, file => Prepare(file.Type, file.Content));
 
     /// <summary>The address of a file from the pages' base, which changes with its content.</summary>

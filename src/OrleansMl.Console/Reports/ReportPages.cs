@@ -29,13 +29,20 @@ internal static class ReportPages
                 (string model, int version, HttpContext context) =>
                     Page.WriteAsync<ReportView>(
                         context,
-                        new() { [nameof(ReportView.Model)] = model, [nameof(ReportView.Version)] = version },
+                        new()
+                        {
+                            [nameof(ReportView.Model)] = model,
+                            [nameof(ReportView.Version)] = version,
+                        },
                         hasEmbeddedImages: true
                     )
             )
             .Needs(Permission.Read, ModelScope.Route);
         pages
-            .MapGet("/models/{model}/versions/{reference}/report.html", ReportEndpoints.DownloadAsync)
+            .MapGet(
+                "/models/{model}/versions/{reference}/report.html",
+                ReportEndpoints.DownloadAsync
+            )
             .Needs(Permission.Read, ModelScope.Route);
         pages
             .MapPost(Route, ComputeAsync)
@@ -55,7 +62,14 @@ internal static class ReportPages
     {
         var form = await ConsoleForm.ReadAsync(context);
         Caller.Require(context, Permission.Train, ResourceKind.Model, model);
-        var id = (await models.FindVersionAsync(Caller.Of(context), model, version, context.RequestAborted)).Id;
+        var id = (
+            await models.FindVersionAsync(
+                Caller.Of(context),
+                model,
+                version,
+                context.RequestAborted
+            )
+        ).Id;
 
         // The new report keeps the rows and the groups of the one that the viewer sees.
         var stored = await reports.FindAsync(id, full: null, context.RequestAborted);
@@ -73,6 +87,9 @@ internal static class ReportPages
 
         await context.Grain<IWorkGrain>(task).SubmitAsync(spec, context.RequestAborted);
         AuditTrail.Note(context, $"kind {spec.Kind}, from the console", $"work/{task}");
-        Page.SeeOther(context, $"{ConsoleEndpoints.Root}/models/{model}/versions/{version}/report?task={task}");
+        Page.SeeOther(
+            context,
+            $"{ConsoleEndpoints.Root}/models/{model}/versions/{version}/report?task={task}"
+        );
     }
 }

@@ -45,7 +45,12 @@ internal static class ReportEndpoints
     }
 
     /// <summary>Responds with the report as an HTML file. The console offers the same download.</summary>
-    public static async Task<IResult> DownloadAsync(string model, string reference, ModelReports reports, HttpContext context)
+    public static async Task<IResult> DownloadAsync(
+        string model,
+        string reference,
+        ModelReports reports,
+        HttpContext context
+    )
     {
         var report = await ReadAsync(model, reference, reports, context);
 

@@ -18,14 +18,18 @@ public sealed class PerformanceSectionTests
     public void A_planted_slice_of_two_columns_is_found_and_nothing_else()
     {
         var (rows, random) = Table(seed: 1);
-        var isPlanted = (int row) => rows.Columns[0].Texts![row] == "o'west" && rows.Columns[1].Integers![row] >= 7;
+        var isPlanted = (int row) =>
+            rows.Columns[0].Texts![row] == "o'west" && rows.Columns[1].Integers![row] >= 7;
 
         var (section, findings) = Classify(rows, random, (row, p) => isPlanted(row) ? 1 - p : p);
 
         var slice = Assert.Single(section.Tables.Single(table => table.Name == "weak_slices").Rows);
         Assert.Equal("region = 'o''west' and visits >= 7", slice[0].Text);
         Assert.Equal(Enumerable.Range(0, Rows).Count(isPlanted), slice[1].Number);
-        Assert.Contains(findings, finding => finding is { Code: "weak_slice", Severity: FindingSeverity.Warning });
+        Assert.Contains(
+            findings,
+            finding => finding is { Code: "weak_slice", Severity: FindingSeverity.Warning }
+        );
     }
 
     [Fact]
@@ -36,7 +40,9 @@ public sealed class PerformanceSectionTests
             var (rows, random) = Table(seed);
 
             Assert.Empty(Classify(rows, random, (_, p) => p).Findings);
-            Assert.Empty(Regress(rows, random, _ => Math.Tan((random.NextDouble() - 0.5) * 3)).Findings);
+            Assert.Empty(
+                Regress(rows, random, _ => Math.Tan((random.NextDouble() - 0.5) * 3)).Findings
+            );
         }
     }
 
@@ -45,10 +51,20 @@ public sealed class PerformanceSectionTests
     {
         var (rows, random) = Table(seed: 2);
 
-        var (section, findings) = Regress(rows, random, row => random.NextDouble() * (double.IsNaN(rows.Columns[2].Numbers![row]) ? 5 : 1));
+        var (section, findings) = Regress(
+            rows,
+            random,
+            row => random.NextDouble() * (double.IsNaN(rows.Columns[2].Numbers![row]) ? 5 : 1)
+        );
 
-        Assert.Equal("\"net income\" is null", section.Tables.Single(table => table.Name == "weak_slices").Rows[0][0].Text);
-        Assert.Contains(findings, finding => finding.Message == "The predictions are systematically too low.");
+        Assert.Equal(
+            "\"net income\" is null",
+            section.Tables.Single(table => table.Name == "weak_slices").Rows[0][0].Text
+        );
+        Assert.Contains(
+            findings,
+            finding => finding.Message == "The predictions are systematically too low."
+        );
     }
 
     [Fact]
@@ -56,12 +72,25 @@ public sealed class PerformanceSectionTests
     {
         var (rows, random) = Table(seed: 3);
         var entity = Enumerable.Range(0, Rows).Select(row => (double)(row / 40)).ToArray();
-        var isHard = Enumerable.Range(0, Rows / 40).Select(_ => random.NextDouble() < 0.2).ToArray();
+        var isHard = Enumerable
+            .Range(0, Rows / 40)
+            .Select(_ => random.NextDouble() < 0.2)
+            .ToArray();
         var errors = Array.ConvertAll(entity, id => isHard[(int)id] ? 1.0 : 0);
-        var search = new SliceSearch([BinnedColumn.ForSlices(rows.Schema[2], new ColumnBatch { Numbers = entity }, Rows)!]);
+        var search = new SliceSearch([
+            BinnedColumn.ForSlices(rows.Schema[2], new ColumnBatch { Numbers = entity }, Rows)!,
+        ]);
 
-        Assert.NotEmpty(search.Find(errors, RowDependence.None, TestContext.Current.CancellationToken));
-        Assert.Empty(search.Find(errors, new RowDependence { Groups = entity }, TestContext.Current.CancellationToken));
+        Assert.NotEmpty(
+            search.Find(errors, RowDependence.None, TestContext.Current.CancellationToken)
+        );
+        Assert.Empty(
+            search.Find(
+                errors,
+                new RowDependence { Groups = entity },
+                TestContext.Current.CancellationToken
+            )
+        );
     }
 
     [Fact]
@@ -82,7 +111,11 @@ public sealed class PerformanceSectionTests
     {
         var (rows, random) = Table(seed: 4);
 
-        var (_, findings) = Classify(rows, random, (_, p) => fault == "constant" ? 0.49 : Math.Clamp((3 * p) - 1, 0.001, 0.999));
+        var (_, findings) = Classify(
+            rows,
+            random,
+            (_, p) => fault == "constant" ? 0.49 : Math.Clamp((3 * p) - 1, 0.001, 0.999)
+        );
 
         Assert.Equal(codes.Split(','), findings.Select(finding => finding.Code));
     }
@@ -92,7 +125,11 @@ public sealed class PerformanceSectionTests
     {
         var (rows, random) = Table(seed: 5);
 
-        var (section, findings) = Classify(rows, random, (row, p) => rows.Columns[0].Texts![row] == "east" ? 1 - p : p);
+        var (section, findings) = Classify(
+            rows,
+            random,
+            (row, p) => rows.Columns[0].Texts![row] == "east" ? 1 - p : p
+        );
 
         var groups = section.Tables.Single(table => table.Name == "groups_region").Rows;
         Assert.Equal(Rows, groups.Sum(group => group[1].Number));
@@ -119,7 +156,15 @@ public sealed class PerformanceSectionTests
             [
                 new() { Texts = [.. all.Select(_ => Regions[random.Next(Regions.Length)])] },
                 new() { Integers = [.. all.Select(_ => random.NextInt64(10))] },
-                new() { Numbers = [.. all.Select(_ => random.Next(10) == 0 ? double.NaN : random.NextDouble() * 1e5)] },
+                new()
+                {
+                    Numbers =
+                    [
+                        .. all.Select(_ =>
+                            random.Next(10) == 0 ? double.NaN : random.NextDouble() * 1e5
+                        ),
+                    ],
+                },
             ],
             Targets = [],
             RowNumbers = [.. all.Select(row => (long)row)],
@@ -128,23 +173,47 @@ public sealed class PerformanceSectionTests
     }
 
     /// <summary>Draws each label from a true probability, which <paramref name="predict"/> may distort.</summary>
-    private static (ReportSection Section, IReadOnlyList<ReportFinding> Findings) Classify(ReportRows rows, Random random, Func<int, double, double> predict)
+    private static (ReportSection Section, IReadOnlyList<ReportFinding> Findings) Classify(
+        ReportRows rows,
+        Random random,
+        Func<int, double, double> predict
+    )
     {
         var truth = Enumerable.Range(0, Rows).Select(_ => random.NextDouble()).ToArray();
         var predicted = truth.Select((p, row) => predict(row, p)).ToArray();
         return Write(
-            rows with { Targets = Array.ConvertAll(truth, p => random.NextDouble() < p ? 1.0 : 0) },
-            new(Array.ConvertAll(predicted, p => p > 0.5 ? 1.0 : 0), [.. predicted.SelectMany(p => new[] { 1 - p, p })], 2)
+            rows with
+            {
+                Targets = Array.ConvertAll(truth, p => random.NextDouble() < p ? 1.0 : 0),
+            },
+            new(
+                Array.ConvertAll(predicted, p => p > 0.5 ? 1.0 : 0),
+                [.. predicted.SelectMany(p => new[] { 1 - p, p })],
+                2
+            )
         );
     }
 
-    private static (ReportSection Section, IReadOnlyList<ReportFinding> Findings) Regress(ReportRows rows, Random random, Func<int, double> residual)
+    private static (ReportSection Section, IReadOnlyList<ReportFinding> Findings) Regress(
+        ReportRows rows,
+        Random random,
+        Func<int, double> residual
+    )
     {
         var predicted = Enumerable.Range(0, Rows).Select(_ => random.NextDouble() * 100).ToArray();
-        return Write(rows with { Targets = [.. predicted.Select((value, row) => value + residual(row))] }, new(predicted, null, 0));
+        return Write(
+            rows with
+            {
+                Targets = [.. predicted.Select((value, row) => value + residual(row))],
+            },
+            new(predicted, null, 0)
+        );
     }
 
-    private static (ReportSection Section, IReadOnlyList<ReportFinding> Findings) Write(ReportRows rows, ReportPredictions predictions)
+    private static (ReportSection Section, IReadOnlyList<ReportFinding> Findings) Write(
+        ReportRows rows,
+        ReportPredictions predictions
+    )
     {
         var writer = new SectionWriter(ReportSections.Performance);
         new PerformanceSection().Write(

@@ -11,9 +11,6 @@ public sealed partial class ReportRenderingTests
 {
     private const string Text = "\"'><b>x\u001b[2J&";
 
-    public static TheoryData<double[]> Values =>
-        [[0.2, 0.9], [double.NaN, 3], [double.NaN, double.NaN], [0, 0], [-1e300, 1e300], [1e9, 1e9 + 1e-7], [1e-300, 2e-300]];
-
     [Fact]
     public void Every_string_of_a_report_stays_text()
     {
@@ -39,14 +36,32 @@ public sealed partial class ReportRenderingTests
     }
 
     [Theory]
-    [MemberData(nameof(Values))]
-    public void Every_kind_of_chart_stays_within_its_bounds(double[] values)
+    [InlineData(0.2, 0.9)]
+    [InlineData(double.NaN, 3)]
+    [InlineData(double.NaN, double.NaN)]
+    [InlineData(0, 0)]
+    [InlineData(-1e300, 1e300)]
+    [InlineData(1e9, 1e9 + 1e-7)]
+    [InlineData(1e-300, 2e-300)]
+    public void Every_kind_of_chart_stays_within_its_bounds(double first, double second)
     {
-        var drawings = Svg().Matches(ReportHtml.Render(Report(values))).Select(svg => XElement.Parse(svg.Value)).ToList();
+        double[] values = [first, second];
 
-        Assert.Equal(values.Any(double.IsFinite) ? Enum.GetValues<ChartKind>().Length : 0, drawings.Count);
+        var drawings = Svg()
+            .Matches(ReportHtml.Render(Report(values)))
+            .Select(svg => XElement.Parse(svg.Value))
+            .ToList();
+
+        Assert.Equal(
+            values.Any(double.IsFinite) ? Enum.GetValues<ChartKind>().Length : 0,
+            drawings.Count
+        );
         Assert.All(
-            drawings.SelectMany(svg => svg.Descendants().Attributes()).Where(attribute => attribute.Name.LocalName is "x" or "y" or "cx" or "cy" or "width"),
+            drawings
+                .SelectMany(svg => svg.Descendants().Attributes())
+                .Where(attribute =>
+                    attribute.Name.LocalName is "x" or "y" or "cx" or "cy" or "width"
+                ),
             attribute => Assert.InRange((double)attribute, 0, 400)
         );
     }
@@ -57,7 +72,18 @@ public sealed partial class ReportRenderingTests
             Model = new ModelVersionId("m", 1),
             Basis = Text,
             Notes = [Text],
-            Findings = [new() { Code = "c", Severity = FindingSeverity.Warning, Message = Text, Figure = Text, Advice = Text, Section = Text }],
+            Findings =
+            [
+                new()
+                {
+                    Code = "c",
+                    Severity = FindingSeverity.Warning,
+                    Message = Text,
+                    Figure = Text,
+                    Advice = Text,
+                    Section = Text,
+                },
+            ],
             Sections =
             [
                 new()
@@ -66,8 +92,29 @@ public sealed partial class ReportRenderingTests
                     Title = Text,
                     Error = Text,
                     Notes = [Text],
-                    Metrics = [new() { Name = Text, Title = Text, Value = 1 }],
-                    Tables = [new() { Name = Text, Title = Text, Description = Text, Columns = [Text, Text], Rows = [[Text, 1]] }],
+                    Metrics =
+                    [
+                        new()
+                        {
+                            Name = Text,
+                            Title = Text,
+                            Value = 1,
+                        },
+                    ],
+                    Tables =
+                    [
+                        new()
+                        {
+                            Name = Text,
+                            Title = Text,
+                            Description = Text,
+                            Columns = [Text, Text],
+                            Rows =
+                            [
+                                [Text, 1],
+                            ],
+                        },
+                    ],
                     Charts = [.. Enum.GetValues<ChartKind>().Select(kind => Chart(kind, values))],
                     Galleries =
                     [
@@ -75,7 +122,17 @@ public sealed partial class ReportRenderingTests
                         {
                             Name = Text,
                             Title = Text,
-                            Images = [new() { Caption = Text, Height = 1, Width = 2, Channels = 1, Pixels = new byte[] { 0, 255 } }],
+                            Images =
+                            [
+                                new()
+                                {
+                                    Caption = Text,
+                                    Height = 1,
+                                    Width = 2,
+                                    Channels = 1,
+                                    Pixels = new byte[] { 0, 255 },
+                                },
+                            ],
                         },
                     ],
                 },
@@ -92,7 +149,16 @@ public sealed partial class ReportRenderingTests
             XLabel = Text,
             YLabel = Text,
             Categories = kind is ChartKind.Scatter ? [] : [Text, Text],
-            Series = [new() { Name = Text, X = kind is ChartKind.Scatter ? values : [], Y = values }, new() { Name = Text, Y = values }],
+            Series =
+            [
+                new()
+                {
+                    Name = Text,
+                    X = kind is ChartKind.Scatter ? values : [],
+                    Y = values,
+                },
+                new() { Name = Text, Y = values },
+            ],
         };
 
     [GeneratedRegex("<svg.*?</svg>")]

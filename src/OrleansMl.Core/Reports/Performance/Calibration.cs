@@ -23,24 +23,54 @@ internal static class Calibration
     {
         var (positive, predictions) = (scored.Context.PositiveClass, scored.Context.Predictions);
         var labels = Array.ConvertAll(scored.All, row => positive ?? (int)scored.Predicted[row]);
-        var claimed = Array.ConvertAll(scored.All, row => predictions.ProbabilityOf(row, labels[row]));
-        var observed = Array.ConvertAll(scored.All, row => (int)scored.Targets[row] == labels[row] ? 1.0 : 0.0);
+        var claimed = Array.ConvertAll(
+            scored.All,
+            row => predictions.ProbabilityOf(row, labels[row])
+        );
+        var observed = Array.ConvertAll(
+            scored.All,
+            row => (int)scored.Targets[row] == labels[row] ? 1.0 : 0.0
+        );
 
-        var error = scored.All
-            .GroupBy(row => Math.Clamp((int)Math.Ceiling(claimed[row] * Bins), 1, Bins))
-            .Sum(bin => Math.Abs(bin.Sum(row => observed[row] - claimed[row]))) / claimed.Length;
-        section.AddMetric("ece", $"Expected calibration error ({Bins} bins)", error, higherIsBetter: false);
+        var error =
+            scored
+                .All.GroupBy(row => Math.Clamp((int)Math.Ceiling(claimed[row] * Bins), 1, Bins))
+                .Sum(bin => Math.Abs(bin.Sum(row => observed[row] - claimed[row])))
+            / claimed.Length;
+        section.AddMetric(
+            "ece",
+            $"Expected calibration error ({Bins} bins)",
+            error,
+            higherIsBetter: false
+        );
         if (positive is not null)
-            section.AddMetric("brier", "Brier score", scored.All.Average(row => Math.Pow(claimed[row] - observed[row], 2)), higherIsBetter: false);
+            section.AddMetric(
+                "brier",
+                "Brier score",
+                scored.All.Average(row => Math.Pow(claimed[row] - observed[row], 2)),
+                higherIsBetter: false
+            );
 
-        var bins = QuantileBins(claimed).Select(rows => Summarize(rows, claimed, observed, scored.Dependence)).ToList();
-        section.Add(Chart(bins, positive is null ? "the predicted class" : $"'{scored.Context.Classes[positive.Value]}'"));
+        var bins = QuantileBins(claimed)
+            .Select(rows => Summarize(rows, claimed, observed, scored.Dependence))
+            .ToList();
+        section.Add(
+            Chart(
+                bins,
+                positive is null
+                    ? "the predicted class"
+                    : $"'{scored.Context.Classes[positive.Value]}'"
+            )
+        );
 
         var whole = Summarize(scored.All, claimed, observed, scored.Dependence);
         var certain = bins.Sum(bin => bin.Excess * bin.Rows) / claimed.Length;
         var isOffByFactor =
             positive is not null
-            && (whole.Claimed > NotableRatio * whole.Interval.High || whole.Claimed * NotableRatio < whole.Interval.Low);
+            && (
+                whole.Claimed > NotableRatio * whole.Interval.High
+                || whole.Claimed * NotableRatio < whole.Interval.Low
+            );
         if ((error < NotableError || certain < CertainError) && !isOffByFactor)
             return;
 
@@ -59,16 +89,32 @@ internal static class Calibration
     /// <summary>Splits the rows into bins of about equal size, so that a rare class gets a curve too. Equal probabilities stay together.</summary>
     private static IEnumerable<int[]> QuantileBins(double[] probabilities)
     {
-        int[] order = [.. Enumerable.Range(0, probabilities.Length).OrderBy(row => probabilities[row])];
+        int[] order =
+        [
+            .. Enumerable.Range(0, probabilities.Length).OrderBy(row => probabilities[row]),
+        ];
         var count = Math.Clamp(order.Length / RowsPerBin, 3, Bins);
-        double[] edges = [.. Enumerable.Range(1, count - 1).Select(bin => probabilities[order[(order.Length - 1) * bin / count]])];
-        return order.GroupBy(row => edges.Count(edge => edge < probabilities[row])).Select(bin => bin.ToArray());
+        double[] edges =
+        [
+            .. Enumerable
+                .Range(1, count - 1)
+                .Select(bin => probabilities[order[(order.Length - 1) * bin / count]]),
+        ];
+        return order
+            .GroupBy(row => edges.Count(edge => edge < probabilities[row]))
+            .Select(bin => bin.ToArray());
     }
 
-    private static Bin Summarize(int[] rows, double[] claimed, double[] observed, RowDependence dependence)
+    private static Bin Summarize(
+        int[] rows,
+        double[] claimed,
+        double[] observed,
+        RowDependence dependence
+    )
     {
         var frequency = LinearizedMetric.Ratio("frequency", rows, row => observed[row], _ => 1)!;
-        var interval = Variance.OfClusters(dependence.SumByGroup(frequency.Influence, rows)) is { } variance
+        var interval = Variance.OfClusters(dependence.SumByGroup(frequency.Influence, rows))
+            is { } variance
             ? MetricIntervals.Wilson(frequency.Value, variance, rows.Length)
             : new ConfidenceInterval { Low = 0, High = 1 };
         return new Bin(rows.Length, rows.Average(row => claimed[row]), frequency.Value, interval);
@@ -81,7 +127,8 @@ internal static class Calibration
         {
             Name = "calibration_curve",
             Title = "Calibration curve",
-            Description = $"The rows are binned by their probability of {subject}, in bins of equal size. Below the diagonal, the probabilities are too high.",
+            Description =
+                $"The rows are binned by their probability of {subject}, in bins of equal size. Below the diagonal, the probabilities are too high.",
             Kind = ChartKind.Line,
             XLabel = "Mean predicted probability",
             YLabel = "Observed frequency",
@@ -95,14 +142,26 @@ internal static class Calibration
                     Low = [.. bins.Select(bin => bin.Interval.Low)],
                     High = [.. bins.Select(bin => bin.Interval.High)],
                 },
-                new ReportSeries { Name = "Perfect calibration", X = [0, highest], Y = [0, highest], IsReference = true },
+                new ReportSeries
+                {
+                    Name = "Perfect calibration",
+                    X = [0, highest],
+                    Y = [0, highest],
+                    IsReference = true,
+                },
             ],
         };
     }
 
-    private sealed record Bin(int Rows, double Claimed, double Observed, ConfidenceInterval Interval)
+    private sealed record Bin(
+        int Rows,
+        double Claimed,
+        double Observed,
+        ConfidenceInterval Interval
+    )
     {
         /// <summary>How far the mean probability lies outside the interval of the observed frequency.</summary>
-        public double Excess => Math.Abs(Claimed - Math.Clamp(Claimed, Interval.Low, Interval.High));
+        public double Excess =>
+            Math.Abs(Claimed - Math.Clamp(Claimed, Interval.Low, Interval.High));
     }
 }

@@ -16,7 +16,12 @@ internal static class ClassScores
     public static void Write(ScoredRows scored, ConfusionMatrix confusion, SectionWriter section)
     {
         var labels = scored.Context.Classes;
-        int[] present = [.. Enumerable.Range(0, labels.Count).Where(c => confusion.Actual(c) + confusion.Predicted(c) > 0)];
+        int[] present =
+        [
+            .. Enumerable
+                .Range(0, labels.Count)
+                .Where(c => confusion.Actual(c) + confusion.Predicted(c) > 0),
+        ];
 
         section.Add(Matrix(confusion, labels, present));
         section.Add(
@@ -24,34 +29,43 @@ internal static class ClassScores
             {
                 Name = "classes",
                 Title = "Scores by class",
-                Description = present.Length > MaxTableClasses
-                    ? $"The {MaxTableClasses} of {present.Length:N0} classes with the lowest F1."
-                    : "The class with the lowest F1 comes first.",
+                Description =
+                    present.Length > MaxTableClasses
+                        ? $"The {MaxTableClasses} of {present.Length:N0} classes with the lowest F1."
+                        : "The class with the lowest F1 comes first.",
                 Columns = ["class", "rows", "predicted", "precision", "recall", "f1"],
                 Rows =
                 [
                     .. present
                         .OrderBy(confusion.F1)
                         .Take(MaxTableClasses)
-                        .Select(IReadOnlyList<ReportCell> (c) =>
-                            [
-                                labels[c],
-                                confusion.Actual(c),
-                                confusion.Predicted(c),
-                                confusion.Predicted(c) > 0 ? confusion.Precision(c) : double.NaN,
-                                confusion.Actual(c) > 0 ? confusion.Recall(c) : double.NaN,
-                                confusion.F1(c),
-                            ]
+                        .Select(
+                            IReadOnlyList<ReportCell> (c) =>
+                                [
+                                    labels[c],
+                                    confusion.Actual(c),
+                                    confusion.Predicted(c),
+                                    confusion.Predicted(c) > 0
+                                        ? confusion.Precision(c)
+                                        : double.NaN,
+                                    confusion.Actual(c) > 0 ? confusion.Recall(c) : double.NaN,
+                                    confusion.F1(c),
+                                ]
                         ),
                 ],
             }
         );
 
-        var missed = present.Where(c => confusion.Predicted(c) == 0 && confusion.Actual(c) >= MinClassRows).ToList();
+        var missed = present
+            .Where(c => confusion.Predicted(c) == 0 && confusion.Actual(c) >= MinClassRows)
+            .ToList();
         if (missed.Count == 0)
             return;
 
-        var more = missed.Count > MaxNamedClasses ? $" and {missed.Count - MaxNamedClasses} more classes" : "";
+        var more =
+            missed.Count > MaxNamedClasses
+                ? $" and {missed.Count - MaxNamedClasses} more classes"
+                : "";
         section.AddFinding(
             FindingSeverity.Warning,
             "class_never_predicted",
@@ -63,13 +77,19 @@ internal static class ClassScores
         );
     }
 
-    private static ReportChart Matrix(ConfusionMatrix confusion, IReadOnlyList<string> labels, int[] present)
+    private static ReportChart Matrix(
+        ConfusionMatrix confusion,
+        IReadOnlyList<string> labels,
+        int[] present
+    )
     {
         var isComplete = present.Length <= MaxMatrixClasses;
         int[] shown =
         [
             .. present
-                .OrderByDescending(c => confusion.Actual(c) + confusion.Predicted(c) - (2 * confusion[c, c]))
+                .OrderByDescending(c =>
+                    confusion.Actual(c) + confusion.Predicted(c) - (2 * confusion[c, c])
+                )
                 .Take(MaxMatrixClasses)
                 .Order(),
         ];

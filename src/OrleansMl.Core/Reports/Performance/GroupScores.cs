@@ -16,40 +16,77 @@ internal static class GroupScores
 
     /// <summary>The metrics of the table, as far as the groups have them.</summary>
     private static readonly string[] TwoClassMetrics =
-        [MetricNames.RocAuc, MetricNames.Precision, MetricNames.Recall, FalsePositiveRate, PositiveRate, SelectionRate];
+    [
+        MetricNames.RocAuc,
+        MetricNames.Precision,
+        MetricNames.Recall,
+        FalsePositiveRate,
+        PositiveRate,
+        SelectionRate,
+    ];
     private static readonly string[] OtherMetrics =
-        [MetricNames.MacroF1, MetricNames.LogLoss, MetricNames.Covered, MetricNames.RootMeanSquaredError, MetricNames.R2, MeanResidual];
+    [
+        MetricNames.MacroF1,
+        MetricNames.LogLoss,
+        MetricNames.Covered,
+        MetricNames.RootMeanSquaredError,
+        MetricNames.R2,
+        MeanResidual,
+    ];
 
     public static void Write(ScoredRows scored, string column, SectionWriter section)
     {
         var rows = scored.Context.Evaluated;
         var index = rows.IndexOf(column);
-        if (index < 0 || BinnedColumn.ForGroups(rows.Schema[index], rows.Columns[index], rows.Count) is not { } bins)
+        if (
+            index < 0
+            || BinnedColumn.ForGroups(rows.Schema[index], rows.Columns[index], rows.Count)
+                is not { } bins
+        )
         {
-            section.Fail($"Cannot group by '{column}': expected a column of numbers, dates, booleans or text in the evaluated rows.");
+            section.Fail(
+                $"Cannot group by '{column}': expected a column of numbers, dates, booleans or text in the evaluated rows."
+            );
             return;
         }
 
-        var groups = scored.All
-            .GroupBy(row => bins.Bins[row])
+        var groups = scored
+            .All.GroupBy(row => bins.Bins[row])
             .OrderBy(group => group.Key)
             .Select(group => Score(scored, bins.Label(group.Key), [.. group]))
             .ToList();
-        var name = string.Concat(column.Select(c => char.IsLetterOrDigit(c) ? char.ToLowerInvariant(c) : '_'));
+        var name = string.Concat(
+            column.Select(c => char.IsLetterOrDigit(c) ? char.ToLowerInvariant(c) : '_')
+        );
 
         section.Add(Table(scored, column, name, groups));
         section.Add(Chart(scored, column, name, groups));
 
         var large = groups.FindAll(group => group.Rows.Length >= SliceSearch.MinRows);
         if (large.Count < groups.Count)
-            section.AddNote($"{groups.Count - large.Count} of the {groups.Count} groups of '{column}' have fewer than {SliceSearch.MinRows} rows, so they do not count towards its worst score and gap.");
+            section.AddNote(
+                $"{groups.Count - large.Count} of the {groups.Count} groups of '{column}' have fewer than {SliceSearch.MinRows} rows, so they do not count towards its worst score and gap."
+            );
         if (large.Count == 0)
             return;
 
-        var (metric, scores) = (scored.MainMetric, large.ConvertAll(group => group.Metrics[scored.MainMetric]));
+        var (metric, scores) = (
+            scored.MainMetric,
+            large.ConvertAll(group => group.Metrics[scored.MainMetric])
+        );
         var higherIsBetter = MetricNames.HigherIsBetter(metric);
-        section.AddMetric($"worst_{metric}_by_{name}", $"Worst {metric} by {column}", higherIsBetter ? scores.Min() : scores.Max(), higherIsBetter);
-        section.AddMetric($"{metric}_gap_by_{name}", $"Largest {metric} gap by {column}", scores.Max() - scores.Min(), higherIsBetter: false);
+        section.AddMetric(
+            $"worst_{metric}_by_{name}",
+            $"Worst {metric} by {column}",
+            higherIsBetter ? scores.Min() : scores.Max(),
+            higherIsBetter
+        );
+        section.AddMetric(
+            $"{metric}_gap_by_{name}",
+            $"Largest {metric} gap by {column}",
+            scores.Max() - scores.Min(),
+            higherIsBetter: false
+        );
         if (groups.Count > 1)
             FindWeakGroup(scored, column, large, section);
     }
@@ -59,21 +96,29 @@ internal static class GroupScores
         var accumulator = scored.Accumulate(rows);
         var metrics = scored.Defined(accumulator.Compute());
         if (accumulator is not ClassMetrics { Confusion: var confusion })
-            metrics[MeanResidual] = rows.Average(row => scored.Targets[row] - scored.Predicted[row]);
+            metrics[MeanResidual] = rows.Average(row =>
+                scored.Targets[row] - scored.Predicted[row]
+            );
         else if (scored.Context.PositiveClass is { } positive)
         {
             // A rate without any cases is NaN, which leaves its cell empty; a 0 would look like a measurement.
             double found = confusion[positive, positive];
             metrics[MetricNames.Precision] = found / confusion.Predicted(positive);
             metrics[MetricNames.Recall] = found / confusion.Actual(positive);
-            metrics[FalsePositiveRate] = (confusion.Predicted(positive) - found) / confusion.Actual(1 - positive);
+            metrics[FalsePositiveRate] =
+                (confusion.Predicted(positive) - found) / confusion.Actual(1 - positive);
             metrics[PositiveRate] = (double)confusion.Actual(positive) / rows.Length;
             metrics[SelectionRate] = (double)confusion.Predicted(positive) / rows.Length;
         }
         return new Group(label, rows, metrics, scored.MainInterval(accumulator, rows));
     }
 
-    private static ReportTable Table(ScoredRows scored, string column, string name, List<Group> groups)
+    private static ReportTable Table(
+        ScoredRows scored,
+        string column,
+        string name,
+        List<Group> groups
+    )
     {
         var shown = Array.FindAll(
             scored.Context.PositiveClass is null ? OtherMetrics : TwoClassMetrics,
@@ -86,27 +131,36 @@ internal static class GroupScores
             Columns = [column, "rows", scored.MainMetric, "95% interval", .. shown],
             Rows =
             [
-                .. groups.Select(IReadOnlyList<ReportCell> (group) =>
-                    [
-                        group.Label,
-                        group.Rows.Length,
-                        group.Metrics[scored.MainMetric],
-                        ScoredRows.Format(group.Interval),
-                        .. shown.Select(metric => (ReportCell)group.Metrics.GetValueOrDefault(metric, double.NaN)),
-                    ]
+                .. groups.Select(
+                    IReadOnlyList<ReportCell> (group) =>
+                        [
+                            group.Label,
+                            group.Rows.Length,
+                            group.Metrics[scored.MainMetric],
+                            ScoredRows.Format(group.Interval),
+                            .. shown.Select(metric =>
+                                (ReportCell)group.Metrics.GetValueOrDefault(metric, double.NaN)
+                            ),
+                        ]
                 ),
             ],
         };
     }
 
-    private static ReportChart Chart(ScoredRows scored, string column, string name, List<Group> groups)
+    private static ReportChart Chart(
+        ScoredRows scored,
+        string column,
+        string name,
+        List<Group> groups
+    )
     {
         var shown = groups.Take(MaxBars).ToList();
         return new ReportChart
         {
             Name = $"groups_{name}",
             Title = $"Score by {column}",
-            Description = $"The lines are 95% confidence intervals.{(shown.Count < groups.Count ? $" The {MaxBars} largest groups are shown." : "")}",
+            Description =
+                $"The lines are 95% confidence intervals.{(shown.Count < groups.Count ? $" The {MaxBars} largest groups are shown." : "")}",
             Kind = ChartKind.Bar,
             XLabel = column,
             YLabel = scored.MainMetric,
@@ -124,7 +178,12 @@ internal static class GroupScores
         };
     }
 
-    private static void FindWeakGroup(ScoredRows scored, string column, List<Group> groups, SectionWriter section)
+    private static void FindWeakGroup(
+        ScoredRows scored,
+        string column,
+        List<Group> groups,
+        SectionWriter section
+    )
     {
         var test = new SliceTest(scored.Errors, scored.All);
         var (weakest, evidence) = groups
@@ -143,5 +202,10 @@ internal static class GroupScores
         );
     }
 
-    private sealed record Group(string Label, int[] Rows, Dictionary<string, double> Metrics, ConfidenceInterval? Interval);
+    private sealed record Group(
+        string Label,
+        int[] Rows,
+        Dictionary<string, double> Metrics,
+        ConfidenceInterval? Interval
+    );
 }

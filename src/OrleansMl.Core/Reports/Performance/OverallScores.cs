@@ -49,12 +49,18 @@ internal static class OverallScores
         if (intervals.Count > 0)
             section.AddNote($"The 95% confidence intervals {estimator.Method}.");
         if (scored.Threshold is { } threshold && context.PositiveClass is { } predicted)
-            section.AddNote($"The model predicts '{context.Classes[predicted]}' above a probability of {ScoredRows.Format(threshold)}.");
+            section.AddNote(
+                $"The model predicts '{context.Classes[predicted]}' above a probability of {ScoredRows.Format(threshold)}."
+            );
 
         CompareWithBaseline(scored, [.. reported.Select(metric => metric.Name)], section);
     }
 
-    private static void CompareWithBaseline(ScoredRows scored, string[] names, SectionWriter section)
+    private static void CompareWithBaseline(
+        ScoredRows scored,
+        string[] names,
+        SectionWriter section
+    )
     {
         var (baseline, constant, metric, isBetter) = scored.Overall is ClassMetrics classes
             ? CompareClasses(scored, classes)
@@ -63,7 +69,12 @@ internal static class OverallScores
         // With two classes, the macro averages add width but no insight.
         var shown = Array.FindAll(
             names,
-            name => baseline.ContainsKey(name) && !(names.Contains(MetricNames.F1) && name.StartsWith("macro", StringComparison.Ordinal))
+            name =>
+                baseline.ContainsKey(name)
+                && !(
+                    names.Contains(MetricNames.F1)
+                    && name.StartsWith("macro", StringComparison.Ordinal)
+                )
         );
         section.Add(
             new ReportTable
@@ -95,7 +106,10 @@ internal static class OverallScores
         );
     }
 
-    private static (IReadOnlyDictionary<string, double>, string, string, bool) CompareClasses(ScoredRows scored, ClassMetrics classes)
+    private static (IReadOnlyDictionary<string, double>, string, string, bool) CompareClasses(
+        ScoredRows scored,
+        ClassMetrics classes
+    )
     {
         var (metric, isBetter) = BaselineInterval.Compare(
             classes.Confusion,
@@ -104,14 +118,24 @@ internal static class OverallScores
             scored.Head,
             scored.Threshold is not null
         );
-        return (classes.Compute(scored.Baseline), $"'{scored.Context.Classes[scored.Baseline.MostFrequent]}'", metric, isBetter);
+        return (
+            classes.Compute(scored.Baseline),
+            $"'{scored.Context.Classes[scored.Baseline.MostFrequent]}'",
+            metric,
+            isBetter
+        );
     }
 
-    private static (IReadOnlyDictionary<string, double>, string, string, bool) CompareNumbers(ScoredRows scored, NumberMetrics numbers) =>
+    private static (IReadOnlyDictionary<string, double>, string, string, bool) CompareNumbers(
+        ScoredRows scored,
+        NumberMetrics numbers
+    ) =>
         (
             numbers.ComputeBaseline(),
             ScoredRows.Format(scored.Baseline.Mean),
-            scored.Context.Quantile is null ? MetricNames.RootMeanSquaredError : MetricNames.Pinball,
+            scored.Context.Quantile is null
+                ? MetricNames.RootMeanSquaredError
+                : MetricNames.Pinball,
             numbers.IsBetterThanBaseline
         );
 }

@@ -45,16 +45,25 @@ public sealed class PerformanceSection : IReportSection
             .Range(0, context.Evaluated.Count)
             .Count(row =>
                 !double.IsFinite(predictions.Values[row])
-                || Enumerable.Range(0, predictions.ClassCount).Any(label => !double.IsFinite(predictions.ProbabilityOf(row, label)))
+                || Enumerable
+                    .Range(0, predictions.ClassCount)
+                    .Any(label => !double.IsFinite(predictions.ProbabilityOf(row, label)))
             );
     }
 
-    private static void WriteClasses(ScoredRows scored, ConfusionMatrix confusion, SectionWriter section)
+    private static void WriteClasses(
+        ScoredRows scored,
+        ConfusionMatrix confusion,
+        SectionWriter section
+    )
     {
         ClassScores.Write(scored, confusion, section);
         if (scored.Context.Predictions.Probabilities is null)
         {
-            section.Skip("the ROC, precision-recall and calibration curves", "the model returns no probabilities");
+            section.Skip(
+                "the ROC, precision-recall and calibration curves",
+                "the model returns no probabilities"
+            );
             return;
         }
 

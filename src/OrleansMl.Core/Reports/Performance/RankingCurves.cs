@@ -14,7 +14,9 @@ internal static class RankingCurves
     public static void Write(ScoredRows scored, ConfusionMatrix confusion, SectionWriter section)
     {
         var context = scored.Context;
-        var labels = context.PositiveClass is { } only ? [only] : Enumerable.Range(0, context.Classes.Count);
+        var labels = context.PositiveClass is { } only
+            ? [only]
+            : Enumerable.Range(0, context.Classes.Count);
         var ranked = labels
             .Select(label => (Label: label, Scores: Rank(scored, label)))
             .Where(curve => curve.Scores is not null)
@@ -30,18 +32,34 @@ internal static class RankingCurves
         List<ReportSeries> pr = [];
         foreach (var (label, scores) in ranked.Take(MaxCurves).OrderBy(curve => curve.Label))
         {
-            roc.Add(Curve($"{context.Classes[label]} (AUC {scores!.RocAuc():0.000})", RocPoints(scores)));
-            pr.Add(Curve($"{context.Classes[label]} (AUC {scores.AveragePrecision():0.000})", PrPoints(scores)));
+            roc.Add(
+                Curve($"{context.Classes[label]} (AUC {scores!.RocAuc():0.000})", RocPoints(scores))
+            );
+            pr.Add(
+                Curve(
+                    $"{context.Classes[label]} (AUC {scores.AveragePrecision():0.000})",
+                    PrPoints(scores)
+                )
+            );
         }
 
-        roc.Add(new ReportSeries { Name = "Random ranking", X = [0, 1], Y = [0, 1], IsReference = true });
+        roc.Add(
+            new ReportSeries
+            {
+                Name = "Random ranking",
+                X = [0, 1],
+                Y = [0, 1],
+                IsReference = true,
+            }
+        );
         if (context.PositiveClass is { } positive)
             AddOperatingPoint(confusion, positive, roc, pr);
 
         var scope = (context.PositiveClass, ranked.Count) switch
         {
             (not null, _) => "",
-            (_, > MaxCurves) => $" The {MaxCurves} classes with the lowest ROC AUC are shown, each against the rest.",
+            (_, > MaxCurves) =>
+                $" The {MaxCurves} classes with the lowest ROC AUC are shown, each against the rest.",
             _ => " Each class is compared with the rest.",
         };
         section.Add(
@@ -49,7 +67,8 @@ internal static class RankingCurves
             {
                 Name = "roc_curve",
                 Title = "ROC curve",
-                Description = $"Each point is a decision threshold; the top left corner is best.{scope}",
+                Description =
+                    $"Each point is a decision threshold; the top left corner is best.{scope}",
                 Kind = ChartKind.Line,
                 XLabel = "False positive rate",
                 YLabel = "True positive rate",
@@ -61,7 +80,8 @@ internal static class RankingCurves
             {
                 Name = "precision_recall_curve",
                 Title = "Precision-recall curve",
-                Description = $"Each point is a decision threshold; the top right corner is best.{scope}",
+                Description =
+                    $"Each point is a decision threshold; the top right corner is best.{scope}",
                 Kind = ChartKind.Line,
                 XLabel = "Recall",
                 YLabel = "Precision",
@@ -72,7 +92,10 @@ internal static class RankingCurves
 
     private static RankedScores? Rank(ScoredRows scored, int label) =>
         RankedScores.Of(
-            Array.ConvertAll(scored.All, row => (float)scored.Context.Predictions.ProbabilityOf(row, label)),
+            Array.ConvertAll(
+                scored.All,
+                row => (float)scored.Context.Predictions.ProbabilityOf(row, label)
+            ),
             Array.ConvertAll(scored.Targets, target => (int)target == label)
         );
 
@@ -80,14 +103,19 @@ internal static class RankingCurves
         [
             (0, 0),
             .. scores.Levels.Select(level =>
-                ((double)level.FalsePositives / scores.Negatives, (double)level.TruePositives / scores.Positives)
+                (
+                    (double)level.FalsePositives / scores.Negatives,
+                    (double)level.TruePositives / scores.Positives
+                )
             ),
         ];
 
     private static List<(double X, double Y)> PrPoints(RankedScores scores) =>
         [
             (0, scores.Levels[0].Precision),
-            .. scores.Levels.Select(level => ((double)level.TruePositives / scores.Positives, level.Precision)),
+            .. scores.Levels.Select(level =>
+                ((double)level.TruePositives / scores.Positives, level.Precision)
+            ),
         ];
 
     private static ReportSeries Curve(string name, List<(double X, double Y)> points)
@@ -99,17 +127,49 @@ internal static class RankingCurves
             if (distance >= Resolution || index == points.Count - 1)
                 kept.Add(point);
         }
-        return new ReportSeries { Name = name, X = [.. kept.Select(point => point.X)], Y = [.. kept.Select(point => point.Y)] };
+        return new ReportSeries
+        {
+            Name = name,
+            X = [.. kept.Select(point => point.X)],
+            Y = [.. kept.Select(point => point.Y)],
+        };
     }
 
-    private static void AddOperatingPoint(ConfusionMatrix confusion, int positive, List<ReportSeries> roc, List<ReportSeries> pr)
+    private static void AddOperatingPoint(
+        ConfusionMatrix confusion,
+        int positive,
+        List<ReportSeries> roc,
+        List<ReportSeries> pr
+    )
     {
         const string Name = "The model's threshold";
         var prevalence = (double)confusion.Actual(positive) / confusion.Total;
-        pr.Add(new ReportSeries { Name = "Random ranking", X = [0, 1], Y = [prevalence, prevalence], IsReference = true });
+        pr.Add(
+            new ReportSeries
+            {
+                Name = "Random ranking",
+                X = [0, 1],
+                Y = [prevalence, prevalence],
+                IsReference = true,
+            }
+        );
 
-        roc.Add(new ReportSeries { Name = Name, X = [1 - confusion.Recall(1 - positive)], Y = [confusion.Recall(positive)] });
+        roc.Add(
+            new ReportSeries
+            {
+                Name = Name,
+                X = [1 - confusion.Recall(1 - positive)],
+                Y = [confusion.Recall(positive)],
+            }
+        );
         if (confusion.Predicted(positive) > 0)
-            pr.Add(new ReportSeries { Name = Name, X = [confusion.Recall(positive)], Y = [confusion.Precision(positive)] });
+            pr.Add(
+                new ReportSeries
+                {
+                    Name = Name,
+                    X = [confusion.Recall(positive)],
+                    Y = [confusion.Precision(positive)],
+                }
+            );
     }
 }

@@ -21,12 +21,25 @@ internal static class Residuals
 
     public static void Write(ScoredRows scored, SectionWriter section)
     {
-        var residuals = Array.ConvertAll(scored.All, row => scored.Targets[row] - scored.Predicted[row]);
-        section.AddMetric("mean_residual", "Mean residual (actual − predicted)", residuals.Average());
+        var residuals = Array.ConvertAll(
+            scored.All,
+            row => scored.Targets[row] - scored.Predicted[row]
+        );
+        section.AddMetric(
+            "mean_residual",
+            "Mean residual (actual − predicted)",
+            residuals.Average()
+        );
 
         var count = Math.Min(MaxPoints, residuals.Length);
-        int[] shown = [.. Enumerable.Range(0, count).Select(i => (int)((long)i * residuals.Length / count))];
-        var sample = count < residuals.Length ? $" {count:N0} of the {residuals.Length:N0} rows are shown." : "";
+        int[] shown =
+        [
+            .. Enumerable.Range(0, count).Select(i => (int)((long)i * residuals.Length / count)),
+        ];
+        var sample =
+            count < residuals.Length
+                ? $" {count:N0} of the {residuals.Length:N0} rows are shown."
+                : "";
         double[] predicted = [.. shown.Select(row => scored.Predicted[row])];
         double[] ends = [predicted.Min(), predicted.Max()];
 
@@ -41,8 +54,19 @@ internal static class Residuals
                 YLabel = $"Actual {scored.Context.Label}",
                 Series =
                 [
-                    new ReportSeries { Name = "Rows", X = predicted, Y = [.. shown.Select(row => scored.Targets[row])] },
-                    new ReportSeries { Name = "Exact prediction", X = ends, Y = ends, IsReference = true },
+                    new ReportSeries
+                    {
+                        Name = "Rows",
+                        X = predicted,
+                        Y = [.. shown.Select(row => scored.Targets[row])],
+                    },
+                    new ReportSeries
+                    {
+                        Name = "Exact prediction",
+                        X = ends,
+                        Y = ends,
+                        IsReference = true,
+                    },
                 ],
             }
         );
@@ -51,14 +75,26 @@ internal static class Residuals
             {
                 Name = "residuals",
                 Title = "Residuals",
-                Description = $"A curve shows a pattern that the model misses; a funnel shows errors that grow with the prediction.{sample}",
+                Description =
+                    $"A curve shows a pattern that the model misses; a funnel shows errors that grow with the prediction.{sample}",
                 Kind = ChartKind.Scatter,
                 XLabel = $"Predicted {scored.Context.Label}",
                 YLabel = "Actual − predicted",
                 Series =
                 [
-                    new ReportSeries { Name = "Rows", X = predicted, Y = [.. shown.Select(row => residuals[row])] },
-                    new ReportSeries { Name = "Exact prediction", X = ends, Y = [0, 0], IsReference = true },
+                    new ReportSeries
+                    {
+                        Name = "Rows",
+                        X = predicted,
+                        Y = [.. shown.Select(row => residuals[row])],
+                    },
+                    new ReportSeries
+                    {
+                        Name = "Exact prediction",
+                        X = ends,
+                        Y = [0, 0],
+                        IsReference = true,
+                    },
                 ],
             }
         );
@@ -119,12 +155,23 @@ internal static class Residuals
         );
     }
 
-    private static void CheckCoverage(ScoredRows scored, double[] residuals, double level, SectionWriter section)
+    private static void CheckCoverage(
+        ScoredRows scored,
+        double[] residuals,
+        double level,
+        SectionWriter section
+    )
     {
         // A prediction that equals the value may count either way, which matters for targets with many ties.
-        var (below, covered) = (residuals.Average(r => r < 0 ? 1.0 : 0), scored.Metrics[MetricNames.Covered]);
+        var (below, covered) = (
+            residuals.Average(r => r < 0 ? 1.0 : 0),
+            scored.Metrics[MetricNames.Covered]
+        );
         var gap = Math.Abs(level - Math.Clamp(level, below, covered));
-        if (gap < NotableCoverageGap || !DiffersFromZero(scored, Array.ConvertAll(residuals, r => (r <= 0 ? 1 : 0) - level)))
+        if (
+            gap < NotableCoverageGap
+            || !DiffersFromZero(scored, Array.ConvertAll(residuals, r => (r <= 0 ? 1 : 0) - level))
+        )
             return;
 
         section.AddFinding(
@@ -139,11 +186,15 @@ internal static class Residuals
     private static bool DiffersFromZero(ScoredRows scored, double[] values)
     {
         var mean = LinearizedMetric.Mean("mean", [.. values]);
-        if (Variance.OfClusters(scored.Dependence.SumByGroup(mean.Influence, scored.All)) is not { } variance)
+        if (
+            Variance.OfClusters(scored.Dependence.SumByGroup(mean.Influence, scored.All))
+            is not { } variance
+        )
             return false;
 
         // Equal values have no variance, but a few of them can be equal by chance.
         var deviation = Math.Max(Math.Sqrt(variance.Value), values.Max(Math.Abs) / values.Length);
-        return SpecialFunctions.TwoSidedStudent(mean.Value / deviation, variance.Degrees) < Significance;
+        return SpecialFunctions.TwoSidedStudent(mean.Value / deviation, variance.Degrees)
+            < Significance;
     }
 }

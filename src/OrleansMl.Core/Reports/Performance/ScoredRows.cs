@@ -9,7 +9,12 @@ namespace OrleansMl.Core.Reports.Performance;
 /// <summary>A report's rows and predictions, scored by the same code as a training run's evaluation.</summary>
 internal sealed class ScoredRows
 {
-    private static readonly string[] NeedProbabilities = [MetricNames.RocAuc, MetricNames.PrAuc, MetricNames.LogLoss];
+    private static readonly string[] NeedProbabilities =
+    [
+        MetricNames.RocAuc,
+        MetricNames.PrAuc,
+        MetricNames.LogLoss,
+    ];
 
     public ScoredRows(ReportContext context)
     {
@@ -33,7 +38,9 @@ internal sealed class ScoredRows
 
     /// <summary>The probability above which the positive class is predicted; null if the model predicts the most probable class.</summary>
     public double? Threshold =>
-        Context.Version.Signature.Outputs.FirstOrDefault(output => output.Name == Context.Output)?.Threshold?.Value;
+        Context
+            .Version.Signature.Outputs.FirstOrDefault(output => output.Name == Context.Output)
+            ?.Threshold?.Value;
 
     /// <summary>Each row's error: 0 or 1 for a class, otherwise the absolute error or the pinball loss.</summary>
     public double[] Errors { get; }
@@ -62,7 +69,8 @@ internal sealed class ScoredRows
         };
 
     /// <summary>Formats a number for a sentence.</summary>
-    public static string Format(double value) => new Contracts.Reports.ReportCell(value, null).ToString();
+    public static string Format(double value) =>
+        new Contracts.Reports.ReportCell(value, null).ToString();
 
     /// <summary>Formats an interval for a sentence or a table; null if there is none.</summary>
     public static string? Format(ConfidenceInterval? interval) =>
@@ -88,7 +96,10 @@ internal sealed class ScoredRows
     /// <summary>Removes the metrics that need probabilities if the model returns none.</summary>
     public Dictionary<string, double> Defined(IReadOnlyDictionary<string, double> metrics) =>
         metrics
-            .Where(metric => Context.Predictions.Probabilities is not null || !NeedProbabilities.Contains(metric.Key))
+            .Where(metric =>
+                Context.Predictions.Probabilities is not null
+                || !NeedProbabilities.Contains(metric.Key)
+            )
             .ToDictionary();
 
     /// <summary>Scores some rows.</summary>
@@ -122,7 +133,10 @@ internal sealed class ScoredRows
             return RowDependence.None;
 
         var rows = context.Evaluated;
-        var columns = rows.Schema.Zip(rows.Columns).DistinctBy(pair => pair.First.Name).ToDictionary(pair => pair.First.Name, pair => pair.Second);
+        var columns = rows
+            .Schema.Zip(rows.Columns)
+            .DistinctBy(pair => pair.First.Name)
+            .ToDictionary(pair => pair.First.Name, pair => pair.Second);
         var keys = new RowKeys();
         for (var row = 0; row < rows.Count; row++)
         {
@@ -146,7 +160,10 @@ internal sealed class ScoredRows
         }
 
         var counts = new long[Math.Max(2, context.Classes.Count)];
-        if (stored is { TrainingCounts.Count: > 0 } && stored.Classes.SequenceEqual(context.Classes.Take(stored.Classes.Count)))
+        if (
+            stored is { TrainingCounts.Count: > 0 }
+            && stored.Classes.SequenceEqual(context.Classes.Take(stored.Classes.Count))
+        )
             stored.TrainingCounts.ToArray().CopyTo(counts, 0);
         else
             foreach (var target in targets)
@@ -159,6 +176,8 @@ internal sealed class ScoredRows
         var error = Predicted[row] - Targets[row];
         if (Context.IsClassification)
             return error == 0 ? 0 : 1;
-        return Context.Quantile is { } level ? NumberMetrics.Miss(error, (float)level) : Math.Abs(error);
+        return Context.Quantile is { } level
+            ? NumberMetrics.Miss(error, (float)level)
+            : Math.Abs(error);
     }
 }

@@ -23,12 +23,16 @@ internal static class WeakSlices
         var search = new SliceSearch([.. Columns(scored.Context)]);
         if (search.Conditions == 0)
         {
-            section.Skip(Analysis, "the rows have no column of numbers, dates or categories to slice by");
+            section.Skip(
+                Analysis,
+                "the rows have no column of numbers, dates or categories to slice by"
+            );
             return;
         }
 
         var slices = search.Find(scored.Errors, scored.Dependence, scored.Context.Stop);
-        var method = $"{search.Conditions:N0} conditions on one or two columns, at a significance level of {SliceSearch.Significance:0%} for all of them together (Bonferroni correction)";
+        var method =
+            $"{search.Conditions:N0} conditions on one or two columns, at a significance level of {SliceSearch.Significance:0%} for all of them together (Bonferroni correction)";
         section.AddMetric("weak_slices", "Weak slices", slices.Count, higherIsBetter: false);
         if (slices.Count == 0)
         {
@@ -41,15 +45,27 @@ internal static class WeakSlices
             {
                 Name = "weak_slices",
                 Title = "Weak slices",
-                Description = $"Found among {method}. Each slice is tested without the rows of those above it.",
-                Columns = ["slice", "rows", scored.MainMetric, "95% interval", "other rows", "corrected p-value"],
+                Description =
+                    $"Found among {method}. Each slice is tested without the rows of those above it.",
+                Columns =
+                [
+                    "slice",
+                    "rows",
+                    scored.MainMetric,
+                    "95% interval",
+                    "other rows",
+                    "corrected p-value",
+                ],
                 Rows = [.. slices.Select(slice => Row(scored, slice))],
             }
         );
 
-        var first = slices.Find(slice => ErrorRatio(scored, slice.Rows) >= WarningRatio) ?? slices[0];
+        var first =
+            slices.Find(slice => ErrorRatio(scored, slice.Rows) >= WarningRatio) ?? slices[0];
         section.AddFinding(
-            ErrorRatio(scored, first.Rows) >= WarningRatio ? FindingSeverity.Warning : FindingSeverity.Info,
+            ErrorRatio(scored, first.Rows) >= WarningRatio
+                ? FindingSeverity.Warning
+                : FindingSeverity.Info,
             "weak_slice",
             $"The model is worse where {first.Condition}{(slices.Count > 1 ? $", one of {slices.Count} weak slices" : "")}.",
             Compare(scored, first.Rows),
@@ -59,7 +75,8 @@ internal static class WeakSlices
 
     /// <summary>Returns the mean error of some rows divided by that of the others.</summary>
     private static double ErrorRatio(ScoredRows scored, int[] rows) =>
-        rows.Average(row => scored.Errors[row]) / scored.All.Except(rows).Average(row => scored.Errors[row]);
+        rows.Average(row => scored.Errors[row])
+        / scored.All.Except(rows).Average(row => scored.Errors[row]);
 
     /// <summary>States the score of some rows and that of the others.</summary>
     public static string Compare(ScoredRows scored, int[] rows) =>
@@ -70,9 +87,13 @@ internal static class WeakSlices
         var rows = context.Evaluated;
         return rows
             .Schema.Index()
-            .Where(column => column.Index < context.Features.Count || !DescribesTarget(context, column.Item.Name))
+            .Where(column =>
+                column.Index < context.Features.Count || !DescribesTarget(context, column.Item.Name)
+            )
             .DistinctBy(column => column.Item.Name)
-            .Select(column => BinnedColumn.ForSlices(column.Item, rows.Columns[column.Index], rows.Count))
+            .Select(column =>
+                BinnedColumn.ForSlices(column.Item, rows.Columns[column.Index], rows.Count)
+            )
             .OfType<BinnedColumn>();
     }
 

@@ -21,38 +21,75 @@ internal static class BarChartSvg
         var values = bars.SelectMany(bar => bar.Series.Y).Where(double.IsFinite);
         var left = ChartSvg.WidthOf(chart.Categories, MaxLabelLength) + 12;
         var right = ChartSvg.Width - ChartSvg.WidthOf(values.Select(ReportFormat.Short), 10) - 10;
-        var scale = new ChartScale(chart.Series.SelectMany(series => series.Y.Concat(series.Low).Concat(series.High)).Append(0), left, right, 5);
+        var scale = new ChartScale(
+            chart
+                .Series.SelectMany(series => series.Y.Concat(series.Low).Concat(series.High))
+                .Append(0),
+            left,
+            right,
+            5
+        );
         ChartSvg.AddHorizontalAxis(svg, scale, Top, bottom);
 
         foreach (var (row, category) in chart.Categories.Index())
         {
             var top = Top + (row * rowHeight);
-            ChartSvg.AddText(svg, category, (left - 6, top + (rowHeight / 2) + 4), "end", MaxLabelLength);
+            ChartSvg.AddText(
+                svg,
+                category,
+                (left - 6, top + (rowHeight / 2) + 4),
+                "end",
+                MaxLabelLength
+            );
             foreach (var (index, (series, style)) in bars.Index())
                 AddBar(svg, scale, series, style, row, top + (Gap / 2) + (index * BarHeight));
 
-            foreach (var value in chart.Series.Where(series => series.IsReference).Select(series => ChartSvg.At(series.Y, row)).Where(double.IsFinite))
-                svg.Add($"<g class=\"reference\"><path d=\"M{scale.Place(value)} {top}v{rowHeight}\"/></g>");
+            foreach (
+                var value in chart
+                    .Series.Where(series => series.IsReference)
+                    .Select(series => ChartSvg.At(series.Y, row))
+                    .Where(double.IsFinite)
+            )
+                svg.Add(
+                    $"<g class=\"reference\"><path d=\"M{scale.Place(value)} {top}v{rowHeight}\"/></g>"
+                );
         }
 
         var length = (int)(ChartSvg.Width / ChartSvg.CharacterWidth);
-        var center = Math.Min((left + right) / 2, ChartSvg.Width - (ChartSvg.WidthOf([chart.YLabel], length) / 2));
+        var center = Math.Min(
+            (left + right) / 2,
+            ChartSvg.Width - (ChartSvg.WidthOf([chart.YLabel], length) / 2)
+        );
         ChartSvg.AddText(svg, chart.YLabel, (center, bottom + 33), "middle", length);
         return bottom + 39;
     }
 
-    private static void AddBar(Markup svg, ChartScale scale, ReportSeries series, string style, int row, double top)
+    private static void AddBar(
+        Markup svg,
+        ChartScale scale,
+        ReportSeries series,
+        string style,
+        int row,
+        double top
+    )
     {
         var value = ChartSvg.At(series.Y, row);
         if (!double.IsFinite(value))
             return;
 
         var (zero, end, middle) = (scale.Place(0), scale.Place(value), top + (BarHeight / 2));
-        svg.Add($"<rect class=\"{style} column\" x=\"{Math.Min(zero, end)}\" y=\"{top + 0.5}\" width=\"{Math.Abs(end - zero)}\" height=\"{BarHeight - 1}\"/>");
+        svg.Add(
+            $"<rect class=\"{style} column\" x=\"{Math.Min(zero, end)}\" y=\"{top + 0.5}\" width=\"{Math.Abs(end - zero)}\" height=\"{BarHeight - 1}\"/>"
+        );
         ChartSvg.AddText(svg, ReportFormat.Short(value), (ChartSvg.Width - 1, middle + 4), "end");
 
         var (low, high) = (ChartSvg.At(series.Low, row), ChartSvg.At(series.High, row));
         if (double.IsFinite(low) && double.IsFinite(high))
-            ChartSvg.AddLine(svg, "whisker", (scale.Place(low), middle), (scale.Place(high), middle));
+            ChartSvg.AddLine(
+                svg,
+                "whisker",
+                (scale.Place(low), middle),
+                (scale.Place(high), middle)
+            );
     }
 }

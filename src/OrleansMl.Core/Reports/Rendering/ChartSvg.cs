@@ -28,7 +28,9 @@ internal static class ChartSvg
             ChartKind.HeatMap => HeatMapSvg.Draw(drawing, chart),
             _ => PointChartSvg.Draw(drawing, chart),
         };
-        html.Add($"<svg viewBox=\"0 0 {Width} {height}\" role=\"img\" aria-label=\"{chart.Title}: {chart.YLabel} by {chart.XLabel}\">")
+        html.Add(
+                $"<svg viewBox=\"0 0 {Width} {height}\" role=\"img\" aria-label=\"{chart.Title}: {chart.YLabel} by {chart.XLabel}\">"
+            )
             .AddTrusted(drawing.ToString())
             .Add($"</svg>");
 
@@ -43,7 +45,10 @@ internal static class ChartSvg
         foreach (var series in chart.Series)
         {
             var repeats = colored >= Colors ? " repeated" : "";
-            yield return (series, series.IsReference ? "reference" : $"c{colored++ % Colors}{repeats}");
+            yield return (
+                series,
+                series.IsReference ? "reference" : $"c{colored++ % Colors}{repeats}"
+            );
         }
     }
 
@@ -53,10 +58,18 @@ internal static class ChartSvg
 
     /// <summary>Returns the width that the longest label needs, up to a number of characters.</summary>
     public static double WidthOf(IEnumerable<string> labels, int maxLength) =>
-        CharacterWidth * Math.Min(maxLength, labels.Select(label => label.Length).DefaultIfEmpty().Max());
+        CharacterWidth
+        * Math.Min(maxLength, labels.Select(label => label.Length).DefaultIfEmpty().Max());
 
     /// <summary>Draws a label. If it is shortened, its tooltip shows all of it.</summary>
-    public static void AddText(Markup svg, string text, (double X, double Y) at, string anchor, int maxLength = 56, double angle = 0)
+    public static void AddText(
+        Markup svg,
+        string text,
+        (double X, double Y) at,
+        string anchor,
+        int maxLength = 56,
+        double angle = 0
+    )
     {
         svg.Add($"<text x=\"{at.X}\" y=\"{at.Y}\" text-anchor=\"{anchor}\"");
         if (angle != 0)
@@ -67,20 +80,34 @@ internal static class ChartSvg
         svg.Add($"</text>");
     }
 
-    public static void AddLine(Markup svg, string style, (double X, double Y) from, (double X, double Y) to) =>
-        svg.Add($"<line class=\"{style}\" x1=\"{from.X}\" y1=\"{from.Y}\" x2=\"{to.X}\" y2=\"{to.Y}\"/>");
+    public static void AddLine(
+        Markup svg,
+        string style,
+        (double X, double Y) from,
+        (double X, double Y) to
+    ) =>
+        svg.Add(
+            $"<line class=\"{style}\" x1=\"{from.X}\" y1=\"{from.Y}\" x2=\"{to.X}\" y2=\"{to.Y}\"/>"
+        );
 
     /// <summary>Draws the grid lines and labels of a horizontal axis.</summary>
     public static void AddHorizontalAxis(Markup svg, ChartScale scale, double top, double bottom)
     {
-        var spacing = Math.Abs(scale.Place(scale.Marks[^1]) - scale.Place(scale.Marks[0])) / (scale.Marks.Count - 1);
+        var spacing =
+            Math.Abs(scale.Place(scale.Marks[^1]) - scale.Place(scale.Marks[0]))
+            / (scale.Marks.Count - 1);
         var every = (int)Math.Ceiling((WidthOf(scale.Marks.Select(scale.Label), 20) + 6) / spacing);
         foreach (var (index, mark) in scale.Marks.Index())
         {
             var (x, label) = (scale.Place(mark), scale.Label(mark));
             AddLine(svg, "grid", (x, top), (x, bottom));
             if (index % every == 0)
-                AddText(svg, label, (Math.Min(x, Width - (WidthOf([label], 20) / 2)), bottom + 15), "middle");
+                AddText(
+                    svg,
+                    label,
+                    (Math.Min(x, Width - (WidthOf([label], 20) / 2)), bottom + 15),
+                    "middle"
+                );
         }
     }
 
@@ -98,7 +125,9 @@ internal static class ChartSvg
         foreach (var (series, style) in Styled(chart))
         {
             var isDot = chart.Kind is not ChartKind.Line || series.Y.Count == 1;
-            html.Add($"<span><i class=\"{style}{(isDot && !series.IsReference ? " dot" : "")}\"></i>{series.Name}</span>");
+            html.Add(
+                $"<span><i class=\"{style}{(isDot && !series.IsReference ? " dot" : "")}\"></i>{series.Name}</span>"
+            );
         }
         html.Add($"</p>");
     }

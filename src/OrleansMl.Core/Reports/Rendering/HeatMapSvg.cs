@@ -15,8 +15,10 @@ internal static class HeatMapSvg
     /// <summary>Draws the chart and returns its height.</summary>
     public static double Draw(Markup svg, ReportChart chart)
     {
-        var left = ChartSvg.WidthOf(chart.Series.Select(series => series.Name), MaxLabelLength) + 26;
-        var width = (ChartSvg.Width - left - 2) / Math.Max(1, chart.Series.Max(series => series.Y.Count));
+        var left =
+            ChartSvg.WidthOf(chart.Series.Select(series => series.Name), MaxLabelLength) + 26;
+        var width =
+            (ChartSvg.Width - left - 2) / Math.Max(1, chart.Series.Max(series => series.Y.Count));
         var height = Math.Clamp(230.0 / chart.Series.Count, MinCellHeight, MaxCellHeight);
         var bottom = height * chart.Series.Count;
 
@@ -28,27 +30,54 @@ internal static class HeatMapSvg
         foreach (var (row, series) in chart.Series.Index())
         {
             var y = row * height;
-            ChartSvg.AddText(svg, series.Name, (left - 6, y + (height / 2) + 4), "end", MaxLabelLength);
-            foreach (var (column, value) in series.Y.Index().Where(cell => double.IsFinite(cell.Item)))
+            ChartSvg.AddText(
+                svg,
+                series.Name,
+                (left - 6, y + (height / 2) + 4),
+                "end",
+                MaxLabelLength
+            );
+            foreach (
+                var (column, value) in series.Y.Index().Where(cell => double.IsFinite(cell.Item))
+            )
             {
                 // The square root keeps the small counts beside a strong diagonal visible.
-                var opacity = 0.03 + (value == 0 ? 0 : MaxOpacity * Math.Sqrt(Math.Abs(value) / largest));
+                var opacity =
+                    0.03 + (value == 0 ? 0 : MaxOpacity * Math.Sqrt(Math.Abs(value) / largest));
                 var (x, text) = (left + (column * width), ReportFormat.Short(value));
-                svg.Add($"<rect class=\"{(value < 0 ? "c1" : "c0")}\" x=\"{x}\" y=\"{y}\" width=\"{width * 0.98}\" height=\"{height * 0.97}\" fill-opacity=\"{opacity}\">");
-                svg.Add($"<title>{series.Name}, {chart.Categories.ElementAtOrDefault(column)}: {text}</title></rect>");
+                svg.Add(
+                    $"<rect class=\"{(value < 0 ? "c1" : "c0")}\" x=\"{x}\" y=\"{y}\" width=\"{width * 0.98}\" height=\"{height * 0.97}\" fill-opacity=\"{opacity}\">"
+                );
+                svg.Add(
+                    $"<title>{series.Name}, {chart.Categories.ElementAtOrDefault(column)}: {text}</title></rect>"
+                );
                 if (textWidth * 0.75 <= width)
-                    svg.Add($"<text class=\"{textStyle}{(value == 0 ? " zero" : "")}\" x=\"{x + (width / 2)}\" y=\"{y + (height / 2) + 4}\">{text}</text>");
+                    svg.Add(
+                        $"<text class=\"{textStyle}{(value == 0 ? " zero" : "")}\" x=\"{x + (width / 2)}\" y=\"{y + (height / 2) + 4}\">{text}</text>"
+                    );
             }
         }
 
         var labels = AddColumnLabels(svg, chart.Categories, left, width, bottom);
         ChartSvg.AddText(svg, chart.YLabel, (11, bottom / 2), "middle", 30, -90);
-        ChartSvg.AddText(svg, chart.XLabel, ((left + ChartSvg.Width) / 2, bottom + labels + 18), "middle", 40);
+        ChartSvg.AddText(
+            svg,
+            chart.XLabel,
+            ((left + ChartSvg.Width) / 2, bottom + labels + 18),
+            "middle",
+            40
+        );
         return bottom + labels + 24;
     }
 
     /// <summary>Labels the columns, slanted if they are crowded, and returns the labels' height.</summary>
-    private static double AddColumnLabels(Markup svg, IReadOnlyList<string> labels, double left, double width, double top)
+    private static double AddColumnLabels(
+        Markup svg,
+        IReadOnlyList<string> labels,
+        double left,
+        double width,
+        double top
+    )
     {
         var isSlanted = ChartSvg.WidthOf(labels, MaxLabelLength) > width;
         var every = (int)Math.Ceiling(12 / width);

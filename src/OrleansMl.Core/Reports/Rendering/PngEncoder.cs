@@ -31,14 +31,35 @@ internal static class PngEncoder
             }
         }
 
-        byte[] header = [.. BigEndian((uint)image.Width), .. BigEndian((uint)image.Height), 8, ColorTypes[image.Channels - 1], 0, 0, 0];
-        return [0x89, .. "PNG\r\n\u001a\n"u8, .. Chunk("IHDR"u8, header), .. Chunk("IDAT"u8, pixels.ToArray()), .. Chunk("IEND"u8, [])];
+        byte[] header =
+        [
+            .. BigEndian((uint)image.Width),
+            .. BigEndian((uint)image.Height),
+            8,
+            ColorTypes[image.Channels - 1],
+            0,
+            0,
+            0,
+        ];
+        return
+        [
+            0x89,
+            .. "PNG\r\n\u001a\n"u8,
+            .. Chunk("IHDR"u8, header),
+            .. Chunk("IDAT"u8, pixels.ToArray()),
+            .. Chunk("IEND"u8, []),
+        ];
     }
 
     private static byte[] Chunk(ReadOnlySpan<byte> type, byte[] data)
     {
         byte[] content = [.. type, .. data];
-        return [.. BigEndian((uint)data.Length), .. content, .. BigEndian(Crc32.HashToUInt32(content))];
+        return
+        [
+            .. BigEndian((uint)data.Length),
+            .. content,
+            .. BigEndian(Crc32.HashToUInt32(content)),
+        ];
     }
 
     private static byte[] BigEndian(uint value)

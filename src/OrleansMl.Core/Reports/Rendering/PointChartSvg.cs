@@ -34,11 +34,21 @@ internal sealed class PointChartSvg
         _hasRows = chart is { Kind: ChartKind.Scatter, Categories.Count: > 0 } && !_hasColumns;
 
         _bottom = Top + (_hasRows ? RowHeight * chart.Categories.Count : PlotHeight);
-        _y = new ChartScale(chart.Series.SelectMany(series => series.Y.Concat(series.Low).Concat(series.High)), _bottom, Top, 5);
+        _y = new ChartScale(
+            chart.Series.SelectMany(series => series.Y.Concat(series.Low).Concat(series.High)),
+            _bottom,
+            Top,
+            5
+        );
         _left = _hasRows
             ? ChartSvg.WidthOf(chart.Categories, MaxLabelLength) + 10
             : ChartSvg.WidthOf(_y.Marks.Select(_y.Label), MaxLabelLength) + 26;
-        _x = new ChartScale(chart.Series.SelectMany(series => series.Y.Select((_, i) => XOf(series, i))), _left, Right, 5);
+        _x = new ChartScale(
+            chart.Series.SelectMany(series => series.Y.Select((_, i) => XOf(series, i))),
+            _left,
+            Right,
+            5
+        );
     }
 
     private double ColumnWidth => (Right - _left) / _chart.Categories.Count;
@@ -57,7 +67,8 @@ internal sealed class PointChartSvg
     private static double XOf(ReportSeries series, int index) =>
         series.X.Count == 0 ? index : ChartSvg.At(series.X, index);
 
-    private double PlaceX(double x) => _hasColumns ? _left + ((x + 0.5) * ColumnWidth) : _x.Place(x);
+    private double PlaceX(double x) =>
+        _hasColumns ? _left + ((x + 0.5) * ColumnWidth) : _x.Place(x);
 
     // The first category is the top row, as in a table.
     private double PlaceY(double y) => _hasRows ? Top + ((y + 0.5) * RowHeight) : _y.Place(y);
@@ -87,7 +98,13 @@ internal sealed class PointChartSvg
             ChartSvg.AddHorizontalAxis(_svg, _x, Top, _bottom);
 
         var length = (int)((Right - _left + 24) / ChartSvg.CharacterWidth);
-        ChartSvg.AddText(_svg, _chart.XLabel, ((_left + Right) / 2, _bottom + labels + 18), "middle", length);
+        ChartSvg.AddText(
+            _svg,
+            _chart.XLabel,
+            ((_left + Right) / 2, _bottom + labels + 18),
+            "middle",
+            length
+        );
         return _bottom + labels + 24;
     }
 
@@ -96,7 +113,11 @@ internal sealed class PointChartSvg
     {
         var isSlanted = ChartSvg.WidthOf(_chart.Categories, 56) > ColumnWidth;
         var every = (int)Math.Ceiling(15 / ColumnWidth);
-        foreach (var (index, label) in _chart.Categories.Index().Where(category => category.Index % every == 0))
+        foreach (
+            var (index, label) in _chart
+                .Categories.Index()
+                .Where(category => category.Index % every == 0)
+        )
         {
             var x = PlaceX(index);
             ChartSvg.AddLine(_svg, "grid", (x, Top), (x, _bottom));
@@ -163,7 +184,9 @@ internal sealed class PointChartSvg
                 (true, false) => " uncolored",
                 _ => "",
             };
-            _svg.Add($"<circle class=\"{(isCloud ? "cloud" : "mark")}{shade}\" cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>");
+            _svg.Add(
+                $"<circle class=\"{(isCloud ? "cloud" : "mark")}{shade}\" cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>"
+            );
         }
     }
 }

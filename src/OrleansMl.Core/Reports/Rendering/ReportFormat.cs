@@ -45,14 +45,26 @@ internal static class ReportFormat
         if (chart.Kind is ChartKind.HeatMap)
             return Table(
                 [$"{chart.YLabel} \\ {chart.XLabel}", .. chart.Categories],
-                series.Select(IReadOnlyList<ReportCell> (row) => [row.Name, .. row.Y.Select(value => (ReportCell)value)])
+                series.Select(
+                    IReadOnlyList<ReportCell> (row) =>
+                        [row.Name, .. row.Y.Select(value => (ReportCell)value)]
+                )
             );
 
-        if (chart.Kind is ChartKind.Bar || (chart.Kind is ChartKind.Line && series.TrueForAll(each => each.X.Count == 0)))
+        if (
+            chart.Kind is ChartKind.Bar
+            || (chart.Kind is ChartKind.Line && series.TrueForAll(each => each.X.Count == 0))
+        )
             return Table(
                 [chart.XLabel, .. series.Select(each => each.Name)],
-                chart.Categories.Select(IReadOnlyList<ReportCell> (category, i) =>
-                    [category, .. series.Select(each => (ReportCell)(i < each.Y.Count ? each.Y[i] : double.NaN))]
+                chart.Categories.Select(
+                    IReadOnlyList<ReportCell> (category, i) =>
+                        [
+                            category,
+                            .. series.Select(each =>
+                                (ReportCell)(i < each.Y.Count ? each.Y[i] : double.NaN)
+                            ),
+                        ]
                 )
             );
 
@@ -60,10 +72,22 @@ internal static class ReportFormat
             return null;
         return Table(
             ["series", chart.XLabel, chart.YLabel],
-            series.SelectMany(each => each.X.Zip(each.Y, IReadOnlyList<ReportCell> (x, y) => [each.Name, x, y]))
+            series.SelectMany(each =>
+                each.X.Zip(each.Y, IReadOnlyList<ReportCell> (x, y) => [each.Name, x, y])
+            )
         );
 
-        ReportTable Table(IReadOnlyList<string> columns, IEnumerable<IReadOnlyList<ReportCell>> rows) =>
-            new() { Name = chart.Name, Title = chart.Title, Description = chart.Description, Columns = columns, Rows = [.. rows] };
+        ReportTable Table(
+            IReadOnlyList<string> columns,
+            IEnumerable<IReadOnlyList<ReportCell>> rows
+        ) =>
+            new()
+            {
+                Name = chart.Name,
+                Title = chart.Title,
+                Description = chart.Description,
+                Columns = columns,
+                Rows = [.. rows],
+            };
     }
 }

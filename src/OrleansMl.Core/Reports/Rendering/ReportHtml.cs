@@ -40,8 +40,13 @@ public static class ReportHtml
     public static string RenderBody(ModelReport report, string address)
     {
         ArgumentNullException.ThrowIfNull(report);
-        var created = report.CreatedAt.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
-        var html = new Markup().Add($"<div class=\"report\"><header><p>{report.Basis} <span class=\"muted\">Computed {created} UTC with seed {report.Seed}.</span></p>");
+        var created = report.CreatedAt.UtcDateTime.ToString(
+            "yyyy-MM-dd HH:mm",
+            CultureInfo.InvariantCulture
+        );
+        var html = new Markup().Add(
+            $"<div class=\"report\"><header><p>{report.Basis} <span class=\"muted\">Computed {created} UTC with seed {report.Seed}.</span></p>"
+        );
         AddNotes(html, report.Notes);
 
         html.Add($"<nav aria-label=\"Sections of the report\">");
@@ -68,9 +73,16 @@ public static class ReportHtml
         foreach (var finding in report.Findings)
         {
             var severity = finding.Severity.ToString();
-            html.Add($"<li class=\"{severity.ToLowerInvariant()}\"><span class=\"severity\">{severity}</span><div>");
-            html.Add($"<p><strong>{finding.Message}</strong></p><p>{finding.Figure}</p><p class=\"muted\">{finding.Advice}");
-            if (report.Sections.FirstOrDefault(section => section.Name == finding.Section) is { } source)
+            html.Add(
+                $"<li class=\"{severity.ToLowerInvariant()}\"><span class=\"severity\">{severity}</span><div>"
+            );
+            html.Add(
+                $"<p><strong>{finding.Message}</strong></p><p>{finding.Figure}</p><p class=\"muted\">{finding.Advice}"
+            );
+            if (
+                report.Sections.FirstOrDefault(section => section.Name == finding.Section) is
+                { } source
+            )
                 html.Add($" <a href=\"{address}#section-{source.Name}\">{source.Title}</a>");
             html.Add($"</p></div></li>");
         }
@@ -81,7 +93,9 @@ public static class ReportHtml
     {
         html.Add($"<section class=\"card\" id=\"section-{section.Name}\"><h2>{section.Title}</h2>");
         if (section.Error is { } error)
-            html.Add($"<p class=\"failure\"><strong>This section is incomplete.</strong> {error}</p>");
+            html.Add(
+                $"<p class=\"failure\"><strong>This section is incomplete.</strong> {error}</p>"
+            );
 
         if (section.Metrics.Count > 0)
             AddMetrics(html, section);
@@ -97,7 +111,11 @@ public static class ReportHtml
         foreach (var table in section.Tables)
         {
             AddHeading(html, table.Title, table.Description);
-            AddTable(html, table, table.Rows.Count > MaxOpenRows ? $"Show {table.Rows.Count:N0} rows" : null);
+            AddTable(
+                html,
+                table,
+                table.Rows.Count > MaxOpenRows ? $"Show {table.Rows.Count:N0} rows" : null
+            );
         }
 
         foreach (var gallery in section.Galleries)
@@ -111,9 +129,13 @@ public static class ReportHtml
         html.Add($"<dl class=\"metrics\">");
         foreach (var metric in section.Metrics)
         {
-            html.Add($"<div><dt>{metric.Title}</dt><dd><strong>{ReportFormat.Number(metric.Value)}</strong>");
+            html.Add(
+                $"<div><dt>{metric.Title}</dt><dd><strong>{ReportFormat.Number(metric.Value)}</strong>"
+            );
             if (metric.Interval is not null)
-                html.Add($" <span title=\"95% confidence interval\">{ReportFormat.Interval(metric.Interval)}</span>");
+                html.Add(
+                    $" <span title=\"95% confidence interval\">{ReportFormat.Interval(metric.Interval)}</span>"
+                );
             html.Add($"</dd><dd><code>{section.Name}.<wbr>{metric.Name}</code></dd></div>");
         }
         html.Add($"</dl>");
@@ -136,8 +158,12 @@ public static class ReportHtml
         if (summary is not null)
             html.Add($"<details><summary>{summary}</summary>");
 
-        var classes = table.Columns.Select((_, column) => ReportFormat.IsNumeric(table, column) ? "num" : "words").ToList();
-        html.Add($"<div class=\"scroll\" role=\"group\" aria-label=\"{table.Title}\" tabindex=\"0\"><table><thead><tr>");
+        var classes = table
+            .Columns.Select((_, column) => ReportFormat.IsNumeric(table, column) ? "num" : "words")
+            .ToList();
+        html.Add(
+            $"<div class=\"scroll\" role=\"group\" aria-label=\"{table.Title}\" tabindex=\"0\"><table><thead><tr>"
+        );
         foreach (var (name, style) in table.Columns.Zip(classes))
             html.Add($"<th scope=\"col\" class=\"{style}\">{name}</th>");
         html.Add($"</tr></thead><tbody>");
@@ -173,7 +199,9 @@ public static class ReportHtml
             {
                 html.Add($"<figure>");
                 if (PngEncoder.Encode(image) is { } png)
-                    html.Add($"<img alt=\"{image.Caption}\" src=\"data:image/png;base64,{Convert.ToBase64String(png)}\">");
+                    html.Add(
+                        $"<img alt=\"{image.Caption}\" src=\"data:image/png;base64,{Convert.ToBase64String(png)}\">"
+                    );
                 html.Add($"<figcaption>{image.Caption}</figcaption></figure>");
             }
             html.Add($"</div>");
@@ -201,7 +229,9 @@ public static class ReportHtml
 
     private static string ReadResource(string name)
     {
-        using var reader = new StreamReader(typeof(ReportHtml).Assembly.GetManifestResourceStream(name)!);
+        using var reader = new StreamReader(
+            typeof(ReportHtml).Assembly.GetManifestResourceStream(name)!
+        );
         return reader.ReadToEnd();
     }
 }

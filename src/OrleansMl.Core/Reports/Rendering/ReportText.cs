@@ -16,7 +16,9 @@ public static class ReportText
         ArgumentNullException.ThrowIfNull(report);
         ArgumentNullException.ThrowIfNull(output);
         foreach (var line in Lines(report))
-            output.WriteLine(string.Concat(line.Select(c => char.IsControl(c) ? ' ' : c)).TrimEnd());
+            output.WriteLine(
+                string.Concat(line.Select(c => char.IsControl(c) ? ' ' : c)).TrimEnd()
+            );
     }
 
     private static IEnumerable<string> Lines(ModelReport report) =>
@@ -32,7 +34,9 @@ public static class ReportText
     private static IEnumerable<string> Finding(ReportFinding finding) =>
         [
             $"{Indent}{finding.Severity.ToString().ToLowerInvariant()}: {finding.Message}",
-            .. new[] { finding.Figure, finding.Advice }.Where(text => text.Length > 0).Select(text => Indent + Indent + text),
+            .. new[] { finding.Figure, finding.Advice }
+                .Where(text => text.Length > 0)
+                .Select(text => Indent + Indent + text),
         ];
 
     private static List<string> Section(ReportSection section)
@@ -44,19 +48,28 @@ public static class ReportText
         lines.AddRange(
             Align(
                 [
-                    .. section.Metrics.Select(metric => new[]
-                    {
-                        $"{section.Name}.{metric.Name}",
-                        ReportFormat.Number(metric.Value),
-                        metric.Interval is null ? "" : $"({ReportFormat.Interval(metric.Interval)})",
-                        metric.Title,
-                    }),
+                    .. section.Metrics.Select(metric =>
+                        new[]
+                        {
+                            $"{section.Name}.{metric.Name}",
+                            ReportFormat.Number(metric.Value),
+                            metric.Interval is null
+                                ? ""
+                                : $"({ReportFormat.Interval(metric.Interval)})",
+                            metric.Title,
+                        }
+                    ),
                 ],
                 isRightAligned: column => column == 1
             )
         );
 
-        foreach (var table in section.Charts.Where(chart => IsPrinted(chart, section)).Select(ReportFormat.ValuesOf).Concat(section.Tables))
+        foreach (
+            var table in section
+                .Charts.Where(chart => IsPrinted(chart, section))
+                .Select(ReportFormat.ValuesOf)
+                .Concat(section.Tables)
+        )
             lines.AddRange(["", .. Table(table!)]);
 
         if (lines.Count > 0 && section.Notes.Count > 0)
@@ -78,13 +91,21 @@ public static class ReportText
     {
         var rows = table.Rows.Take(MaxRows).Select(row => row.Select(cell => cell.ToString()));
         var lines = Align(
-            [.. rows.Prepend(table.Columns).Select(row => row.Select(cell => ReportFormat.Shorten(cell, MaxCellLength)).ToArray())],
+            [
+                .. rows.Prepend(table.Columns)
+                    .Select(row =>
+                        row.Select(cell => ReportFormat.Shorten(cell, MaxCellLength)).ToArray()
+                    ),
+            ],
             column => ReportFormat.IsNumeric(table, column)
         );
         if (table.Rows.Count > MaxRows)
-            lines.Add($"… and {table.Rows.Count - MaxRows:N0} more rows in the HTML and JSON reports");
+            lines.Add(
+                $"… and {table.Rows.Count - MaxRows:N0} more rows in the HTML and JSON reports"
+            );
 
-        var heading = table.Description.Length == 0 ? table.Title : $"{table.Title}. {table.Description}";
+        var heading =
+            table.Description.Length == 0 ? table.Title : $"{table.Title}. {table.Description}";
         return [heading, .. lines.Select(line => Indent + line)];
     }
 
@@ -92,7 +113,13 @@ public static class ReportText
     {
         var columns = Enumerable
             .Range(0, rows.Select(row => row.Length).DefaultIfEmpty().Max())
-            .Select(column => (Index: column, Width: rows.Max(row => row.ElementAtOrDefault(column)?.Length ?? 0), IsRight: isRightAligned(column)))
+            .Select(column =>
+                (
+                    Index: column,
+                    Width: rows.Max(row => row.ElementAtOrDefault(column)?.Length ?? 0),
+                    IsRight: isRightAligned(column)
+                )
+            )
             .Where(column => column.Width > 0)
             .ToList();
         return rows.ConvertAll(row =>
@@ -101,7 +128,9 @@ public static class ReportText
                 columns.Select(column =>
                 {
                     var cell = row.ElementAtOrDefault(column.Index) ?? "";
-                    return column.IsRight ? cell.PadLeft(column.Width) : cell.PadRight(column.Width);
+                    return column.IsRight
+                        ? cell.PadLeft(column.Width)
+                        : cell.PadRight(column.Width);
                 })
             )
         );

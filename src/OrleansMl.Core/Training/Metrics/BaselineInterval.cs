@@ -25,7 +25,10 @@ internal static class BaselineInterval
         bool hasThreshold
     )
     {
-        var isRanked = hasThreshold || head?.Tag is not null || ClassImbalance.MisleadsAccuracy(baseline.ClassRows);
+        var isRanked =
+            hasThreshold
+            || head?.Tag is not null
+            || ClassImbalance.MisleadsAccuracy(baseline.ClassRows);
         if (isRanked && rocAuc is { } area)
             return (MetricNames.RocAuc, RanksBetter(area, confusion));
 

@@ -201,9 +201,17 @@ public sealed class ModelMetrics
             return Number(head).IsBetterThanBaseline;
 
         var prefix = MetricNames.Prefix(_heads[head].Name, _heads.Count);
-        double? rocAuc = metrics.TryGetValue(prefix + MetricNames.RocAuc, out var area) ? area : null;
+        double? rocAuc = metrics.TryGetValue(prefix + MetricNames.RocAuc, out var area)
+            ? area
+            : null;
         return BaselineInterval
-            .Compare(confusion, _baselines[head], rocAuc, _heads[head], classes.Threshold is not null)
+            .Compare(
+                confusion,
+                _baselines[head],
+                rocAuc,
+                _heads[head],
+                classes.Threshold is not null
+            )
             .IsBetter;
     }
 

@@ -29,7 +29,8 @@ internal sealed class BinGrid
         {
             if (cell % _width == 0)
                 continue;
-            _counts[cell] += _counts[cell - 1] + _counts[cell - _width] - _counts[cell - _width - 1];
+            _counts[cell] +=
+                _counts[cell - 1] + _counts[cell - _width] - _counts[cell - _width - 1];
             _sums[cell] += _sums[cell - 1] + _sums[cell - _width] - _sums[cell - _width - 1];
         }
     }
@@ -39,8 +40,14 @@ internal sealed class BinGrid
     {
         var (top, bottom) = (first.From * _width, first.To * _width);
         return (
-            _counts[bottom + second.To] - _counts[bottom + second.From] - _counts[top + second.To] + _counts[top + second.From],
-            _sums[bottom + second.To] - _sums[bottom + second.From] - _sums[top + second.To] + _sums[top + second.From]
+            _counts[bottom + second.To]
+                - _counts[bottom + second.From]
+                - _counts[top + second.To]
+                + _counts[top + second.From],
+            _sums[bottom + second.To]
+                - _sums[bottom + second.From]
+                - _sums[top + second.To]
+                + _sums[top + second.From]
         );
     }
 }

@@ -107,9 +107,11 @@ internal sealed class BinnedColumn
     /// <summary>Describes a range as an SQL condition, which <c>oml model evaluate</c> accepts as a slice.</summary>
     public string Describe(BinRange range)
     {
-        var name = _column.Name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_') && !char.IsAsciiDigit(_column.Name[0])
-            ? _column.Name
-            : $"\"{_column.Name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+        var name =
+            _column.Name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_')
+            && !char.IsAsciiDigit(_column.Name[0])
+                ? _column.Name
+                : $"\"{_column.Name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
         if (range.From == MissingBin)
             return $"{name} is null";
         if (!IsOrdered)
@@ -117,7 +119,9 @@ internal sealed class BinnedColumn
 
         return (range.From > 0, range.To < ValueBins) switch
         {
-            (true, true) when _column.Kind is ColumnKind.Integer && _edges[range.To - 1] - _edges[range.From - 1] == 1 =>
+            (true, true)
+                when _column.Kind is ColumnKind.Integer
+                    && _edges[range.To - 1] - _edges[range.From - 1] == 1 =>
                 $"{name} = {Literal(range.From)}",
             (true, true) => $"{name} >= {Literal(range.From)} and {name} < {Literal(range.To)}",
             (true, false) => $"{name} >= {Literal(range.From)}",
@@ -151,12 +155,20 @@ internal sealed class BinnedColumn
 
     private static double[] Numbers(ColumnBatch values, int rows) =>
         values.Numbers?[..rows]
-        ?? [.. Enumerable.Range(0, rows).Select(row => ComparedOutput.NumberOf(values, row) ?? double.NaN)];
+        ??
+        [
+            .. Enumerable
+                .Range(0, rows)
+                .Select(row => ComparedOutput.NumberOf(values, row) ?? double.NaN),
+        ];
 
     private double[] FindEdges(double[] values, IReadOnlyList<double> quantiles)
     {
         var step = Math.Max(1, values.Length / SampleRows) | 1;
-        double[] sorted = [.. values.Where((value, row) => row % step == 0 && double.IsFinite(value))];
+        double[] sorted =
+        [
+            .. values.Where((value, row) => row % step == 0 && double.IsFinite(value)),
+        ];
         Array.Sort(sorted);
 
         double[] distinct = [.. sorted.Distinct()];
@@ -164,13 +176,17 @@ internal sealed class BinnedColumn
             return [.. distinct.Skip(1)];
 
         // A quantile that falls on the lowest value, such as a frequent 0, separates that value from the rest.
-        var atQuantiles = quantiles.Select(q => Math.Max(sorted[(int)(q * sorted.Length)], distinct[1]));
+        var atQuantiles = quantiles.Select(q =>
+            Math.Max(sorted[(int)(q * sorted.Length)], distinct[1])
+        );
         double[] bounds = [sorted[0], .. atQuantiles.Distinct(), sorted[^1]];
         return
         [
             .. Enumerable
                 .Range(1, bounds.Length - 2)
-                .Select(i => Round(bounds[i], Math.Min(bounds[i] - bounds[i - 1], bounds[i + 1] - bounds[i])))
+                .Select(i =>
+                    Round(bounds[i], Math.Min(bounds[i] - bounds[i - 1], bounds[i + 1] - bounds[i]))
+                )
                 .Distinct(),
         ];
     }
@@ -180,7 +196,8 @@ internal sealed class BinnedColumn
     {
         if (_column.Kind is ColumnKind.Date)
         {
-            var unit = distance > 5.0 * TimeSpan.MicrosecondsPerDay ? TimeSpan.MicrosecondsPerDay : 1;
+            var unit =
+                distance > 5.0 * TimeSpan.MicrosecondsPerDay ? TimeSpan.MicrosecondsPerDay : 1;
             return Math.Floor(edge / unit) * unit;
         }
 

@@ -53,12 +53,20 @@ internal sealed class SliceSearch
             var best = FindCandidates(test, remaining, stop)
                 .OrderBy(LogCorrectedP)
                 .Take(MaxFinalists)
-                .Select(slice => slice with { Evidence = test.Evidence(RowsOf(slice, remaining), dependence) })
+                .Select(slice =>
+                    slice with
+                    {
+                        Evidence = test.Evidence(RowsOf(slice, remaining), dependence),
+                    }
+                )
                 .MinBy(LogCorrectedP);
             if (best is null || LogCorrectedP(best) > Math.Log(Significance))
                 break;
 
-            var condition = string.Join(" and ", best.Terms.Select(term => _columns[term.Column].Describe(term.Range)));
+            var condition = string.Join(
+                " and ",
+                best.Terms.Select(term => _columns[term.Column].Describe(term.Range))
+            );
             found.Add(new WeakSlice(condition, RowsOf(best, all), Math.Exp(LogCorrectedP(best))));
             remaining = [.. remaining.Except(found[^1].Rows)];
         }
@@ -76,7 +84,11 @@ internal sealed class SliceSearch
             .. column
                 .Ranges()
                 .Where(range => counts[range.From] > 0 && counts[range.To - 1] > 0)
-                .Where(range => counts[range.From..range.To].Sum() is var rows && rows >= MinRows && rows < column.Bins.Length),
+                .Where(range =>
+                    counts[range.From..range.To].Sum() is var rows
+                    && rows >= MinRows
+                    && rows < column.Bins.Length
+                ),
         ];
     }
 
@@ -84,7 +96,10 @@ internal sealed class SliceSearch
         Math.Log(2 * (slice.Terms.Length == 1 ? _singles : _pairs)) - slice.Evidence;
 
     private int[] RowsOf(Candidate slice, int[] rows) =>
-        Array.FindAll(rows, row => slice.Terms.All(term => term.Range.Contains(_columns[term.Column].Bins[row])));
+        Array.FindAll(
+            rows,
+            row => slice.Terms.All(term => term.Range.Contains(_columns[term.Column].Bins[row]))
+        );
 
     /// <summary>Returns the best condition of each column and of each searched pair.</summary>
     private List<Candidate> FindCandidates(SliceTest test, int[] rows, CancellationToken stop)
@@ -105,7 +120,9 @@ internal sealed class SliceSearch
         foreach (var (index, first) in paired.Index())
         {
             stop.ThrowIfCancellationRequested();
-            candidates.AddRange(paired.Skip(index + 1).Select(second => FindBest(test, rows, first, second)));
+            candidates.AddRange(
+                paired.Skip(index + 1).Select(second => FindBest(test, rows, first, second))
+            );
         }
         return [.. candidates.OfType<Candidate>()];
     }
@@ -128,11 +145,18 @@ internal sealed class SliceSearch
 
             // The exact test costs far more than this estimate of it.
             var z = test.Z(count, sum);
-            if (z <= 0 || (z * z / 2) + 5 < evidence || test.Evidence(count, sum) is var exact && exact <= evidence)
+            if (
+                z <= 0
+                || (z * z / 2) + 5 < evidence
+                || test.Evidence(count, sum) is var exact && exact <= evidence
+            )
                 continue;
 
             evidence = exact;
-            best = new Candidate(second is null ? [(first, range)] : [(first, range), (second.Value, otherRange)], exact);
+            best = new Candidate(
+                second is null ? [(first, range)] : [(first, range), (second.Value, otherRange)],
+                exact
+            );
         }
         return best;
     }

@@ -68,7 +68,10 @@ internal sealed class SliceTest
             return independent;
 
         int[] rest = [.. _rows.Except(slice)];
-        var (inside, outside) = (slice.Average(row => Scores[row]), rest.Average(row => Scores[row]));
+        var (inside, outside) = (
+            slice.Average(row => Scores[row]),
+            rest.Average(row => Scores[row])
+        );
         double[] influence =
         [
             .. slice.Select(row => (Scores[row] - inside) / slice.Length),
@@ -82,11 +85,18 @@ internal sealed class SliceTest
 
         // A few entities can agree by chance, so they are taken to vary at least as much as all entities do.
         var sums = dependence.SumByGroup([.. _rows.Select(row => Scores[row] - Mean)], _rows);
-        var pooled = sums.Sum(sum => sum * sum) / _rows.Length * ((1.0 / slice.Length) + (1.0 / rest.Length));
+        var pooled =
+            sums.Sum(sum => sum * sum)
+            / _rows.Length
+            * ((1.0 / slice.Length) + (1.0 / rest.Length));
         var t = (inside - outside) / Math.Sqrt(Math.Max(variance, pooled));
-        return Math.Min(independent, -Math.Log(SpecialFunctions.TwoSidedStudent(t, entities - 1) / 2));
+        return Math.Min(
+            independent,
+            -Math.Log(SpecialFunctions.TwoSidedStudent(t, entities - 1) / 2)
+        );
 
-        int CountEntities(int[] rows) => dependence.SumByGroup(new double[rows.Length], rows).Length;
+        int CountEntities(int[] rows) =>
+            dependence.SumByGroup(new double[rows.Length], rows).Length;
     }
 
     private static double[] Rank(double[] errors, int[] rows)
@@ -108,12 +118,18 @@ internal sealed class SliceTest
     private double HypergeometricEvidence(int count, int wrong)
     {
         var (all, allWrong) = (_rows.Length, (int)_total);
-        var first = LogChoose(allWrong, wrong) + LogChoose(all - allWrong, count - wrong) - LogChoose(all, count);
+        var first =
+            LogChoose(allWrong, wrong)
+            + LogChoose(all - allWrong, count - wrong)
+            - LogChoose(all, count);
 
         var (tail, term) = (1.0, 1.0);
         for (var k = wrong; k < Math.Min(count, allWrong) && term > 1e-9 * tail; k++)
         {
-            term *= (double)(allWrong - k) * (count - k) / ((k + 1.0) * (all - allWrong - count + k + 1));
+            term *=
+                (double)(allWrong - k)
+                * (count - k)
+                / ((k + 1.0) * (all - allWrong - count + k + 1));
             tail += term;
         }
         return -first - Math.Log(tail);
