@@ -9,12 +9,16 @@ using OrleansMl.Core.Training.Online;
 using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Engines.Torch.Continuing;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Debugging;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Fitting;
 using OrleansMl.Engines.Torch.Online;
 using OrleansMl.Engines.Torch.Reports;
+using OrleansMl.Engines.Torch.Screening;
 using OrleansMl.Engines.Torch.Solving;
 using OrleansMl.Engines.Torch.Training;
+using OrleansMl.Engines.Torch.Training.Recording;
+using OrleansMl.Engines.Torch.Training.Steps;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch;
@@ -64,8 +68,10 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             throw new ConflictException("This process is already executing another training run.");
         try
         {
+            if (job.Screening is { } screening)
+                return Screen(job, screening, observer);
             if (job.Analysis is null)
-                return TrainAlone(job, observer, rounds, events);
+                return PlanAndTrain(job, observer, rounds, events);
 
             using var context = new AnalysisContext(job, observer, _time, _options.OpenDevice);
             WorkerAnalyses.Run(job.Analysis, context);
@@ -81,7 +87,36 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         }
     }
 
-    private TrainingOutcome TrainAlone(
+    private TrainingOutcome Screen(
+        AttemptInput job,
+        ScreeningJob screening,
+        ITrainingObserver observer
+    )
+    {
+        // This also loads torch's OpenMP, which must come before LightGBM's.
+        torch.set_num_threads(job.Threads);
+        var batcher = new MicroBatcher(_options.OpenDevice(job.Device));
+        var trainer = new NetworkTrainer(
+            job,
+            new QuietObserver(observer, () => NetworkTrainer.Nothing),
+            _time,
+            () => batcher
+        );
+        Directory.CreateDirectory(job.ScratchDirectory);
+        new RowScreening(_reader, job, trainer, BudgetOf(job), observer).Run(screening);
+        return new TrainingOutcome();
+    }
+
+    private MemoryBudget BudgetOf(AttemptInput job) =>
+        new(
+            Math.Min(
+                GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
+                job.MemoryLimitBytes ?? long.MaxValue
+            ),
+            _options.DatasetMemoryShare
+        );
+
+    private TrainingOutcome PlanAndTrain(
         AttemptInput job,
         ITrainingObserver observer,
         ITrainingRounds? rounds,
@@ -100,6 +135,29 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             {
                 Trainer = plan.Trainer with { MaxSteps = Math.Max(1, steps / job.Part.Of) },
             };
+
+        var diagnosis = RunDiagnosis.Start(job, plan, observer);
+        try
+        {
+            return TrainAlone(job, plan, observer, diagnosis, rounds, events);
+        }
+        catch (Exception e) when (e is InvalidInputException or OperationCanceledException)
+        {
+            // A run that diverged or was cancelled needs its findings most.
+            diagnosis?.Complete([]);
+            throw;
+        }
+    }
+
+    private TrainingOutcome TrainAlone(
+        AttemptInput job,
+        TrainingPlan plan,
+        ITrainingObserver observer,
+        RunDiagnosis? diagnosis,
+        ITrainingRounds? rounds,
+        ITrainingEvents? events
+    )
+    {
         var batcher = new Lazy<MicroBatcher>(() =>
         {
             torch.set_num_threads(Math.Max(job.Threads, plan.Trainer.Threads));
@@ -114,20 +172,12 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             _ = batcher.Value;
         else if (job.IsTrial)
             TorchOpenMp.Load();
-        var memory = Math.Min(
-            GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
-            job.MemoryLimitBytes ?? long.MaxValue
-        );
-        using var placement = new TablePlacement(
-            job,
-            plan,
-            new MemoryBudget(memory, _options.DatasetMemoryShare),
-            observer
-        );
+        using var placement = new TablePlacement(job, plan, BudgetOf(job), observer);
         var loader = new TableLoader(_reader, placement);
         Directory.CreateDirectory(job.ScratchDirectory);
         var course = new EpochLossRecorder(observer);
         var copies = new HoldoutCopies(plan);
+        Func<StepContext, NetworkRecorder>? record = diagnosis is null ? null : diagnosis.Record;
         using ITrainingAttempt trainer =
             plan.Online is not null
                 ? new OnlineTrainer(
@@ -145,7 +195,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 ? Fit()
             : plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
                 ? new NewtonTrainer(job, plan, Load(plan), course, _time, batcher.Value)
-            : new Trainer(job, plan, Load(plan), course, _time, batcher.Value, rounds);
+            : new Trainer(job, plan, Load(plan), course, _time, batcher.Value, rounds, record);
         if (job.Part.Follows)
         {
             ((Trainer)trainer).Follow(rounds!);
@@ -171,7 +221,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         var files = new ModelFiles(job.ScratchDirectory);
         trainer.Write(files);
         placement.Spill?.Release();
-        return new TrainingOutcome
+        var outcome = new TrainingOutcome
         {
             OnnxPath = There(files.OnnxPath),
             WeightsPath = There(files.WeightsPath),
@@ -210,11 +260,14 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 ),
             ],
         };
+        diagnosis?.Complete(evaluations);
+        return outcome;
 
         static string There(string path) => File.Exists(path) ? path : "";
 
-        TrainingTables Load(TrainingPlan part) =>
-            placement.SampleForScoring(
+        TrainingTables Load(TrainingPlan part)
+        {
+            var tables = placement.SampleForScoring(
                 copies.RemoveFrom(
                     loader.Load(
                         part.Model,
@@ -228,7 +281,15 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                     )
                 )
             );
+            var quiet = new QuietObserver(observer, () => NetworkTrainer.Nothing);
+            diagnosis?.Inspect(
+                part,
+                tables,
+                new NetworkTrainer(job, quiet, _time, () => batcher.Value, record)
+            );
+            return tables;
+        }
 
-        FittedTraining Fit() => new(job, plan, Load, course, _time, () => batcher.Value);
+        FittedTraining Fit() => new(job, plan, Load, course, _time, () => batcher.Value, record);
     }
 }

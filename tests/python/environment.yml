@@ -29,3 +29,5 @@ dependencies:
   - ipykernel=7.4
   - mlflow=3.10
   - papermill=2.7
+  # reads exported runs
+  - tensorboard=2.20

@@ -16,6 +16,7 @@ internal static class DatasetCommand
             DatasetExportCommand.Build(),
             ValidationCommands.Expect(),
             ValidationCommands.Validate(),
+            ScreenCommand.Build(),
             ValidationCommands.Block(),
             ValidationCommands.Unblock(),
             ValidationCommands.Bless(),

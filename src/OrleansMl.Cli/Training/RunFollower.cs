@@ -58,7 +58,7 @@ internal static class RunFollower
             task.Value = progress.Step;
         }
         task.Description = Markup.Escape(
-            $"{RunText.Phase(e.Run.Phase, e.Run.QueuePosition)} {e.Run.WaitingReason ?? figures.ToString()}"
+            $"{RunText.Phase(e.Run.Phase, e.Run.QueuePosition)} {e.Run.WaitingReason ?? figures.ToString()}{string.Concat(e.Run.Diagnostics?.Findings.Select(finding => $", {finding.Code}") ?? [])}"
         );
     }
 
@@ -76,6 +76,7 @@ internal static class RunFollower
             RunText.Evaluations(session, run.Evaluations);
             RunText.Notes(session, [.. run.Notes.Except(told)]);
             RunText.Warnings(session, run.Warnings);
+            RunText.Diagnostics(session, run);
             RunText.Promotion(session, run.Promotion);
             return;
         }
@@ -84,5 +85,6 @@ internal static class RunFollower
         );
         foreach (var line in run.Attempts.Count > 0 ? run.Attempts[^1].LogTail : [])
             session.Note($"  {line}");
+        RunText.Diagnostics(session, run);
     }
 }

@@ -10,6 +10,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
     private readonly RunProgressSummary _figures = new();
     private (TrainingRunPhase Phase, int Attempt, int? Position, string? Reason)? _state;
     private readonly List<string> _held = [];
+    private readonly HashSet<string> _findings = [];
     private long _written;
     private int _epoch;
     private bool _isShown;
@@ -35,6 +36,15 @@ internal sealed class RunLines(TimeProvider timeProvider)
             if (point.Series != "step")
                 Add(point);
         }
+        // The final findings, which come with the history, are printed with the run's result.
+        if (
+            e.Run is { Phase: TrainingRunPhase.Running, Diagnostics: { History: null } diagnostics }
+        )
+            lines.AddRange(
+                diagnostics
+                    .Findings.Where(finding => _findings.Add(finding.Code))
+                    .Select(finding => $"found {finding.Code}: {finding.Message}")
+            );
         if (
             lines.Count == 0
             && e.Run.Phase == TrainingRunPhase.Running

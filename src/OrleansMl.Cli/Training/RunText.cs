@@ -51,6 +51,7 @@ internal static class RunText
         ShowBeforeAndAfter(session, run.Evaluations);
         Notes(session, run.Notes);
         Warnings(session, run.Warnings);
+        Diagnostics(session, run);
         Promotion(session, run.Promotion);
     }
 
@@ -107,6 +108,22 @@ internal static class RunText
         foreach (var warning in warnings)
             session.Line($"WARNING ({warning.Code}): {warning.Message}");
         session.Line("");
+    }
+
+    /// <summary>Prints the sanity check's result, and the findings that no warning has already reported.</summary>
+    public static void Diagnostics(CliSession session, TrainingRunSnapshot run)
+    {
+        if (run.Diagnostics is not { } diagnostics)
+            return;
+
+        if (diagnostics.Sanity is { } sanity)
+            session.Line(sanity);
+        foreach (
+            var finding in diagnostics.Findings.Where(finding =>
+                run.Warnings?.Any(warning => warning.Code == finding.Code) != true
+            )
+        )
+            session.Line($"FINDING ({finding.Code}): {finding}");
     }
 
     /// <summary>Whether the alias moved to the new version, and why.</summary>

@@ -14,7 +14,7 @@ internal static class RunsCommand
     );
 
     public static Command Build() =>
-        new Command("runs", "List, show, watch, cancel, resume and compare runs.")
+        new Command("runs", "List, show, watch, cancel, resume, compare and export runs.")
         {
             List(),
             One.Shows(
@@ -49,6 +49,7 @@ internal static class RunsCommand
                 Told
             ),
             Compare(),
+            RunExportCommand.Build(),
         }.Examples(
             "oml runs ls --status running",
             "oml runs watch RUN",

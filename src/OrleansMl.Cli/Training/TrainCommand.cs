@@ -38,6 +38,10 @@ internal static class TrainCommand
             "--check",
             "Show the resolved configuration, but do not train. The output lists columns, types, rows and the settings derived from the data."
         );
+        var sanity = command.Option<bool>(
+            "--sanity",
+            "Fit a handful of rows first, and fail the run if the configuration cannot. This tells a configuration error from a data problem. Implies --follow."
+        );
         var template = command.Option<string?>(
             "--template DATASET",
             "Generate and print a configuration for this dataset, but do not train. Requires --target."
@@ -50,11 +54,24 @@ internal static class TrainCommand
             "oml train --template iris --target species > iris.yaml",
             "oml train iris.yaml --check",
             "oml train iris.yaml --follow",
+            "oml train iris.yaml --sanity",
             "oml train churn.yaml --run-id churn-2026-03 --json",
             "sed 's/seed: 1/seed: 2/' churn.yaml | oml train -"
         );
         command.Validates(result =>
         {
+            if (
+                result.GetValue(sanity)
+                && (
+                    result.GetValue(check)
+                    || result.GetValue(reuse)
+                    || result.GetValue(template) is not null
+                )
+            )
+                result.AddError(
+                    "--sanity starts a new run, so it cannot be combined with --check, --reuse or --template."
+                );
+
             var hasConfig = result.GetValue(config) is not null;
             if (result.GetValue(template) is null)
             {
@@ -99,12 +116,16 @@ internal static class TrainCommand
             }
             var run = await runs.SubmitAsync(
                 yaml,
-                session.Get(priority),
-                session.Get(reuse),
+                new RunSubmitOptions
+                {
+                    Priority = session.Get(priority),
+                    Reuse = session.Get(reuse),
+                    Sanity = session.Get(sanity),
+                },
                 session.Get(id) is { } given ? new TrainingRunId(given) : null,
                 session.Stopping
             );
-            if (session.Get(follow))
+            if (session.Get(follow) || session.Get(sanity))
                 return await FollowAsync(session, run);
             session.Result(
                 run,

@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Cli.Labeling;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Screening;
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
@@ -40,6 +41,9 @@ internal static class ResultText
                 session.Line(
                     $"{report.Critical} critical findings and {report.Warnings} warnings; to read the report, run: oml model report {report.Model}{(report.IsFull ? " --full" : "")}"
                 );
+                break;
+            case "screen":
+                ScreeningText.Show(session, Read<ScreeningResult>(result));
                 break;
             case "features":
                 FeatureResultText.ShowPublished(session, result);

@@ -21,6 +21,21 @@ public interface IRunsClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="RunsClient.SubmitAsync(string, RunSubmitOptions, TrainingRunId?, CancellationToken)"/>
+    Task<TrainingRunSnapshot> SubmitAsync(
+        string yaml,
+        RunSubmitOptions options,
+        TrainingRunId? runId,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="RunsClient.DownloadTensorBoardAsync"/>
+    Task<long> DownloadTensorBoardAsync(
+        TrainingRunId run,
+        string path,
+        CancellationToken cancellationToken = default
+    );
+
     /// <inheritdoc cref="RunsClient.CheckAsync"/>
     Task<RunCheck> CheckAsync(string yaml, CancellationToken cancellationToken = default);
 

@@ -35,15 +35,36 @@ public sealed partial class RunsClient : IRunsClient
         bool reuse = false,
         TrainingRunId? runId = null,
         CancellationToken cancellationToken = default
+    ) =>
+        SubmitAsync(
+            yaml,
+            new RunSubmitOptions { Priority = priority, Reuse = reuse },
+            runId,
+            cancellationToken
+        );
+
+    /// <summary>Submits a run with options, such as a sanity check; it is durable when this returns.</summary>
+    /// <param name="yaml">The configuration.</param>
+    /// <param name="options">The options.</param>
+    /// <param name="runId">The run's id: the same ID with the same configuration returns the same run. Null: a new ID, reused for all attempts.</param>
+    /// <param name="cancellationToken">Cancels the wait; the run may have been accepted.</param>
+    /// <exception cref="OrleansMlException">The same errors as the overload without options.</exception>
+    public Task<TrainingRunSnapshot> SubmitAsync(
+        string yaml,
+        RunSubmitOptions options,
+        TrainingRunId? runId,
+        CancellationToken cancellationToken = default
     )
     {
         ArgumentNullException.ThrowIfNull(yaml);
+        ArgumentNullException.ThrowIfNull(options);
         var id = runId?.Value ?? CommandId.New(_transport.Options.TimeProvider);
         var path = _transport
             .At("api/v1/runs")
             .With("runId", id)
-            .With("priority", priority == 0 ? null : priority)
-            .With("reuse", reuse ? true : null);
+            .With("priority", options.Priority == 0 ? null : options.Priority)
+            .With("reuse", options.Reuse ? true : null)
+            .With("sanity", options.Sanity ? true : null);
         return PostConfigurationAsync<TrainingRunSnapshot>(path, yaml, cancellationToken);
     }
 
@@ -128,6 +149,18 @@ public sealed partial class RunsClient : IRunsClient
             .With("series", series)
             .With("limit", limit)
             .GetAsync<IReadOnlyList<MetricPoint>>(cancellationToken);
+
+    /// <summary>Saves a run's curves, histograms and graph as a TensorBoard event file. Until the run ends, the file has only the curves.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="path">The file. TensorBoard reads it only if its name contains <c>tfevents</c>.</param>
+    /// <param name="cancellationToken">Cancels the download.</param>
+    /// <returns>The file's size in bytes.</returns>
+    /// <exception cref="OrleansMlException">No such run, or no response.</exception>
+    public Task<long> DownloadTensorBoardAsync(
+        TrainingRunId run,
+        string path,
+        CancellationToken cancellationToken = default
+    ) => Path(run).Add("tensorboard").DownloadAsync(path, cancellationToken);
 
     /// <summary>
     /// Streams a run's events, from its current to its final state. Broken connections are reopened, at another endpoint if there is one;

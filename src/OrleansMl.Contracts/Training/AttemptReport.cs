@@ -16,4 +16,8 @@ public sealed record AttemptReport
     /// <summary>New metric points, at most 1,000.</summary>
     [Id(2)]
     public IReadOnlyList<MetricPoint> Points { get; init; } = [];
+
+    /// <summary>New results of the diagnostics, which replace the earlier ones; null keeps them.</summary>
+    [Id(30)]
+    public Diagnostics.TrainingDiagnostics? Diagnostics { get; init; }
 }

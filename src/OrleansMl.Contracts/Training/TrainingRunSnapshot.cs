@@ -88,4 +88,8 @@ public sealed record TrainingRunSnapshot
     /// <summary>The reason why no slot can take the queued task; null if it is not queued or only waits for a slot to become free.</summary>
     [Id(25)]
     public string? WaitingReason { get; init; }
+
+    /// <summary>The findings of the diagnostics, also while the run trains and after it failed. Null until there is something to report, and for private and online training.</summary>
+    [Id(30)]
+    public Diagnostics.TrainingDiagnostics? Diagnostics { get; init; }
 }

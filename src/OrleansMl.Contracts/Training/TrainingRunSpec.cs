@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>An immutable training request. The YAML is authoritative; the other fields are the values that the control plane reads from it.</summary>
@@ -73,4 +75,9 @@ public sealed record TrainingRunSpec
     /// <summary>The data that the model needs. With features, <see cref="Dataset"/> holds the joined rows and this names their source; null: submitted by release 0.2.0 or earlier.</summary>
     [Id(20)]
     public Models.DataRequirement? Data { get; init; }
+
+    /// <summary>Whether each attempt first fits a handful of rows, and fails the run if the configuration cannot.</summary>
+    [Id(35)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ChecksSanity { get; init; }
 }

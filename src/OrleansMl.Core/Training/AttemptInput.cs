@@ -59,4 +59,13 @@ public sealed record AttemptInput
 
     /// <summary>Whether the dataset decides what the configuration leaves open; else it is as release 0.1.0 has it.</summary>
     public bool DataDecides { get; init; } = true;
+
+    /// <summary>Whether to run the diagnostics, if the plan allows them. They never change the model.</summary>
+    public bool Diagnoses { get; init; } = true;
+
+    /// <summary>Whether to fit a handful of rows first.</summary>
+    public bool ChecksSanity { get; init; }
+
+    /// <summary>The screening to run instead of a training; <see cref="Config"/> is then not read.</summary>
+    public ScreeningJob? Screening { get; init; }
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Diagnostics;
 
 namespace OrleansMl.Core.Training;
 
@@ -16,6 +17,9 @@ public interface ITrainingObserver
 
     /// <summary>Reports work that completes no step, such as a long pass over the rows.</summary>
     void OnActivity() { }
+
+    /// <summary>Reports new results of the diagnostics.</summary>
+    void OnDiagnostics(DiagnosticsUpdate update) { }
 
     /// <summary>A complete checkpoint file, now the observer's to move or delete.</summary>
     void OnCheckpoint(string path, long step);

@@ -11,7 +11,12 @@ namespace OrleansMl.Engines.Torch.Datasets;
 /// <summary>Reads all rows of a dataset version, only the columns that a plan needs, shard by shard into a table per split.</summary>
 /// <param name="reader">Reads the shards.</param>
 /// <param name="placement">Decides between memory and disk; null: always memory.</param>
-internal sealed class TableLoader(IDatasetReader reader, TablePlacement? placement = null)
+/// <param name="pulse">Called for each batch.</param>
+internal sealed class TableLoader(
+    IDatasetReader reader,
+    TablePlacement? placement = null,
+    Action? pulse = null
+)
 {
     /// <summary>Rows kept raw, to check the exported model with.</summary>
     public const int RawRows = 16;
@@ -97,6 +102,7 @@ internal sealed class TableLoader(IDatasetReader reader, TablePlacement? placeme
             {
                 stop.ThrowIfCancellationRequested();
                 placement?.Pulse();
+                pulse?.Invoke();
                 for (var row = 0; row < batch.Rows; row++)
                 {
                     if (filler.Add(batch, row) == rawSplit && !raw.Full)

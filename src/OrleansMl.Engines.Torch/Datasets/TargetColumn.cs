@@ -17,6 +17,15 @@ internal abstract record TargetColumn
             _ => ((Number)this).Values,
         };
 
+    /// <summary>Returns a row's class index, flag or number.</summary>
+    public float Read(int row) =>
+        this switch
+        {
+            Category category => category.Classes[row][0],
+            Binary binary => binary.Flags[row][0],
+            _ => ((Number)this).Values[row][0],
+        };
+
     /// <summary>The same column's rows of two splits.</summary>
     public TargetColumn Then(TargetColumn more) =>
         (this, more) switch

@@ -9,6 +9,8 @@ using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Export.Trees;
 using OrleansMl.Engines.Torch.Fitting.Trees;
 using OrleansMl.Engines.Torch.Training;
+using OrleansMl.Engines.Torch.Training.Recording;
+using OrleansMl.Engines.Torch.Training.Steps;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Fitting;
@@ -50,13 +52,15 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <param name="observer">Who is told.</param>
     /// <param name="time">For seconds of training and between checkpoints.</param>
     /// <param name="batcher">Opens the device; called only if a network is trained.</param>
+    /// <param name="record">Starts the diagnostics of a network; null records nothing.</param>
     public FittedTraining(
         AttemptInput job,
         TrainingPlan plan,
         Func<TrainingPlan, TrainingTables> load,
         ITrainingObserver observer,
         TimeProvider time,
-        Func<MicroBatcher> batcher
+        Func<MicroBatcher> batcher,
+        Func<StepContext, NetworkRecorder>? record = null
     )
     {
         (_job, _plan, _observer, _time) = (job, plan, observer, time);
@@ -66,7 +70,8 @@ internal sealed class FittedTraining : ITrainingAttempt
             job,
             new QuietObserver(observer, () => Progress),
             time,
-            batcher
+            batcher,
+            record
         );
         _clock = new TrainingClock(time, job.TrainingSecondsBefore);
         _fingerprint = TrainingCheckpoint.FingerprintOf(job);

@@ -7,6 +7,8 @@ using OrleansMl.Engines.Torch.Export.Trees;
 using OrleansMl.Engines.Torch.Fitting.Trees;
 using OrleansMl.Engines.Torch.Solving;
 using OrleansMl.Engines.Torch.Training;
+using OrleansMl.Engines.Torch.Training.Recording;
+using OrleansMl.Engines.Torch.Training.Steps;
 
 namespace OrleansMl.Engines.Torch.Fitting;
 
@@ -15,13 +17,15 @@ internal sealed class NetworkTrainer(
     AttemptInput job,
     ITrainingObserver observer,
     TimeProvider time,
-    Func<MicroBatcher> batcher
+    Func<MicroBatcher> batcher,
+    Func<StepContext, NetworkRecorder>? record = null
 )
 {
     /// <summary>With fewer values, threads gain little on an idle machine and wait for each other on a busy one.</summary>
     private const long ManyValues = 1_000_000;
 
-    private static readonly TrainingProgress Nothing = new()
+    /// <summary>The progress before the first step.</summary>
+    public static readonly TrainingProgress Nothing = new()
     {
         Step = 0,
         TotalSteps = 0,
@@ -70,7 +74,7 @@ internal sealed class NetworkTrainer(
         TrainingAttempt training =
             plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
                 ? new NewtonTrainer(part, alone, tables, observer, time, batcher())
-                : new Trainer(part, alone, tables, observer, time, batcher());
+                : new Trainer(part, alone, tables, observer, time, batcher(), record: record);
         training.Run();
         return new FittedNetwork(training, (training as Trainer)?.BestEpoch ?? 1);
     }

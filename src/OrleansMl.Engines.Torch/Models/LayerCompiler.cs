@@ -6,7 +6,10 @@ using static TorchSharp.torch.nn.functional;
 namespace OrleansMl.Engines.Torch.Models;
 
 /// <summary>Makes what runs from the specification that the exporter reads too.</summary>
-internal sealed class LayerCompiler(NetworkParameters parameters)
+internal sealed class LayerCompiler(
+    NetworkParameters parameters,
+    ActivationObserver? activations = null
+)
 {
     private const double Momentum = 0.1;
     private const double Epsilon = 1e-5;
@@ -29,7 +32,7 @@ internal sealed class LayerCompiler(NetworkParameters parameters)
             {
                 // The maximum and ReLU commute, gradients included; pooling first leaves ReLU a quarter of the work.
                 steps.Add(Compile(pool));
-                steps.Add(static (x, _) => x.relu_());
+                steps.Add(Observe(name, ActivationKind.Relu, static (x, _) => x.relu_()));
                 i++;
                 continue;
             }
@@ -101,7 +104,7 @@ internal sealed class LayerCompiler(NetworkParameters parameters)
                 long[] normalized = [norm.Features];
                 return (x, _) => layer_norm(x, normalized, gain, center, Epsilon);
             case ActivationLayer activation:
-                return Compile(activation.Kind, fresh);
+                return Observe(name, activation.Kind, Compile(activation.Kind, fresh));
             case DropoutLayer drop:
                 return (x, training) =>
                     training && drop.Probability > 0 ? dropout(x, drop.Probability, true) : x;
@@ -120,6 +123,19 @@ internal sealed class LayerCompiler(NetworkParameters parameters)
                     $"The layer type {layer.GetType().Name} is not supported."
                 );
         }
+    }
+
+    private LayerStep Observe(string name, ActivationKind kind, LayerStep activation)
+    {
+        if (activations is null)
+            return activation;
+
+        return (x, training) =>
+        {
+            var output = activation(x, training);
+            activations(name, kind, output);
+            return output;
+        };
     }
 
     private static LayerStep Compile(MaxPool2dLayer pool) =>

@@ -8,17 +8,21 @@ internal static class ModelPlanExtensions
 {
     /// <summary>Whether training it draws random numbers.</summary>
     public static bool HasDropout(this ModelPlan plan) =>
+        LayersOf(plan).Any(layer => layer is DropoutLayer { Probability: > 0 });
+
+    /// <summary>Whether it has a nonlinear layer.</summary>
+    public static bool HasActivation(this ModelPlan plan) =>
+        LayersOf(plan).Any(layer => layer is ActivationLayer);
+
+    private static IEnumerable<Layer> LayersOf(ModelPlan plan) =>
         plan
             .Inputs.SelectMany(input => input.Encoder)
             .Concat(plan.Combiner)
             .Concat(plan.Heads.SelectMany(head => head.Layers))
-            .Any(HasDropout);
+            .SelectMany(Flatten);
 
-    private static bool HasDropout(Layer layer) =>
-        layer switch
-        {
-            DropoutLayer dropout => dropout.Probability > 0,
-            ResidualLayer residual => residual.Body.Concat(residual.Shortcut).Any(HasDropout),
-            _ => false,
-        };
+    private static IEnumerable<Layer> Flatten(Layer layer) =>
+        layer is ResidualLayer residual
+            ? residual.Body.Concat(residual.Shortcut).SelectMany(Flatten)
+            : [layer];
 }

@@ -13,11 +13,15 @@ internal sealed class Network
     private readonly IReadOnlyList<LayerStep> _heads;
 
     /// <summary>Binds a plan to its parameters.</summary>
-    public Network(ModelPlan plan, NetworkParameters parameters)
+    public Network(
+        ModelPlan plan,
+        NetworkParameters parameters,
+        ActivationObserver? activations = null
+    )
     {
         Plan = plan;
         Parameters = parameters;
-        var compiler = new LayerCompiler(parameters);
+        var compiler = new LayerCompiler(parameters, activations);
         _groups =
         [
             .. InputGroup

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Training.Diagnostics;
+
 namespace OrleansMl.Engines.Torch.Training;
 
 /// <summary>What a checkpoint says in its metadata.</summary>
@@ -50,4 +52,7 @@ internal sealed record CheckpointHeader
 
     /// <summary>Epochs since the best.</summary>
     public int EpochsWithout { get; init; }
+
+    /// <summary>The measurements of the diagnostics so far.</summary>
+    public TrainingHistory? History { get; init; }
 }

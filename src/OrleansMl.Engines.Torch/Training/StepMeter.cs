@@ -90,7 +90,7 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
     {
         if (!float.IsFinite(loss))
             throw new InvalidInputException(
-                $"The loss at step {step} is {loss}: training has diverged, and a retry would diverge too. Lower trainer.optimizer.learning_rate, set trainer.clip_norm (1 is typical), add warm-up steps, or check the target for extreme values."
+                $"The loss at step {step} is {loss}: training has diverged, and a retry would diverge too. Lower trainer.optimizer.learning_rate, set trainer.gradient_clipping: {{ norm: 1 }}, add warm-up steps, or check the target for extreme values."
             );
         Interval.Loss += (double)loss * rows;
         Interval.Rows += rows;

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Schedules;
 using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Engines.Torch.Continuing;
@@ -9,6 +10,7 @@ using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Sharing;
+using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;
 using OrleansMl.Updates.Numbers;
 using TorchSharp;
@@ -34,6 +36,7 @@ internal sealed class Trainer : TrainingAttempt
     private readonly Consolidation? _consolidation;
     private readonly Distillation? _distillation;
     private readonly StepExtensions _extensions;
+    private readonly NetworkRecorder? _recorder;
     private readonly TrainingPart _part;
     private readonly WorkersConfig? _workers;
     private readonly LeadingRounds? _rounds;
@@ -54,7 +57,8 @@ internal sealed class Trainer : TrainingAttempt
         ITrainingObserver observer,
         TimeProvider time,
         MicroBatcher batcher,
-        ITrainingRounds? rounds = null
+        ITrainingRounds? rounds = null,
+        Func<StepContext, NetworkRecorder>? record = null
     )
         : base(job, plan, tables, observer, time, batcher)
     {
@@ -85,7 +89,9 @@ internal sealed class Trainer : TrainingAttempt
             _consolidation = new(Network, tables.Earlier, strength, Device, observer.Stop);
         if (_continuation is { Distillation: > 0 })
             _distillation = new(Network, _continuation, Device);
-        _extensions = new(new StepContext(job, plan, tables, _length, Network, _loss, batcher));
+        var context = new StepContext(job, plan, tables, _length, Network, _loss, batcher);
+        _extensions = new(context);
+        _recorder = record?.Invoke(context);
         if (rounds is not null && _workers is not null && !_part.Follows)
             _rounds = new LeadingRounds(
                 rounds,
@@ -146,6 +152,7 @@ internal sealed class Trainer : TrainingAttempt
         }
         if (_earlyStopping?.BestWeights is { } best)
             Network.Parameters.Set(best);
+        _recorder?.Probe(_step);
         NeutralValues.Set(Network, Tables.Train, _part.Of == 1);
         return true;
     }
@@ -229,7 +236,9 @@ internal sealed class Trainer : TrainingAttempt
         var there = batch.To(Device);
         there = _extensions.Transform?.Apply(there, _step) ?? there;
         var (loss, outputs) = Batcher.Backward(Network, there, seed, all => Objective(all, there));
+        _recorder?.BeforeUpdate(_step + 1, loss.item<float>());
         Update(batch.Rows);
+        _recorder?.AfterUpdate(_step);
         _meter.Add(_step, loss, outputs, batch);
     }
 
@@ -349,6 +358,7 @@ internal sealed class Trainer : TrainingAttempt
         {
             var metrics = Clock.Pause(() => Evaluate(Tables.Validation)).Compute();
             points.Add(Point("validation", metrics));
+            _recorder?.AddValidationLoss(metrics[MetricNames.Loss]);
             _earlyStopping?.Observe(metrics, Network.Parameters.ToArrays);
         }
         Observer.OnProgress(Progress, points);
@@ -368,6 +378,7 @@ internal sealed class Trainer : TrainingAttempt
                 Epoch = _meter.Epoch,
                 Best = _earlyStopping?.Best,
                 EpochsWithout = _earlyStopping?.EpochsWithout ?? 0,
+                History = _recorder?.History,
             },
             Model = Network.Parameters.ToArrays(),
             Optimizer = Slots.ToDictionary(
@@ -394,6 +405,7 @@ internal sealed class Trainer : TrainingAttempt
             else
                 _optimizer.Write(slot, values);
         }
+        _recorder?.Restore(checkpoint.Header.History);
         _meter.Restore(checkpoint.Header.Interval, checkpoint.Header.Epoch);
         _earlyStopping?.Restore(
             checkpoint.Header.Best,

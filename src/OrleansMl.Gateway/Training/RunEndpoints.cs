@@ -8,6 +8,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training;
 using OrleansMl.Gateway.Operations;
@@ -55,6 +56,11 @@ internal static class RunEndpoints
                 "Whether to return an earlier run with the same configuration and data instead of starting a new one; default false.",
                 JsonSchemaType.Boolean
             )
+            .TakesQuery(
+                "sanity",
+                "Whether to fit a handful of rows first, and to fail the run if the configuration cannot; default false.",
+                JsonSchemaType.Boolean
+            )
             .Accepts<string>("application/json", DocumentText.AllTypes)
             .Produces<TrainingRunSnapshot>(StatusCodes.Status202Accepted);
         runs.MapPost("/check", CheckAsync)
@@ -88,6 +94,12 @@ internal static class RunEndpoints
                 "Maximum number of points; default 1,000.",
                 JsonSchemaType.Integer
             );
+        runs.MapGet("/{id}/tensorboard", ExportAsync)
+            .WithSummary(
+                "Download a run's curves, histograms and graph as a TensorBoard event file"
+            )
+            .WithName("exportRunToTensorBoard")
+            .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream");
         runs.MapGet("/{id}/events", EventsAsync)
             .WithSummary("Follow a run as Server-Sent Events")
             .WithName("followRun")
@@ -120,8 +132,12 @@ internal static class RunEndpoints
             yaml,
             runId is null ? null : qualified,
             Caller.Name(context),
-            QueryReading.Priority(context.Request),
-            QueryReading.Flag(context.Request, "reuse"),
+            new RunSubmitOptions
+            {
+                Priority = QueryReading.Priority(context.Request),
+                Reuse = QueryReading.Flag(context.Request, "reuse"),
+                Sanity = QueryReading.Flag(context.Request, "sanity"),
+            },
             model => Caller.RequireModel(context, model),
             context.RequestAborted
         );
@@ -221,6 +237,19 @@ internal static class RunEndpoints
         var run = await FindAsync(id, context);
         return await metrics.ReadAsync(run.Id, series, limit, context.RequestAborted);
     }
+
+    private static async Task<IResult> ExportAsync(
+        string id,
+        ITrainingMetricsStore metrics,
+        IArtifactStore artifacts,
+        HttpContext context
+    ) =>
+        await RunExport.ToTensorBoardAsync(
+            await FindAsync(id, context),
+            metrics,
+            artifacts,
+            context.RequestAborted
+        );
 
     private static async Task EventsAsync(string id, RunEvents events, HttpContext context)
     {

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Training.Diagnostics;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
@@ -66,6 +67,8 @@ internal sealed partial class TrainingRunGrain
         (_progress, _unpublishedPoints) = (report.Progress, report.Points);
         foreach (var point in report.Points)
             _elapsedSeconds = Math.Max(_elapsedSeconds, point.ElapsedSeconds);
+        if (report.Diagnostics is { } diagnostics)
+            await StoreAsync(diagnostics);
         return await ReportAsync(new WorkReport { Attempt = report.Attempt }, cancellationToken);
     }
 
@@ -172,6 +175,17 @@ internal sealed partial class TrainingRunGrain
             .ToList();
         _areDroppedRemoved = false;
         return State with { Checkpoints = keep, Dropped = dropped };
+    }
+
+    private async Task StoreAsync(TrainingDiagnostics diagnostics)
+    {
+        var earlier = State.Diagnostics?.History;
+        if (diagnostics.History is { } history)
+            await References.AddAsync(Owner, [history], CancellationToken.None);
+
+        await CommitAsync(State with { Diagnostics = diagnostics }, State.Course);
+        if (earlier is { } replaced && replaced != diagnostics.History)
+            await References.RemoveAsync(Owner, [replaced], CancellationToken.None);
     }
 
     private AttemptAssignment CreateAssignment(DatasetManifest dataset)

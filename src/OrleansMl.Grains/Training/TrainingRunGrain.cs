@@ -198,6 +198,7 @@ internal sealed partial class TrainingRunGrain(
             CancelRequested = state.CancelRequested,
             Notes = state.Notes,
             Warnings = state.Warnings,
+            Diagnostics = state.Diagnostics,
         };
     }
 

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Training.Diagnostics;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Work;
@@ -93,6 +94,9 @@ internal sealed record TrainingRunState : IWorkState<TrainingRunState>
 
     [Id(23)]
     public IReadOnlyList<TrainingWarning>? Warnings { get; init; }
+
+    [Id(30)]
+    public TrainingDiagnostics? Diagnostics { get; init; }
 
     long IWorkState<TrainingRunState>.Revision => Sequence;
 

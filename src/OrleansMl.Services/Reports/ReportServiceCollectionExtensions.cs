@@ -25,6 +25,7 @@ public static class ReportServiceCollectionExtensions
         services.AddSingleton<IReportSection, PerformanceSection>();
 
         // Debugging
+        services.AddSingleton<IReportSection, DebuggingSection>();
 
         // Interpretability
         services.AddSingleton<IReportSection, InterpretabilitySection>();

@@ -53,7 +53,7 @@ public sealed class RunSubmission(
     /// <exception cref="InvalidInputException">The configuration is invalid or does not match its dataset. Each error includes its location.</exception>
     /// <exception cref="NotFoundException">The dataset was not found.</exception>
     /// <exception cref="ConflictException">The id belongs to another run, or the configuration cannot be used until the cluster upgrade is finished.</exception>
-    public async Task<TrainingRunSnapshot> SubmitAsync(
+    public Task<TrainingRunSnapshot> SubmitAsync(
         string yaml,
         string? runId,
         string by,
@@ -61,8 +61,27 @@ public sealed class RunSubmission(
         bool reuse,
         Action<string> requireModel,
         CancellationToken cancellationToken
+    ) =>
+        SubmitAsync(
+            yaml,
+            runId,
+            by,
+            new RunSubmitOptions { Priority = priority, Reuse = reuse },
+            requireModel,
+            cancellationToken
+        );
+
+    /// <summary>Submits a run with options; otherwise the same as the other overload.</summary>
+    public async Task<TrainingRunSnapshot> SubmitAsync(
+        string yaml,
+        string? runId,
+        string by,
+        RunSubmitOptions options,
+        Action<string> requireModel,
+        CancellationToken cancellationToken
     )
     {
+        ArgumentNullException.ThrowIfNull(options);
         var config = Parse(yaml, requireModel);
         var id = runId ?? GenerateId(config);
         projects.RequireNoProjectName(id);
@@ -80,9 +99,12 @@ public sealed class RunSubmission(
 
         config = await ResolveOptionalStartAsync(config, requireModel, cancellationToken);
         var (spec, notes) = await CreateSpecAsync(config, cancellationToken);
+        if (options.Sanity)
+            await RequireSanityCheckAsync(spec, cancellationToken);
+
         // Online runs are never reused, because a topic supplies different events each time.
         if (
-            reuse
+            options.Reuse
             && spec.Topic is null
             && await FindReusableRunAsync(spec, cancellationToken) is { } earlier
         )
@@ -101,13 +123,24 @@ public sealed class RunSubmission(
             spec with
             {
                 SubmittedBy = by,
-                Priority = priority,
+                Priority = options.Priority,
+                ChecksSanity = options.Sanity,
             },
             cancellationToken
         );
         // A run only stores its notes after training, but the submitter needs them now.
         return run.Notes.Count == 0 ? run with { Notes = [.. notes, .. warnings] } : run;
     }
+
+    private Task RequireSanityCheckAsync(
+        TrainingRunSpec spec,
+        CancellationToken cancellationToken
+    ) =>
+        spec.Topic is null
+            ? upgrade.RequireAsync(IClusterUpgrade.Since020, "Sanity checks", cancellationToken)
+            : throw new InvalidInputException(
+                "The sanity check is not available for online or differentially private training. Submit the run without it."
+            );
 
     private async Task<TrainingRunSnapshot?> FindReusableRunAsync(
         TrainingRunSpec spec,
@@ -141,8 +174,8 @@ public sealed class RunSubmission(
             yield return use;
     }
 
-    /// <summary>Throws if <see cref="SubmitAsync"/> would reject the configuration now. Submits nothing.</summary>
-    /// <inheritdoc cref="SubmitAsync"/>
+    /// <summary>Throws if a submission would reject the configuration now. Submits nothing.</summary>
+    /// <inheritdoc cref="SubmitAsync(string, string?, string, int, bool, Action{string}, CancellationToken)"/>
     public Task RequirePlannableAsync(
         string yaml,
         Action<string> requireModel,
@@ -167,7 +200,7 @@ public sealed class RunSubmission(
     }
 
     /// <summary>Describes what a submission would do, without submitting it.</summary>
-    /// <inheritdoc cref="SubmitAsync"/>
+    /// <inheritdoc cref="SubmitAsync(string, string?, string, int, bool, Action{string}, CancellationToken)"/>
     public async Task<RunCheck> CheckAsync(
         string yaml,
         Action<string> requireModel,

@@ -32,17 +32,7 @@ internal sealed class AnalysisWork(
             using var files = new AttemptFiles(id => services.Local.AcquireAsync(id, kill.Token));
             var job = await PrepareAsync(work.Document, files, scratch, device, stop);
 
-            AttemptVerdict? verdict = null;
-            var worker = WorkerCall.RunAsync(
-                services,
-                slot,
-                job,
-                kill,
-                received => verdict = received,
-                (channel, process, watch) =>
-                    WaitForEndAsync(channel, process, watch, () => verdict, stop),
-                givesWay: true
-            );
+            var worker = RunWorkerAsync(services, slot, job, kill, stop);
             await devices.GuardAsync(device, worker, stop);
 
             await using var result = File.OpenRead(job.Analysis!.ResultPath);
@@ -53,6 +43,28 @@ internal sealed class AnalysisWork(
         {
             Directory.Delete(scratch, recursive: true);
         }
+    }
+
+    /// <summary>Runs a job that reports no progress and leaves its results in files.</summary>
+    public static Task<TrainingOutcome> RunWorkerAsync(
+        SupervisorServices services,
+        string slot,
+        AttemptInput job,
+        CancellationTokenSource kill,
+        CancellationToken stop
+    )
+    {
+        AttemptVerdict? verdict = null;
+        return WorkerCall.RunAsync(
+            services,
+            slot,
+            job,
+            kill,
+            received => verdict = received,
+            (channel, process, watch) =>
+                WaitForEndAsync(channel, process, watch, () => verdict, stop),
+            givesWay: true
+        );
     }
 
     private async Task<AttemptInput> PrepareAsync(

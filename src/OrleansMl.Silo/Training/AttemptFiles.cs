@@ -34,6 +34,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         {
             Config = spec.Config,
             DataDecides = spec.DataDecides,
+            ChecksSanity = spec.ChecksSanity,
             Dataset = JoinedRows.AsSource(dataset, spec.Data?.Source),
             ShardPaths = paths,
             Start = spec.Start is { } start

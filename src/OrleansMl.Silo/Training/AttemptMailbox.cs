@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Diagnostics;
 using OrleansMl.Core.Training.Workers;
 
 namespace OrleansMl.Silo.Training;
@@ -18,6 +19,7 @@ internal sealed class AttemptMailbox(int maxPendingPoints, Action<WorkerCheckpoi
     private readonly Queue<MetricPoint> _points = new();
     private TrainingProgress? _progress;
     private WorkerCheckpoint? _checkpoint;
+    private DiagnosticsUpdate? _diagnostics;
     private TaskCompletionSource _room = Completed();
 
     /// <summary>Ends when there is room for more points.</summary>
@@ -36,6 +38,7 @@ internal sealed class AttemptMailbox(int maxPendingPoints, Action<WorkerCheckpoi
         lock (_lock)
         {
             _progress = message.Progress;
+            _diagnostics = message.Diagnostics ?? _diagnostics;
             foreach (var point in message.Points)
                 _points.Enqueue(point);
             if (_points.Count >= maxPendingPoints && _room.Task.IsCompleted)
@@ -96,7 +99,8 @@ internal sealed class AttemptMailbox(int maxPendingPoints, Action<WorkerCheckpoi
             _progress = null;
             var checkpoint = _checkpoint;
             _checkpoint = null;
-            return new Batch(progress, points, checkpoint);
+            (var diagnostics, _diagnostics) = (_diagnostics, null);
+            return new Batch(progress, points, checkpoint, diagnostics);
         }
     }
 
@@ -111,9 +115,11 @@ internal sealed class AttemptMailbox(int maxPendingPoints, Action<WorkerCheckpoi
     /// <param name="Progress">Null when there is only a checkpoint.</param>
     /// <param name="Points">At most 1,000.</param>
     /// <param name="Checkpoint">To store after the points were told.</param>
+    /// <param name="Diagnostics">New results of the diagnostics, if there are any.</param>
     internal sealed record Batch(
         TrainingProgress? Progress,
         IReadOnlyList<MetricPoint> Points,
-        WorkerCheckpoint? Checkpoint
+        WorkerCheckpoint? Checkpoint,
+        DiagnosticsUpdate? Diagnostics = null
     );
 }

@@ -1,7 +1,9 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Training.Diagnostics;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Diagnostics;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Silo.Operations;
 using Polly;
@@ -121,6 +123,7 @@ internal sealed partial class AttemptReporter
                 Attempt = _attempt,
                 Progress = progress,
                 Points = batch.Points,
+                Diagnostics = await StoreAsync(batch.Diagnostics, cancellationToken),
             };
             directive = await CallAsync(
                 token => _grain.ReportAsync(report, token),
@@ -156,6 +159,17 @@ internal sealed partial class AttemptReporter
         LogCheckpoint(_run, _attempt, checkpoint.Step, info.Id, directive);
         return directive;
     }
+
+    private async Task<TrainingDiagnostics?> StoreAsync(
+        DiagnosticsUpdate? update,
+        CancellationToken cancellationToken
+    ) =>
+        update?.HistoryPath is { } path
+            ? update.Diagnostics with
+            {
+                History = (await PutAsync(path, cancellationToken)).Id,
+            }
+            : update?.Diagnostics;
 
     private async Task<ArtifactInfo> PutAsync(string path, CancellationToken cancellationToken) =>
         await _retry.ExecuteAsync(

@@ -3,9 +3,11 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
+using OrleansMl.Core.Screening;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Trust;
+using OrleansMl.Services.Screening;
 using OrleansMl.Services.Training.Sharing;
 using OrleansMl.Services.Work;
 using OrleansMl.Silo.Operations;
@@ -76,6 +78,16 @@ internal static class SupervisionServiceCollectionExtensions
             }
         );
         services.AddWork<AnalysisWork>(AnalysisDocument.Kind, options => options.Slots = _ => 0);
+        services.AddSingleton<CleanedDatasets>();
+        services.AddWork<ScreeningJobWork>(ScreeningJob.Kind, options => options.Slots = _ => 0);
+        services.AddWork<ScreeningWork>(
+            ScreeningDocument.Kind,
+            options =>
+            {
+                options.WaitsForComputeSlots = true;
+                options.Slots = _ => trains ? 4 : 0;
+            }
+        );
         var trials = TrialSlots.Of(silo);
         services.AddSingleton(trials);
         services.AddSingleton<WarmWorkers>();

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Diagnostics;
 using OrleansMl.Core.Training.Workers;
 
 namespace OrleansMl.Worker.Training;
@@ -16,6 +17,14 @@ internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver,
     private readonly Lock _flushing = new();
     private List<MetricPoint> _points = [];
     private TrainingProgress? _progress;
+    private TrainingProgress _latest = new()
+    {
+        Step = 0,
+        TotalSteps = 0,
+        Epoch = 0,
+        Epochs = 0,
+    };
+    private DiagnosticsUpdate? _diagnostics;
     private long _step;
     private long _activity;
     private volatile bool _handOverRequested;
@@ -44,7 +53,7 @@ internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver,
         bool full;
         lock (_gathering)
         {
-            _progress = progress;
+            _progress = _latest = progress;
             _points.AddRange(points);
             full = _points.Count >= WorkerProtocol.MaxPointsPerFrame;
         }
@@ -56,6 +65,13 @@ internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver,
 
     /// <inheritdoc/>
     public void OnActivity() => Interlocked.Increment(ref _activity);
+
+    /// <inheritdoc/>
+    public void OnDiagnostics(DiagnosticsUpdate update)
+    {
+        lock (_gathering)
+            (_diagnostics, _progress) = (update, _latest);
+    }
 
     /// <summary>The engine waits for other slots: it isn't stuck.</summary>
     public void Wait() => Interlocked.Increment(ref _activity);
@@ -75,12 +91,14 @@ internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver,
         {
             TrainingProgress? progress;
             List<MetricPoint> points;
+            DiagnosticsUpdate? diagnostics;
             lock (_gathering)
             {
                 progress = _progress;
                 points = _points;
                 _progress = null;
                 _points = [];
+                (diagnostics, _diagnostics) = (_diagnostics, null);
             }
             if (progress is null)
                 return;
@@ -93,6 +111,7 @@ internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver,
                     {
                         Progress = progress,
                         Points = points.GetRange(sent, count),
+                        Diagnostics = sent == 0 ? diagnostics : null,
                     }
                 );
                 sent += count;

@@ -91,6 +91,9 @@ class Task(Displayed):
         if file not in self.files and file not in self.refresh().files:
             raise NotFoundError(f"Task {self.id} has no file {file!r}. Its files are {self.files}.")
         target = Path(Path(file).name if path is None else path)
+        return self._save(api(self._route, self.id, "files", file), target)
+
+    def _save(self, route: str, target: Path) -> Path:
         partial = target.with_name(f"{target.name}.{new_id()}.partial")
 
         def save(response: HTTPResponse) -> None:
@@ -100,7 +103,7 @@ class Task(Displayed):
                 raise IncompleteRead(b"", response.length)
 
         try:
-            self._transport.call("GET", api(self._route, self.id, "files", file), save)
+            self._transport.call("GET", route, save)
             partial.replace(target)
         finally:
             partial.unlink(missing_ok=True)

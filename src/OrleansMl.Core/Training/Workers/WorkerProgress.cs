@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Diagnostics;
 
 namespace OrleansMl.Core.Training.Workers;
 
@@ -10,4 +11,7 @@ public sealed record WorkerProgress : WorkerMessage
 
     /// <summary>New points, in order, at most <see cref="WorkerProtocol.MaxPointsPerFrame"/>.</summary>
     public required IReadOnlyList<MetricPoint> Points { get; init; }
+
+    /// <summary>New results of the diagnostics, if there are any.</summary>
+    public DiagnosticsUpdate? Diagnostics { get; init; }
 }

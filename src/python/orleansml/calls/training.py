@@ -23,6 +23,7 @@ class TrainingCalls(DatasetCalls):
         /,
         *,
         run_id: str | None = None,
+        sanity: bool = False,
         wait: bool = True,
         progress: bool | None = None,
         **keys: Any,
@@ -31,6 +32,7 @@ class TrainingCalls(DatasetCalls):
 
         The training configuration is a dict, YAML text, the path of a file, or keyword arguments:
         `train(model="churn", dataset="customers", input_features="all", output_features=[...])`.
+        With `sanity`, the run first fits a handful of rows, and fails if the configuration cannot.
         """
         if config is None or isinstance(config, Mapping):
             config = {**(config or {}), **keys}
@@ -39,7 +41,8 @@ class TrainingCalls(DatasetCalls):
         elif keys:
             raise InvalidInputError(f"Keyword arguments ({', '.join(keys)}) can be added to a dict, but not to YAML.")
 
-        submitted = self._transport.send("POST", api("runs"), document_body(config), runId=run_id or new_id())
+        query = given(runId=run_id or new_id(), sanity=sanity or None)
+        submitted = self._transport.send("POST", api("runs"), document_body(config), **query)
         run = Run(self._transport, submitted)
         return run.wait(progress=progress) if wait else run
 

@@ -165,6 +165,7 @@ internal static class AccessTable
         GET /api/v1/models/{model}/usage
         GET /api/v1/runs/{id}
         GET /api/v1/runs/{id}/metrics
+        GET /api/v1/runs/{id}/tensorboard
         GET /api/v1/runs/{id}/events
         GET /api/v1/runs/compare => /api/v1/runs/compare?ids=a.first,$
         POST /api/v1/runs/check <- {{{{Run}}}}

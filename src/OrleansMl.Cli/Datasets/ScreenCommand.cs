@@ -1,0 +1,88 @@
+using System.CommandLine;
+using System.Text.Json;
+using OrleansMl.Cli.Work;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets.Screening;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Screening;
+
+namespace OrleansMl.Cli.Datasets;
+
+/// <summary><c>oml dataset screen</c>.</summary>
+internal static class ScreenCommand
+{
+    public static Command Build()
+    {
+        var command = new Command(
+            "screen",
+            "Rank rows by how likely they are mislabeled or poisoned with a backdoor."
+        ).Examples(
+            "oml dataset screen fashion --target label --output suspects.csv",
+            "oml dataset screen tickets --target team --save-as tickets-clean"
+        );
+        var dataset = DatasetCommand.Dataset(command);
+        var target = command.Option<string>("--target COLUMN", "The column with the class labels.");
+        target.Required = true;
+        var except = command.Option<string[]>(
+            "--except COLUMN",
+            "A column to ignore, such as a copy of the label; repeatable."
+        );
+        var minScore = command.Option<double?>(
+            "--min-score SCORE",
+            "Flag the rows with at least this score, above 0 and at most 1. Default: as many rows as possible, of which an estimated two thirds or more are mislabeled."
+        );
+        var output = command.Option<string?>(
+            "--output FILE",
+            "Write all rows to this CSV file, most suspect first."
+        );
+        var saveAs = command.Option<string?>(
+            "--save-as DATASET",
+            "Save the data under this name, without poisoned rows and without the flagged rows of the training split."
+        );
+        return command.Runs(async session =>
+        {
+            var keys = new Dictionary<string, object?>
+            {
+                ["dataset"] = session.Get(dataset),
+                ["target"] = session.Get(target),
+                ["except"] = session.Get(except),
+                ["min_score"] = session.Get(minScore),
+                ["save_as"] = session.Get(saveAs),
+            };
+            var work = await RunAsync(
+                session,
+                JsonSerializer.Serialize(keys.Where(key => key.Value is not null).ToDictionary())
+            );
+            if (session.Get(output) is { } path)
+                await session.Client.Work.DownloadAsync(
+                    work.Id,
+                    ScreeningResult.RowsFile,
+                    path,
+                    session.Stopping
+                );
+
+            var result = JsonSerializer.Deserialize<ScreeningResult>(
+                work.Result!,
+                ContractsJson.Options
+            )!;
+            session.Result(result, () => ScreeningText.Show(session, result));
+        });
+    }
+
+    private static async Task<WorkSnapshot> RunAsync(CliSession session, string document)
+    {
+        var work = await session.Client.Work.SubmitAsync(
+            ScreeningDocument.Kind,
+            document,
+            cancellationToken: session.Stopping
+        );
+        if (work.Phase is not WorkPhase.Succeeded && !session.Json)
+            session.Note($"screening as task {work.Id}; stop it with: oml work cancel {work.Id}");
+
+        await foreach (var next in session.Client.Work.WatchAsync(work.Id, session.Stopping))
+            work = next;
+        return work.Phase is WorkPhase.Succeeded
+            ? work
+            : throw new InvalidInputException(work.Error ?? "the screening was cancelled");
+    }
+}

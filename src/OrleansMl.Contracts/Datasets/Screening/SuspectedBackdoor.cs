@@ -1,0 +1,17 @@
+namespace OrleansMl.Contracts.Datasets.Screening;
+
+/// <summary>A pixel pattern that comes with one label, in images that otherwise look like other classes.</summary>
+public sealed record SuspectedBackdoor
+{
+    /// <summary>The image column.</summary>
+    public required string Column { get; init; }
+
+    /// <summary>The label that the pattern forces.</summary>
+    public required string Label { get; init; }
+
+    /// <summary>Up to 16 pixels of the pattern. Pixels that have the same value in most clean images are left out.</summary>
+    public required IReadOnlyList<TriggerPixel> Pixels { get; init; }
+
+    /// <summary>The number of rows with the pattern and the label.</summary>
+    public required int Rows { get; init; }
+}

@@ -1,0 +1,23 @@
+namespace OrleansMl.Contracts.Training.Diagnostics;
+
+/// <summary>The results of the checks that run during training.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.TrainingDiagnostics")]
+public sealed record TrainingDiagnostics
+{
+    /// <summary>The faults, with causes before their symptoms. While a run trains, they may still change.</summary>
+    [Id(0)]
+    public required IReadOnlyList<TrainingFinding> Findings { get; init; }
+
+    /// <summary>The measurements per layer; empty until the run ends, and for models that are not trained by gradient descent.</summary>
+    [Id(1)]
+    public required IReadOnlyList<LayerDiagnostics> Layers { get; init; }
+
+    /// <summary>The result of the sanity check, in words; null if none was requested, or if it failed and is the run's error.</summary>
+    [Id(2)]
+    public string? Sanity { get; init; }
+
+    /// <summary>The file with the histograms and the graph that a TensorBoard export contains; null until the run ends.</summary>
+    [Id(3)]
+    public Artifacts.ArtifactId? History { get; init; }
+}

@@ -1,0 +1,26 @@
+namespace OrleansMl.Contracts.Training.Diagnostics;
+
+/// <summary>A fault that the diagnostics found in a training run, such as dead units.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.TrainingFinding")]
+public sealed record TrainingFinding
+{
+    /// <summary>The kind of fault; see <see cref="TrainingFindingCodes"/>.</summary>
+    [Id(0)]
+    public required string Code { get; init; }
+
+    /// <summary>The fault, in one sentence.</summary>
+    [Id(1)]
+    public required string Message { get; init; }
+
+    /// <summary>The measurement that shows it.</summary>
+    [Id(2)]
+    public required string Figure { get; init; }
+
+    /// <summary>What to change.</summary>
+    [Id(3)]
+    public required string Advice { get; init; }
+
+    /// <summary>Returns the fault, the measurement and the advice as one paragraph.</summary>
+    public override string ToString() => $"{Message.TrimEnd('.')} ({Figure}). {Advice}";
+}

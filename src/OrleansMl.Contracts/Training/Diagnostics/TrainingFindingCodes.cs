@@ -1,0 +1,44 @@
+namespace OrleansMl.Contracts.Training.Diagnostics;
+
+/// <summary>The values of <see cref="TrainingFinding.Code"/>.</summary>
+public static class TrainingFindingCodes
+{
+    /// <summary>The weight updates are so large that they destroy what was learned.</summary>
+    public const string LearningRateTooHigh = "learning_rate_too_high";
+
+    /// <summary>The weight updates are too small for the model to converge in its steps.</summary>
+    public const string LearningRateTooLow = "learning_rate_too_low";
+
+    /// <summary>The gradients grew by orders of magnitude, or overflowed.</summary>
+    public const string ExplodingGradients = "exploding_gradients";
+
+    /// <summary>Early layers receive almost no gradient.</summary>
+    public const string VanishingGradients = "vanishing_gradients";
+
+    /// <summary>Most units of a layer are zero for every row.</summary>
+    public const string DeadUnits = "dead_units";
+
+    /// <summary>Most activations of a tanh or sigmoid layer are at their limits.</summary>
+    public const string SaturatedUnits = "saturated_units";
+
+    /// <summary>An input has the same value in every training row.</summary>
+    public const string ConstantInput = "constant_input";
+
+    /// <summary>An input reaches a network with very large values.</summary>
+    public const string UnscaledInput = "unscaled_input";
+
+    /// <summary>The inputs predict the label of a neighboring row instead of their own.</summary>
+    public const string ShiftedLabels = "shifted_labels";
+
+    /// <summary>The model fits its training rows but predicts held-out rows no better than guessing.</summary>
+    public const string MemorizedNoise = "memorized_noise";
+
+    /// <summary>The model fits its training rows at the expense of held-out rows.</summary>
+    public const string Overfitting = "overfitting";
+
+    /// <summary>The model misses a signal that is in its training rows.</summary>
+    public const string Underfitting = "underfitting";
+
+    /// <summary>The model fits its training rows no better than a constant prediction.</summary>
+    public const string LossNotFalling = "loss_not_falling";
+}

@@ -1,0 +1,58 @@
+using OrleansMl.Contracts.Datasets.Screening;
+using OrleansMl.Core.Training.Architectures;
+
+namespace OrleansMl.Core.Screening;
+
+/// <summary>Says what a screening did not check, and when its flags deserve little trust.</summary>
+public static class ScreeningNotes
+{
+    private const double ReliableAccuracy = 0.75;
+    private const double LargeFraction = 0.3;
+    private const int MaxNamed = 5;
+
+    /// <summary>Returns the notes, one sentence each.</summary>
+    public static IReadOnlyList<string> Of(ScreeningPlan plan, RowRanking ranking, int[] labels)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        ArgumentNullException.ThrowIfNull(ranking);
+        ArgumentNullException.ThrowIfNull(labels);
+        var model = plan.Models[0].Model;
+        List<string> notes = [];
+        if (plan.Dataset.Rows > labels.Length)
+            notes.Add(
+                $"{plan.Dataset.Rows - labels.Length:N0} rows have no label and were not ranked."
+            );
+        if (!model.Inputs.Any(input => input.Transform is ImageTransform))
+            notes.Add("Backdoors were not searched for, because the search covers only images.");
+
+        if (!ranking.HasSignal)
+            notes.Add(
+                "The inputs hardly predict the labels, so no row is flagged as mislabeled. If they should, check whether the labels are shifted or shuffled."
+            );
+        else if (
+            ranking.Accuracy < ReliableAccuracy
+            || ranking.Accuracy < 0.87 && model.Heads[0].Classes.Count == 2
+        )
+            notes.Add(
+                "The classes overlap, so many wrong labels cannot be distinguished from hard cases. Use the ranking to order a review, and do not rely on the flags."
+            );
+        if (ranking.Accuracy > 0.999 && model.Inputs.Count > 1)
+            notes.Add(
+                "The inputs determine the labels almost perfectly. If a column is a copy of the label, it hides every error; exclude it."
+            );
+
+        var sizes = labels.CountBy(label => label).ToDictionary();
+        var depleted = ranking
+            .Rows.Where(row => row.Reason is SuspectReason.Mislabeled)
+            .CountBy(row => labels[row.Index])
+            .Where(flagged => flagged.Value > LargeFraction * sizes[flagged.Key])
+            .OrderByDescending(flagged => flagged.Value)
+            .Take(MaxNamed);
+        notes.AddRange(
+            depleted.Select(flagged =>
+                $"{flagged.Value:N0} of the {sizes[flagged.Key]:N0} rows labeled '{model.Heads[0].Classes[flagged.Key]}' are flagged. A rare or hard class can look like noise; review these rows before you remove them."
+            )
+        );
+        return notes;
+    }
+}

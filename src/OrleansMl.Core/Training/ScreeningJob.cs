@@ -1,0 +1,31 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Trust;
+
+namespace OrleansMl.Core.Training;
+
+/// <summary>The part of a screening that a worker runs instead of a training. It writes its files to the scratch directory.</summary>
+/// <param name="Dataset">The version to screen.</param>
+/// <param name="Target">The label column.</param>
+/// <param name="Except">The columns to ignore.</param>
+/// <param name="MinScore">The lowest score that is flagged; null chooses it from the scores.</param>
+public sealed record ScreeningJob(
+    DatasetVersionId Dataset,
+    string Target,
+    IReadOnlyList<string> Except,
+    double? MinScore
+) : IUsesResources
+{
+    /// <summary>The task type.</summary>
+    public const string Kind = "screen-rows";
+
+    /// <summary>The file with the result, as JSON.</summary>
+    public const string ResultFile = "result.json";
+
+    /// <summary>The file with the numbers of the rows that a cleaned dataset leaves out, as a JSON array.</summary>
+    public const string RemovedFile = "removed.json";
+
+    /// <inheritdoc/>
+    public IEnumerable<ResourceUse> GetUses() =>
+        [ResourceUse.Read(ResourceKind.Dataset, Dataset.Name)];
+}

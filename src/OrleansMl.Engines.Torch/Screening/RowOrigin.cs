@@ -1,0 +1,42 @@
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Training;
+using OrleansMl.Engines.Torch.Datasets;
+
+namespace OrleansMl.Engines.Torch.Screening;
+
+/// <summary>Where a labeled row is in its dataset, and where it was imported from.</summary>
+/// <param name="Row">Its position in the dataset, from 0.</param>
+/// <param name="Split">Its split; 0 is the training split.</param>
+/// <param name="File">The text file that it was read from, if any.</param>
+/// <param name="Line">Its first line in that file, from 1.</param>
+internal readonly record struct RowOrigin(long Row, byte Split, string? File, long? Line)
+{
+    /// <summary>Lists the rows that have a value in the target column, which are the rows that a table holds.</summary>
+    public static IReadOnlyList<RowOrigin> ReadAll(
+        IDatasetReader reader,
+        AttemptInput job,
+        string target,
+        Action pulse
+    )
+    {
+        List<RowOrigin> origins = [];
+        var first = 0L;
+        foreach (
+            var batch in job.ShardPaths.SelectMany(path =>
+                reader.ReadShard(path, job.Dataset.Schema, [target], withLines: true)
+            )
+        )
+        {
+            pulse();
+            for (var row = 0; row < batch.Rows; row++)
+            {
+                if (!TableColumnWriter.IsMissing(batch.Columns[0], row))
+                    origins.Add(
+                        new RowOrigin(first + row, batch.Splits[row], batch.File, batch.Lines?[row])
+                    );
+            }
+            first += batch.Rows;
+        }
+        return origins;
+    }
+}

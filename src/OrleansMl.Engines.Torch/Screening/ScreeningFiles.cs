@@ -1,0 +1,73 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets.Screening;
+using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Screening;
+using OrleansMl.Core.Training;
+
+namespace OrleansMl.Engines.Torch.Screening;
+
+/// <summary>Writes a ranking with the dataset's row numbers and labels.</summary>
+internal sealed class ScreeningFiles(
+    RowRanking ranking,
+    IReadOnlyList<RowOrigin> origins,
+    int[] labels,
+    IReadOnlyList<string> classes
+)
+{
+    private const int TopRows = 100;
+
+    private static readonly string[] Splits = ["train", "validation", "test"];
+
+    /// <summary>Returns the first rows of the ranking.</summary>
+    public IReadOnlyList<SuspectRow> Top() => [.. ranking.Rows.Take(TopRows).Select(Describe)];
+
+    /// <summary>Writes the result, the ranking and the rows that a cleaned dataset leaves out.</summary>
+    public void Write(string directory, ScreeningResult result, Action pulse)
+    {
+        // Removing the held-out rows that a model gets wrong would inflate its scores.
+        var removed = ranking.Rows.Where(row =>
+            row.Reason is SuspectReason.Backdoor
+            || (row.Reason is not null && origins[row.Index].Split == 0)
+        );
+        File.WriteAllText(
+            Path.Combine(directory, ScreeningJob.RemovedFile),
+            JsonSerializer.Serialize(removed.Select(row => origins[row.Index].Row))
+        );
+        File.WriteAllText(
+            Path.Combine(directory, ScreeningJob.ResultFile),
+            JsonSerializer.Serialize(result, ContractsJson.Options)
+        );
+
+        using var csv = new StreamWriter(Path.Combine(directory, ScreeningResult.RowsFile));
+        csv.Write("row,split,given_label,suggested_label,score,flagged,reason,file,line\n");
+        var line = new StringBuilder();
+        foreach (var ranked in ranking.Rows)
+        {
+            pulse();
+            var (row, origin) = (Describe(ranked), origins[ranked.Index]);
+            line.Clear().Append(CultureInfo.InvariantCulture, $"{row.Row},{row.Split}");
+            CsvText.Append(line, row.GivenLabel, isFirst: false);
+            CsvText.Append(line, row.SuggestedLabel, isFirst: false);
+            line.Append(
+                CultureInfo.InvariantCulture,
+                $",{row.Score:G6},{(row.Reason is null ? "false" : "true")},{row.Reason?.ToString().ToLowerInvariant()}"
+            );
+            CsvText.Append(line, origin.File ?? "", isFirst: false);
+            csv.Write(line.Append(CultureInfo.InvariantCulture, $",{origin.Line}\n"));
+        }
+    }
+
+    private SuspectRow Describe(RankedRow row) =>
+        new()
+        {
+            Row = origins[row.Index].Row,
+            Split = Splits[origins[row.Index].Split],
+            GivenLabel = classes[labels[row.Index]],
+            SuggestedLabel = classes[row.Suggested],
+            Score = row.Score,
+            Reason = row.Reason,
+        };
+}

@@ -1,0 +1,185 @@
+using System.Globalization;
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Screening;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Screening;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Trust;
+using OrleansMl.Core.Work;
+using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Screening;
+
+/// <summary>Ranks the rows of a dataset version in a child task on a compute slot, and saves the version without the flagged rows on request.</summary>
+public sealed class ScreeningWork(
+    IGrainFactory grains,
+    IArtifactStore store,
+    CleanedDatasets cleaned,
+    IProjects projects,
+    IClusterUpgrade upgrade,
+    TimeProvider time
+) : IWork<ScreeningDocument, ScreeningResult>, IDerivedWork<ScreeningDocument, ScreeningResult>
+{
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<string>> FindInputsAsync(
+        ScreeningDocument document,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(document);
+        await upgrade.RequireAsync(IClusterUpgrade.Since020, "Screening tasks", cancellationToken);
+        var reference = DatasetReference.Parse(document.Dataset);
+        if (document.SaveAs == reference.Name)
+            throw new InvalidInputException(
+                $"save_as: expected a name other than '{reference.Name}', so that the original rows are kept."
+            );
+
+        var dataset = await GetAsync(reference, cancellationToken);
+        ScreeningPlan.Create(dataset, JobOf(document, dataset.Id));
+        var pool = await grains
+            .GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key)
+            .GetAsync(cancellationToken);
+        if (pool.Slots.Count == 0)
+            throw new ConflictException(
+                "Screening trains models, but no silo in the cluster has a training slot. Install the package orleansml-training on a silo that should train."
+            );
+        return [LineageNodeIds.Of(dataset.Id)];
+    }
+
+    /// <inheritdoc/>
+    public async Task<bool> IsThereAsync(
+        ScreeningResult result,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(result);
+
+        // The caller will train on the dataset's latest version.
+        return result.Saved is not { } saved
+            || (await grains.GetGrain<IDatasetGrain>(saved.Name).GetAsync(cancellationToken))
+                ?.Latest
+                ?.Id == saved;
+    }
+
+    /// <inheritdoc/>
+    public async Task<ScreeningResult> RunAsync(
+        WorkContext<ScreeningDocument, ScreeningResult> work,
+        CancellationToken stop
+    )
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        var id = DatasetVersionId.Parse(work.MadeOf[0].Split('/')[1], CultureInfo.InvariantCulture);
+        var done = await RankAsync(work.Id, JobOf(work.Document, id), stop);
+        var result = JsonSerializer.Deserialize<ScreeningResult>(
+            done.Result!,
+            ContractsJson.Options
+        )!;
+        await using (var rows = await OpenAsync(done, ScreeningResult.RowsFile, stop))
+            await work.StoreAsync(ScreeningResult.RowsFile, rows);
+        if (work.Document.SaveAs is not { } name)
+            return result;
+
+        await using var file = await OpenAsync(done, ScreeningJob.RemovedFile, stop);
+        var removed = (
+            await JsonSerializer.DeserializeAsync<HashSet<long>>(file, cancellationToken: stop)
+        )!;
+        var source = await GrainRetry.CallAsync(
+            () => GetAsync(new(id.Name, id.Version), stop),
+            time,
+            stop
+        );
+        var saved = await cleaned.SaveAsync(
+            source,
+            removed,
+            name,
+            $"screen-{Derivations.HashOf(work.Id, id.ToString())[..32]}",
+            stop
+        );
+
+        var kept = result.Mislabeled + result.Poisoned - removed.Count;
+        var note =
+            kept == 0
+                ? ""
+                : $" It keeps the {kept:N0} flagged validation and test rows, because removing hard rows there would inflate every score.";
+        return result with
+        {
+            Saved = saved.Id,
+            Notes =
+            [
+                .. result.Notes,
+                $"{saved.Id} has {removed.Count:N0} fewer rows than {id}.{note}",
+            ],
+        };
+    }
+
+    private static ScreeningJob JobOf(ScreeningDocument document, DatasetVersionId dataset) =>
+        new(dataset, document.Target, document.Except, document.MinScore);
+
+    private async Task<WorkSnapshot> RankAsync(
+        string parent,
+        ScreeningJob job,
+        CancellationToken stop
+    )
+    {
+        var spec = new WorkSpec
+        {
+            Kind = ScreeningJob.Kind,
+            Document = JsonSerializer.Serialize(job, ContractsJson.Options),
+            Needs = new WorkNeeds { Accelerator = Accelerators.Cpu },
+            KeepFor = TimeSpan.FromDays(1),
+            SubmittedBy = $"screen/{parent}",
+        };
+        var child = grains.GetGrain<IWorkGrain>(
+            projects.Qualify(
+                projects.OwnerOf(parent),
+                $"{ScreeningJob.Kind}-{Derivations.HashOf(parent, spec.Document)[..24]}"
+            )
+        );
+        try
+        {
+            // A resumed parent finds the child that made it fail.
+            if (
+                await GrainRetry.CallAsync(() => child.GetAsync(stop), time, stop) is
+                { Phase: WorkPhase.Failed }
+            )
+                await child.ResumeAsync(stop);
+
+            var done = await AwaitedWork.DoAsync(child, spec, time, stop);
+            return done.Phase is WorkPhase.Succeeded
+                ? done
+                : throw new InvalidInputException(
+                    done.Error ?? $"Task {done.Id}, which ranks the rows, was cancelled."
+                );
+        }
+        catch (OperationCanceledException)
+        {
+            if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(parent), time))
+                await AwaitedWork.CancelAsync(child, time);
+            throw;
+        }
+    }
+
+    private Task<Stream> OpenAsync(WorkSnapshot work, string name, CancellationToken stop) =>
+        store.OpenReadAsync(
+            work.Files.Single(file => file.Name == name).Artifact,
+            range: null,
+            stop
+        );
+
+    private async Task<DatasetManifest> GetAsync(
+        DatasetReference reference,
+        CancellationToken cancellationToken
+    ) =>
+        await grains
+            .GetGrain<IDatasetGrain>(reference.Name)
+            .GetVersionAsync(reference.Version, cancellationToken)
+        ?? throw new NotFoundException($"Dataset version {reference} was not found.");
+}
