@@ -96,6 +96,7 @@ public sealed class CombinationTests(CasesSilo silo)
         ("evaluate --check", ScoringConsumers.EvaluateCheckAsync, true),
         ("evaluate task", ScoringConsumers.EvaluateTaskAsync, false),
         ("promote task", ScoringConsumers.PromoteTaskAsync, false),
+        ("report", ScoringConsumers.ReportAsync, false),
         ("monitoring", ScoringConsumers.MonitorAsync, false),
         ("cross-validation", TrainingConsumers.CrossValidationAsync, true),
         ("search", TrainingConsumers.SearchAsync, true),

@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
 using static OrleansMl.Cases.Tests.Combinations.CombinationSession;
@@ -127,6 +128,18 @@ internal static class ScoringConsumers
             $"{{ model: {VersionOf(kind)}, alias: next{dataset} }}"
         );
         return OutcomeOf(kind, result.GetProperty("comparison"));
+    }
+
+    // The command fails if any section does.
+    public static async Task<Outcome> ReportAsync(CombinationSession session, ModelKind kind)
+    {
+        List<double> metrics = [];
+        foreach (var target in kind.Targets)
+        {
+            var run = await session.RunAsync("model", "report", VersionOf(kind), "--data", "mix@1", "--split", "test", "--label", target.Name);
+            metrics.Add(Read<ModelReport>(run.Json).GetMetrics()[$"performance.{target.Metric}"].Value);
+        }
+        return new Outcome(VersionOf(kind)) { Metrics = metrics };
     }
 
     public static async Task<Outcome> MonitorAsync(CombinationSession session, ModelKind kind)

@@ -110,7 +110,7 @@ public sealed class AccessMatrixTests(ProjectSilo silo) : IClassFixture<ProjectS
         static string KeyOf(string type) =>
             type switch
             {
-                "IModelVersionGrain" => "a.x@1",
+                "IModelVersionGrain" or "IModelReportGrain" => "a.x@1",
                 "ILimitGrain" => "model/a.x",
                 _ => ProjectSilo.Own,
             };

@@ -1,0 +1,23 @@
+# Trains a model, computes its full report, and promotes it only if it withstands attacks and keeps its training rows private.
+#   oml flow save checked-parcels examples/parcels-report-flow.yaml
+#   oml flow run checked-parcels --follow
+steps:
+  train:
+    do: train
+    with:
+      model: parcels-checked
+      dataset: parcels
+      input_features: all
+      output_features: [{ name: late, type: binary }]
+      trainer: { optimizer: { type: newton } }
+  report:
+    do: report
+    with: { model: "${train.version}", full: true, groups: [carrier] }
+  champion:
+    do: promote
+    after: [report]
+    if: report.critical == 0
+    with:
+      model: ${train.version}
+      if: any
+      when: ["robustness.pgd_accuracy >= 0.5", "privacy.membership_auc <= 0.65"]

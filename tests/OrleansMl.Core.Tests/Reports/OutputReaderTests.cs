@@ -1,0 +1,58 @@
+using System.Runtime.InteropServices;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Reports.Rows;
+
+namespace OrleansMl.Core.Tests.Reports;
+
+public sealed class OutputReaderTests
+{
+    [Fact]
+    public void Logits_become_probabilities_and_an_unknown_label_gets_none()
+    {
+        var reader = Reader(ColumnKind.Text, ["cat", "dog"], width: 2);
+        var labels = new ColumnBatch { Texts = ["dog", "bird", null] };
+
+        double[] truths = [.. Enumerable.Range(0, 3).Select(row => reader.ReadTruth(labels, row))];
+        var predictions = reader.Read([Scores(2, 0, MathF.Log(3), 5, 5)]);
+
+        Assert.Equal([1, 2, double.NaN], truths);
+        Assert.Equal([1, 0], predictions.Values);
+        Assert.Equal([0.25, 0.75, 0, 0.5, 0.5, 0], predictions.Probabilities!.Select(p => Math.Round(p, 6)));
+    }
+
+    [Fact]
+    public void A_single_probability_belongs_to_the_second_class_and_booleans_match_zero_and_one()
+    {
+        var reader = Reader(ColumnKind.Boolean, ["0", "1"], width: 1);
+        var labels = new ColumnBatch { Booleans = [true, false] };
+
+        var predictions = reader.Read([Scores(1, 0.75f, 0.25f)]);
+
+        Assert.Equal((1, 0), (reader.ReadTruth(labels, 0), reader.ReadTruth(labels, 1)));
+        Assert.Equal([1, 0], predictions.Values);
+        Assert.Equal([0.25, 0.75, 0.75, 0.25], predictions.Probabilities!);
+    }
+
+    private static OutputReader Reader(ColumnKind truth, string[] classes, int width)
+    {
+        var version = new ModelVersionSnapshot
+        {
+            Id = new ModelVersionId("m", 1),
+            Onnx = default,
+            Lineage = new ModelLineage(),
+            Signature = new ModelSignature
+            {
+                Inputs = [],
+                Outputs = [new TensorSignature { Name = "scores", Datatype = "FP32", Shape = [-1, width] }],
+                ClassLabels = classes,
+            },
+        };
+        return new OutputReader(version, new ReportTarget("scores", new DatasetColumn { Name = "y", Kind = truth }, null, []));
+    }
+
+    private static InferenceTensor Scores(int width, params float[] values) =>
+        new() { Name = "scores", Datatype = "FP32", Shape = [values.Length / width, width], Data = MemoryMarshal.AsBytes(values.AsSpan()).ToArray() };
+}

@@ -1,0 +1,67 @@
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Models;
+
+namespace OrleansMl.Core.Tests.Reports;
+
+public sealed class ReportRuleTests
+{
+    private const string Rule = "robustness.pgd_accuracy >= 0.5";
+
+    [Fact]
+    public void A_rejection_names_the_metric_its_value_and_how_it_was_measured()
+    {
+        var verdict = Evaluate(Rule, Report(0.31));
+
+        Assert.False(verdict.Holds);
+        Assert.Contains("robustness.pgd_accuracy 0.31 >= 0.5 is false", verdict.Reason);
+        Assert.Contains("full report (PGD at 0.1)", verdict.Reason);
+        Assert.True(Evaluate(Rule, Report(0.5)).Holds);
+    }
+
+    [Theory]
+    [InlineData(Rule)]
+    [InlineData("not robustness.pgd_accuracy < 0.5")]
+    [InlineData("1 > 0 or robustness.pgd_accuracy >= 0.5")]
+    public void A_missing_failed_or_not_held_out_report_never_passes(string rule)
+    {
+        Assert.False(Evaluate(rule).Holds);
+        Assert.False(Evaluate(rule, Report(null) with { FailedSections = ["robustness"] }).Holds);
+        Assert.False(Evaluate(rule, Report(0.9) with { IsHeldOut = false }).Holds);
+    }
+
+    [Fact]
+    public void The_newest_report_that_has_the_metric_decides()
+    {
+        Assert.True(Evaluate(Rule, Report(null), Report(0.9)).Holds);
+        Assert.False(Evaluate(Rule, Report(0.1), Report(0.9)).Holds);
+    }
+
+    [Fact]
+    public void The_champions_metric_comes_from_its_own_report()
+    {
+        var rule = PromotionRule.Parse("robustness.pgd_accuracy >= champion.robustness.pgd_accuracy");
+        var champion = new PromotionChampion(1, []) { Reports = [Report(0.7)] };
+
+        Assert.False(rule.Evaluate([], champion, reports: [Report(0.6)]).Holds);
+        Assert.True(rule.Evaluate([], champion, reports: [Report(0.8)]).Holds);
+        Assert.False(rule.Evaluate([], champion with { Reports = [] }, reports: [Report(0.8)]).Holds);
+    }
+
+    private static PromotionVerdict Evaluate(string rule, params ReportSummary[] reports) => PromotionRule.Parse(rule).Evaluate([], champion: null, reports: reports);
+
+    private static ReportSummary Report(double? accuracy) =>
+        new()
+        {
+            Model = new ModelVersionId("m", 2),
+            IsFull = true,
+            Artifact = default(ArtifactId),
+            Request = "{}",
+            Metrics = new Dictionary<string, IReadOnlyDictionary<string, double>>
+            {
+                ["robustness"] = accuracy is { } value ? new Dictionary<string, double> { ["pgd_accuracy"] = value } : [],
+            },
+            Titles = new Dictionary<string, string> { ["robustness.pgd_accuracy"] = "PGD at 0.1" },
+        };
+}
