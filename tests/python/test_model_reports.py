@@ -22,7 +22,7 @@ def deployed(silo):
 
     model = LogisticRegression().fit(train[["a", "b"]], train.y)
     dataset = client.import_dataset(f"{project}.train", train)
-    version = client.deploy(f"{project}.churn", model, train[["a", "b"]], dataset=dataset)
+    version = client.deploy(model, f"{project}.churn", train[["a", "b"]], dataset=dataset)
     return client, version, model, test
 
 
@@ -42,7 +42,7 @@ def test_a_deployed_model_gets_the_metrics_that_scikit_learn_computes(deployed):
 def test_a_report_on_training_rows_warns_and_passes_no_rule(deployed):
     client, version, model, test = deployed
     name = f"{version.name}-seen"
-    seen = client.deploy(name, model, test[["a", "b"]], dataset=version.raw["lineage"]["dataset"])
+    seen = client.deploy(model, name, test[["a", "b"]], dataset=version.raw["lineage"]["dataset"])
 
     report = client.model_report(seen, label="y")
 
@@ -56,7 +56,7 @@ def test_reading_a_report_needs_access_to_its_dataset(silo, deployed):
     client.model_report(version, test, label="y")
     project = version.name.split(".")[0]
     guest = silo.project_key(f"{project}g", "reader")
-    silo.oml("project", "share", project, "model", version.name, "--with", f"{project}g")
+    silo.oml("project", "share", "model", version.name, "--with", f"{project}g")
 
     path = f"/api/v1/models/{version.name}/versions/1"
 

@@ -26,6 +26,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/guides/data/validation.md",
         "docs/guides/deployment/import-onnx.md",
         "docs/guides/deployment/promotion-and-approval.md",
+        "docs/guides/reports/README.md",
         "docs/guides/serving/batch-scoring.md",
         "docs/guides/serving/inference-pipelines.md",
         "docs/guides/serving/predictions.md",
