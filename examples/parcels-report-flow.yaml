@@ -1,6 +1,6 @@
 # Trains a model, computes its full report, and promotes it only if it withstands attacks and keeps its training rows private.
 #   oml flow set checked-parcels examples/parcels-report-flow.yaml
-#   oml flow run checked-parcels --follow
+#   oml flow run checked-parcels
 steps:
   train:
     do: train

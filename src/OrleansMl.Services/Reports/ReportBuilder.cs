@@ -167,6 +167,7 @@ internal sealed partial class ReportBuilder(
             );
         }
 
+        await progress(writers.Count);
         var findings = general
             .Findings.Select(finding => finding with { Section = "" })
             .Concat(writers.SelectMany(writer => writer.Findings));
