@@ -2,6 +2,8 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Reports;
+using OrleansMl.Core.Tests.Training.Configuration;
 
 namespace OrleansMl.Core.Tests.Reports;
 
@@ -48,6 +50,9 @@ public sealed class ReportRuleTests
         Assert.True(rule.Evaluate([], champion, reports: [Report(0.8)]).Holds);
         Assert.False(rule.Evaluate([], champion with { Reports = [] }, reports: [Report(0.8)]).Holds);
     }
+
+    [Fact]
+    public void The_reference_lists_every_key_of_a_report_task() => RepositoryFiles.AssertKeys("report.md", typeof(ReportDocument));
 
     private static PromotionVerdict Evaluate(string rule, params ReportSummary[] reports) => PromotionRule.Parse(rule).Evaluate([], champion: null, reports: reports);
 
