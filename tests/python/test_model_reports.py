@@ -33,7 +33,9 @@ def test_a_deployed_model_gets_the_metrics_that_scikit_learn_computes(deployed):
 
     values = report.metrics["value"]
     assert values["performance.accuracy"] == pytest.approx(accuracy_score(test.y, model.predict(test[["a", "b"]])))
-    assert values["performance.log_loss"] == pytest.approx(log_loss(test.y, model.predict_proba(test[["a", "b"]])), 1e-5)
+    assert values["performance.log_loss"] == pytest.approx(
+        log_loss(test.y, model.predict_proba(test[["a", "b"]])), 1e-5
+    )
     assert "privacy.membership_auc" in values
     assert client.model_report(version).raw == report.raw
     assert report.compare(version.version)["difference"].eq(0).all()

@@ -136,8 +136,20 @@ internal static class ScoringConsumers
         List<double> metrics = [];
         foreach (var target in kind.Targets)
         {
-            var run = await session.RunAsync("model", "report", VersionOf(kind), "--data", "mix@1", "--split", "test", "--label", target.Name);
-            metrics.Add(Read<ModelReport>(run.Json).GetMetrics()[$"performance.{target.Metric}"].Value);
+            var run = await session.RunAsync(
+                "model",
+                "report",
+                VersionOf(kind),
+                "--data",
+                "mix@1",
+                "--split",
+                "test",
+                "--label",
+                target.Name
+            );
+            metrics.Add(
+                Read<ModelReport>(run.Json).GetMetrics()[$"performance.{target.Metric}"].Value
+            );
         }
         return new Outcome(VersionOf(kind)) { Metrics = metrics };
     }

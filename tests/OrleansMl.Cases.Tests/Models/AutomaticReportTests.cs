@@ -12,7 +12,14 @@ public sealed class AutomaticReportTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var up = await CasesSilo.OmlAt("http://127.0.0.1:0", "up", "--detach", "--data", Path.Combine(_folder, "data"), "--json");
+        var up = await CasesSilo.OmlAt(
+            "http://127.0.0.1:0",
+            "up",
+            "--detach",
+            "--data",
+            Path.Combine(_folder, "data"),
+            "--json"
+        );
         _url = up.Done().Json.GetProperty("url").GetString()!;
     }
 
@@ -25,27 +32,49 @@ public sealed class AutomaticReportTests : IAsyncLifetime
     [Fact]
     public async Task New_versions_get_a_report_without_a_task_and_rules_on_it_decide_after_registration()
     {
-        var rows = Enumerable.Range(0, 400).Select(i => $"{i},{i * 37 % 101},{i * 37 % 101 > 50}").Prepend("a,b,y");
-        await OmlAsync("dataset", "import", "rows", await WriteAsync("rows.csv", string.Join('\n', rows)));
+        var rows = Enumerable
+            .Range(0, 400)
+            .Select(i => $"{i},{i * 37 % 101},{i * 37 % 101 > 50}")
+            .Prepend("a,b,y");
+        await OmlAsync(
+            "dataset",
+            "import",
+            "rows",
+            await WriteAsync("rows.csv", string.Join('\n', rows))
+        );
         using var http = new HttpClient { BaseAddress = new Uri(_url) };
 
         await TrainAsync("");
         var report = await WaitForAsync(http, "/api/v1/models/m/versions/1/report");
 
         Assert.Contains("held-out test rows of rows@1", report.GetProperty("basis").GetString());
-        Assert.DoesNotContain((await OmlAsync("work", "ls")).EnumerateArray(), task => task.GetProperty("kind").GetString() == "report");
+        Assert.DoesNotContain(
+            (await OmlAsync("work", "ls")).EnumerateArray(),
+            task => task.GetProperty("kind").GetString() == "report"
+        );
 
         var rejected = await DecideAsync("performance.accuracy > 1");
         var accepted = await DecideAsync("performance.accuracy > 0.8");
 
-        Assert.Matches(@"performance\.accuracy [\d.]+ > 1 is false", rejected.GetProperty("reason").GetString());
+        Assert.Matches(
+            @"performance\.accuracy [\d.]+ > 1 is false",
+            rejected.GetProperty("reason").GetString()
+        );
         Assert.False(rejected.GetProperty("isPromoted").GetBoolean());
         Assert.True(accepted.GetProperty("isPromoted").GetBoolean());
-        Assert.Equal(3, (await OmlAsync("model", "show", "m")).GetProperty("aliases").GetProperty("champion").GetInt32());
+        Assert.Equal(
+            3,
+            (await OmlAsync("model", "show", "m"))
+                .GetProperty("aliases")
+                .GetProperty("champion")
+                .GetInt32()
+        );
 
         async Task<JsonElement> DecideAsync(string rule)
         {
-            var promotion = (await TrainAsync($", promotion: {{ when: ['{rule}'] }}")).GetProperty("promotion");
+            var promotion = (await TrainAsync($", promotion: {{ when: ['{rule}'] }}")).GetProperty(
+                "promotion"
+            );
             Assert.False(promotion.GetProperty("promoted").GetBoolean());
 
             var task = promotion.GetProperty("reason").GetString()!.Split("oml work watch ")[1];
@@ -60,7 +89,9 @@ public sealed class AutomaticReportTests : IAsyncLifetime
         {
             using var response = await http.GetAsync(path, Token);
             if (response.IsSuccessStatusCode)
-                return JsonSerializer.Deserialize<JsonElement>(await response.Content.ReadAsStringAsync(Token));
+                return JsonSerializer.Deserialize<JsonElement>(
+                    await response.Content.ReadAsStringAsync(Token)
+                );
             await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, Token);
         }
         throw new TimeoutException($"{path} did not appear.");
@@ -68,11 +99,13 @@ public sealed class AutomaticReportTests : IAsyncLifetime
 
     private async Task<JsonElement> TrainAsync(string more)
     {
-        var config = $"{{ model: m, dataset: rows, input_features: all, output_features: [{{ name: y, type: binary }}], model_type: trees, trees: {{ num_iterations: 10 }}{more} }}";
+        var config =
+            $"{{ model: m, dataset: rows, input_features: all, output_features: [{{ name: y, type: binary }}], model_type: trees, trees: {{ num_iterations: 10 }}{more} }}";
         return await OmlAsync("train", await WriteAsync("m.yaml", config), "--follow");
     }
 
-    private async Task<JsonElement> OmlAsync(params string[] args) => (await CasesSilo.OmlAt(_url, [.. args, "--json"])).Done().Json;
+    private async Task<JsonElement> OmlAsync(params string[] args) =>
+        (await CasesSilo.OmlAt(_url, [.. args, "--json"])).Done().Json;
 
     private async Task<string> WriteAsync(string name, string text)
     {

@@ -20,7 +20,10 @@ public sealed class OutputReaderTests
 
         Assert.Equal([1, 2, double.NaN], truths);
         Assert.Equal([1, 0], predictions.Values);
-        Assert.Equal([0.25, 0.75, 0, 0.5, 0.5, 0], predictions.Probabilities!.Select(p => Math.Round(p, 6)));
+        Assert.Equal(
+            [0.25, 0.75, 0, 0.5, 0.5, 0],
+            predictions.Probabilities!.Select(p => Math.Round(p, 6))
+        );
     }
 
     [Fact]
@@ -46,13 +49,30 @@ public sealed class OutputReaderTests
             Signature = new ModelSignature
             {
                 Inputs = [],
-                Outputs = [new TensorSignature { Name = "scores", Datatype = "FP32", Shape = [-1, width] }],
+                Outputs =
+                [
+                    new TensorSignature
+                    {
+                        Name = "scores",
+                        Datatype = "FP32",
+                        Shape = [-1, width],
+                    },
+                ],
                 ClassLabels = classes,
             },
         };
-        return new OutputReader(version, new ReportTarget("scores", new DatasetColumn { Name = "y", Kind = truth }, null, []));
+        return new OutputReader(
+            version,
+            new ReportTarget("scores", new DatasetColumn { Name = "y", Kind = truth }, null, [])
+        );
     }
 
     private static InferenceTensor Scores(int width, params float[] values) =>
-        new() { Name = "scores", Datatype = "FP32", Shape = [values.Length / width, width], Data = MemoryMarshal.AsBytes(values.AsSpan()).ToArray() };
+        new()
+        {
+            Name = "scores",
+            Datatype = "FP32",
+            Shape = [values.Length / width, width],
+            Data = MemoryMarshal.AsBytes(values.AsSpan()).ToArray(),
+        };
 }

@@ -43,18 +43,24 @@ public sealed class ReportRuleTests
     [Fact]
     public void The_champions_metric_comes_from_its_own_report()
     {
-        var rule = PromotionRule.Parse("robustness.pgd_accuracy >= champion.robustness.pgd_accuracy");
+        var rule = PromotionRule.Parse(
+            "robustness.pgd_accuracy >= champion.robustness.pgd_accuracy"
+        );
         var champion = new PromotionChampion(1, []) { Reports = [Report(0.7)] };
 
         Assert.False(rule.Evaluate([], champion, reports: [Report(0.6)]).Holds);
         Assert.True(rule.Evaluate([], champion, reports: [Report(0.8)]).Holds);
-        Assert.False(rule.Evaluate([], champion with { Reports = [] }, reports: [Report(0.8)]).Holds);
+        Assert.False(
+            rule.Evaluate([], champion with { Reports = [] }, reports: [Report(0.8)]).Holds
+        );
     }
 
     [Fact]
-    public void The_reference_lists_every_key_of_a_report_task() => RepositoryFiles.AssertKeys("report.md", typeof(ReportDocument));
+    public void The_reference_lists_every_key_of_a_report_task() =>
+        RepositoryFiles.AssertKeys("report.md", typeof(ReportDocument));
 
-    private static PromotionVerdict Evaluate(string rule, params ReportSummary[] reports) => PromotionRule.Parse(rule).Evaluate([], champion: null, reports: reports);
+    private static PromotionVerdict Evaluate(string rule, params ReportSummary[] reports) =>
+        PromotionRule.Parse(rule).Evaluate([], champion: null, reports: reports);
 
     private static ReportSummary Report(double? accuracy) =>
         new()
@@ -65,7 +71,9 @@ public sealed class ReportRuleTests
             Request = "{}",
             Metrics = new Dictionary<string, IReadOnlyDictionary<string, double>>
             {
-                ["robustness"] = accuracy is { } value ? new Dictionary<string, double> { ["pgd_accuracy"] = value } : [],
+                ["robustness"] = accuracy is { } value
+                    ? new Dictionary<string, double> { ["pgd_accuracy"] = value }
+                    : [],
             },
             Titles = new Dictionary<string, string> { ["robustness.pgd_accuracy"] = "PGD at 0.1" },
         };

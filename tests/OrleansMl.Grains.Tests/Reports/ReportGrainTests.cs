@@ -20,9 +20,14 @@ public sealed class ReportGrainTests(SharedCluster shared) : IClassFixture<Share
     [Fact]
     public async Task A_version_keeps_its_latest_short_and_full_report_until_it_is_deleted()
     {
-        var version = await _cluster.Model(_model).RegisterVersionAsync(TestModels.Registration("c1"), Cancel);
+        var version = await _cluster
+            .Model(_model)
+            .RegisterVersionAsync(TestModels.Registration("c1"), Cancel);
         var grain = _cluster.Grains.GetGrain<IModelReportGrain>($"{version.Id}");
-        var (full, second) = (Report(version.Id, "full", isFull: true), Report(version.Id, "second"));
+        var (full, second) = (
+            Report(version.Id, "full", isFull: true),
+            Report(version.Id, "second")
+        );
 
         await grain.StoreAsync(Report(version.Id, "first"), replace: true, Cancel);
         await grain.StoreAsync(full, replace: true, Cancel);
@@ -30,12 +35,21 @@ public sealed class ReportGrainTests(SharedCluster shared) : IClassFixture<Share
         await grain.StoreAsync(Report(version.Id, "automatic"), replace: false, Cancel);
         await _cluster.DeactivateAsync(grain);
 
-        Assert.Equal([second.Artifact, full.Artifact], (await grain.ListAsync(Cancel)).Select(report => report.Artifact));
-        Assert.True(_cluster.References.Of($"report/{version.Id}").SetEquals([second.Artifact, full.Artifact]));
+        Assert.Equal(
+            [second.Artifact, full.Artifact],
+            (await grain.ListAsync(Cancel)).Select(report => report.Artifact)
+        );
+        Assert.True(
+            _cluster
+                .References.Of($"report/{version.Id}")
+                .SetEquals([second.Artifact, full.Artifact])
+        );
 
         await _cluster.Model(_model).DeleteAsync(1, "test", Cancel);
 
-        await Assert.ThrowsAsync<NotFoundException>(() => grain.StoreAsync(full, replace: true, Cancel));
+        await Assert.ThrowsAsync<NotFoundException>(() =>
+            grain.StoreAsync(full, replace: true, Cancel)
+        );
         Assert.Empty(await grain.ListAsync(Cancel));
         Assert.Empty(_cluster.References.Of($"report/{version.Id}"));
     }
@@ -44,7 +58,13 @@ public sealed class ReportGrainTests(SharedCluster shared) : IClassFixture<Share
     public async Task The_queue_keeps_a_models_newest_versions_and_retries_a_lost_report_once()
     {
         var queue = _cluster.Grains.GetGrain<IReportQueueGrain>(_model);
-        await queue.AddAsync([new("quiet", 1), .. Enumerable.Range(1, 500).Select(number => new ModelVersionId("busy", number))], Cancel);
+        await queue.AddAsync(
+            [
+                new("quiet", 1),
+                .. Enumerable.Range(1, 500).Select(number => new ModelVersionId("busy", number)),
+            ],
+            Cancel
+        );
         await _cluster.DeactivateAsync(queue);
 
         Assert.Equal(["quiet@1", "busy@498", "busy@499", "busy@500"], await TakeAllAsync());
@@ -66,19 +86,56 @@ public sealed class ReportGrainTests(SharedCluster shared) : IClassFixture<Share
     [Fact]
     public async Task A_failing_section_is_reported_and_keeps_the_others()
     {
-        var version = await _cluster.Model(_model).RegisterVersionAsync(TestModels.Registration("c1"), Cancel);
-        IReportSection[] sections = [new FixedSection(ReportSections.Performance, fails: true), new FixedSection(ReportSections.Privacy, fails: false)];
-        var builder = new ReportBuilder(sections, loader: null!, _cluster.Grains, _cluster.Engine, _cluster.Metrics, _cluster.Time, NullLogger<ReportBuilder>.Instance);
+        var version = await _cluster
+            .Model(_model)
+            .RegisterVersionAsync(TestModels.Registration("c1"), Cancel);
+        IReportSection[] sections =
+        [
+            new FixedSection(ReportSections.Performance, fails: true),
+            new FixedSection(ReportSections.Privacy, fails: false),
+        ];
+        var builder = new ReportBuilder(
+            sections,
+            loader: null!,
+            _cluster.Grains,
+            _cluster.Engine,
+            _cluster.Metrics,
+            _cluster.Time,
+            NullLogger<ReportBuilder>.Instance
+        );
 
-        var report = await builder.BuildAsync(new ReportSubject(version, null, "no rows"), new ReportDocument { Model = _model }, worker: null, _ => Task.CompletedTask, Cancel);
+        var report = await builder.BuildAsync(
+            new ReportSubject(version, null, "no rows"),
+            new ReportDocument { Model = _model },
+            worker: null,
+            _ => Task.CompletedTask,
+            Cancel
+        );
 
         Assert.Equal(["performance.one", "privacy.one"], report.GetMetrics().Keys);
-        Assert.Equal("broken", Assert.Single(report.Sections, section => section.Error is not null).Error);
-        Assert.Equal(["not_evaluated", "section_failed"], report.Findings.Select(finding => finding.Code));
+        Assert.Equal(
+            "broken",
+            Assert.Single(report.Sections, section => section.Error is not null).Error
+        );
+        Assert.Equal(
+            ["not_evaluated", "section_failed"],
+            report.Findings.Select(finding => finding.Code)
+        );
     }
 
-    private static ReportSummary Report(ModelVersionId model, string content, bool isFull = false) =>
-        new() { Model = model, IsFull = isFull, Artifact = TestModels.Artifact(content), Metrics = new Dictionary<string, IReadOnlyDictionary<string, double>>(), Request = "{}" };
+    private static ReportSummary Report(
+        ModelVersionId model,
+        string content,
+        bool isFull = false
+    ) =>
+        new()
+        {
+            Model = model,
+            IsFull = isFull,
+            Artifact = TestModels.Artifact(content),
+            Metrics = new Dictionary<string, IReadOnlyDictionary<string, double>>(),
+            Request = "{}",
+        };
 
     private sealed class FixedSection(string name, bool fails) : IReportSection
     {

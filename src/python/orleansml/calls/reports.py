@@ -47,5 +47,7 @@ class ReportCalls(DatasetCalls):
         task = self.submit("report", {"model": version, "full": full} | options, again=again).wait(progress=progress)
         report = read_report(self._transport, version, full=full)
         if report is None or report.raw["createdAt"] != task.result["createdAt"]:
-            raise ConflictError(f"Another request replaced the report on {version} before it was read. Repeat the call.")
+            raise ConflictError(
+                f"Another request replaced the report on {version} before it was read. Repeat the call."
+            )
         return report
