@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Benchmarks;
 
-/// <summary>Runs a script of <c>peers/</c> on one thread, with the Python of <c>--python</c>.</summary>
+/// <summary>Runs a script of <c>peers/</c> on one thread, with the Python of <c>--python</c> and this checkout's client.</summary>
 internal static class PythonPeer
 {
     private static readonly Dictionary<string, string> OneThread = new()
@@ -11,6 +11,7 @@ internal static class PythonPeer
         ["OPENBLAS_NUM_THREADS"] = "1",
         ["MKL_NUM_THREADS"] = "1",
         ["MPLBACKEND"] = "Agg",
+        ["PYTHONPATH"] = Path.GetFullPath(Path.Combine("src", "python")),
     };
 
     /// <summary>Runs the script and returns the JSON object on the last line of its output.</summary>

@@ -67,4 +67,6 @@ def _array_of(values: "pd.Series[Any]") -> Any:
     cells = values.to_numpy(object)
     if len(cells) and np.ndim(cells[0]) > 0:
         return np.stack(list(cells))
-    return np.array([cell.isoformat() if hasattr(cell, "isoformat") and pd.notna(cell) else cell for cell in cells], object)
+    return np.array(
+        [cell.isoformat() if hasattr(cell, "isoformat") and pd.notna(cell) else cell for cell in cells], object
+    )

@@ -62,6 +62,15 @@ class Report(Displayed):
             for table in section["tables"]
         }
 
+    @property
+    def data(self) -> dict[str, pd.DataFrame]:
+        """The per-row values behind the results, such as `interpretability.shap_values`, by `section.name`."""
+        return {
+            f"{section['name']}.{table['name']}": pd.DataFrame(table["rows"], columns=table["columns"])
+            for section in self.raw["sections"]
+            for table in section["data"]
+        }
+
     def compare(self, against: int | str) -> pd.DataFrame:
         """Returns a row per metric, compared with the stored report of another version or alias of the model.
 

@@ -118,7 +118,7 @@ internal static class AttacksPart
         return results;
     }
 
-    private static string Train(FashionMnist data, string config, string folder)
+    public static string Train(FashionMnist data, string config, string folder)
     {
         using var observer = new BenchObserver();
         var job = new AttemptInput

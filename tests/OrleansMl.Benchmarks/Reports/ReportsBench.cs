@@ -25,6 +25,8 @@ internal static class ReportsBench
     {
         var parts = new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal);
         parts["attacks"] = AttacksPart.RunAsync;
+        parts["gradients"] = GradientsPart.RunAsync;
+        parts["shap"] = (options, _, stop) => ShapPart.RunAsync(options, stop);
         return parts;
     }
 

@@ -1,0 +1,61 @@
+using OrleansMl.Core.Reports;
+using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Updates.Numbers;
+
+namespace OrleansMl.Core.Tests.Reports;
+
+public sealed class InterpretabilitySectionTests
+{
+    [Fact]
+    public void Importance_SHAP_values_and_partial_dependence_follow_the_models_formula()
+    {
+        var (context, writer) = Write((a, b, _) => a + (2 * b), noise: 1);
+        var section = writer.Build();
+
+        // Shuffling a uniform column with the weight w adds w² / 6 to the squared error.
+        var importance = section.Tables.Single().Rows;
+        Assert.Equal(["b", "a", "c"], importance.Select(row => row[0].Text));
+        Assert.Equal(4.0 / 6, importance[0][3].Number!.Value, 0.08);
+        Assert.Equal(1.0 / 6, importance[1][3].Number!.Value, 0.04);
+
+        var b = context.Training.Columns[1].Numbers!.Concat(context.Evaluated.Columns[1].Numbers!).ToArray();
+        var mean = section.Data[1].Rows.Average(row => b[(int)row[0].Number!]);
+        Assert.All(
+            section.Data[0].Rows,
+            row => Assert.Equal(2 * (b[(int)row[0].Number!] - mean), row[4].Number!.Value, 1e-9)
+        );
+
+        var curve = section.Charts.Single(chart => chart.XLabel == "b").Series.Single();
+        Assert.Equal(2, (curve.Y[^1] - curve.Y[0]) / (curve.X[^1] - curve.X[0]), 1e-9);
+        Assert.StartsWith("The model makes almost no use of 'c' ", writer.Findings.Single().Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0.01, "possible_leak")]
+    [InlineData(1, "dominant_feature")]
+    public void A_dominant_column_is_a_possible_leak_only_if_the_model_is_nearly_perfect(double noise, string code)
+    {
+        var (_, writer) = Write((a, b, c) => a + (0.05 * (b + c)), noise);
+
+        Assert.Equal(code, writer.Findings.Single().Code);
+        Assert.Contains("'a'", writer.Findings[0].Message, StringComparison.Ordinal);
+    }
+
+    private static (ReportContext, SectionWriter) Write(Func<double, double, double, double> formula, double noise)
+    {
+        var random = new SplitMix64(1);
+        var context = new ExplainedModel(formula).Context(
+            ExplainedModel.Rows(0, 300, Row),
+            ExplainedModel.Rows(300, 1_000, Row)
+        );
+        var writer = new SectionWriter("interpretability");
+        new InterpretabilitySection([]).Write(context, writer);
+        return (context, writer);
+
+        (double, double, double, double) Row(int _)
+        {
+            var (a, b, c) = (random.NextDouble(), random.NextDouble(), random.NextDouble());
+            return (a, b, c, formula(a, b, c) + (noise * (random.NextDouble() - 0.5)));
+        }
+    }
+}
