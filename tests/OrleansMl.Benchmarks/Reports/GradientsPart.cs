@@ -62,7 +62,15 @@ internal static class GradientsPart
         var peer = await PythonPeer.RunAsync(
             options,
             "gradients_captum.py",
-            [model, weights, options.Data, Text(image.Mean[0]), Text(image.Deviation[0]), $"{Steps}", ours],
+            [
+                model,
+                weights,
+                options.Data,
+                Text(image.Mean[0]),
+                Text(image.Deviation[0]),
+                $"{Steps}",
+                ours,
+            ],
             cancellationToken
         );
 
@@ -89,7 +97,9 @@ internal static class GradientsPart
         torch.set_num_threads(1);
         var file = SafetensorsFile.Read(weights);
         using var parameters = NetworkParameters.Initialize(plan, seed: 0, torch.CPU);
-        parameters.Set([.. parameters.All.Select(p => file.Get(p.Spec.Name).AsSingles().ToArray())]);
+        parameters.Set([
+            .. parameters.All.Select(p => file.Get(p.Spec.Name).AsSingles().ToArray()),
+        ]);
 
         var table = new TableLoader(data)
             .Load(plan, data.Manifest, ["memory"], CancellationToken.None)

@@ -11,7 +11,10 @@ internal static class ShapPart
         CancellationToken cancellationToken
     )
     {
-        await using var silo = await BenchSilo.StartAsync(["gateway", "serve", "train"], cancellationToken);
+        await using var silo = await BenchSilo.StartAsync(
+            ["gateway", "serve", "train"],
+            cancellationToken
+        );
         var rows = (int)Math.Max(50, 1_000 * options.Scale);
         var models = await PythonPeer.RunAsync(
             options,

@@ -45,7 +45,10 @@ public sealed class MembershipAttackTests
     [InlineData(0, 0)]
     [InlineData(1, 0)]
     [InlineData(3, 1e-5)]
-    public void The_bound_approaches_the_epsilon_of_randomized_response_from_below(double epsilon, double delta)
+    public void The_bound_approaches_the_epsilon_of_randomized_response_from_below(
+        double epsilon,
+        double delta
+    )
     {
         // No ε-private mechanism reveals more, and its many ties must not be broken by membership.
         var truthful = 1 / (1 + Math.Exp(-epsilon));
@@ -82,20 +85,31 @@ public sealed class MembershipAttackTests
         var difficulty = Draw(400, () => 50 * _random.NextDouble());
         List<bool[]> trained =
         [
-            .. Enumerable.Range(0, 8).Select(model => difficulty.Select((_, row) => (row + model) % 2 == 0).ToArray()),
+            .. Enumerable
+                .Range(0, 8)
+                .Select(model => difficulty.Select((_, row) => (row + model) % 2 == 0).ToArray()),
         ];
         var observed = Observe([.. difficulty.Select((_, row) => row < 200)]);
 
         var ratios = LikelihoodRatios.Compute(observed, trained.ConvertAll(Observe), trained);
 
-        Assert.InRange(new MembershipAttack(observed[..200], observed[200..]).Auc().Value, 0.4, 0.6);
+        Assert.InRange(
+            new MembershipAttack(observed[..200], observed[200..]).Auc().Value,
+            0.4,
+            0.6
+        );
         Assert.InRange(new MembershipAttack(ratios[..200], ratios[200..]).Auc().Value, 0.97, 1);
 
         double[] Observe(bool[] isMember) =>
-            [.. difficulty.Select((each, row) => each + (isMember[row] ? 1 : 0) + _random.NextDouble())];
+            [
+                .. difficulty.Select(
+                    (each, row) => each + (isMember[row] ? 1 : 0) + _random.NextDouble()
+                ),
+            ];
     }
 
-    private double[] Uniform(int count, double shift) => Draw(count, () => shift + _random.NextDouble());
+    private double[] Uniform(int count, double shift) =>
+        Draw(count, () => shift + _random.NextDouble());
 
     private static double[] Draw(int count, Func<double> next) =>
         [.. Enumerable.Range(0, count).Select(_ => next())];

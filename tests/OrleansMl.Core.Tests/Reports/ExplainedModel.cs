@@ -14,12 +14,23 @@ internal sealed class ExplainedModel(Func<double, double, double, double> formul
     private static readonly string[] Names = ["a", "b", "c"];
 
     /// <summary>Returns rows with the numbers first, first + 1 and so on, and their columns and target.</summary>
-    public static ReportRows Rows(int first, int count, Func<int, (double A, double B, double C, double Y)> valuesOf)
+    public static ReportRows Rows(
+        int first,
+        int count,
+        Func<int, (double A, double B, double C, double Y)> valuesOf
+    )
     {
         var values = Enumerable.Range(first, count).Select(valuesOf).ToArray();
         return new ReportRows
         {
-            Schema = [.. Names.Select(name => new DatasetColumn { Name = name, Kind = ColumnKind.Number })],
+            Schema =
+            [
+                .. Names.Select(name => new DatasetColumn
+                {
+                    Name = name,
+                    Kind = ColumnKind.Number,
+                }),
+            ],
             Columns =
             [
                 new ColumnBatch { Numbers = [.. values.Select(row => row.A)] },
@@ -41,7 +52,15 @@ internal sealed class ExplainedModel(Func<double, double, double, double> formul
                 Lineage = new(),
                 Signature = new()
                 {
-                    Inputs = [.. Names.Select(name => new TensorSignature { Name = name, Datatype = "FP64", Shape = [-1, 1] })],
+                    Inputs =
+                    [
+                        .. Names.Select(name => new TensorSignature
+                        {
+                            Name = name,
+                            Datatype = "FP64",
+                            Shape = [-1, 1],
+                        }),
+                    ],
                     Outputs = [],
                 },
             },
@@ -74,7 +93,13 @@ internal sealed class ExplainedModel(Func<double, double, double, double> formul
 
     public ReportPredictions Predict(IReadOnlyList<InferenceTensor> inputs)
     {
-        var columns = inputs.Select(input => MemoryMarshal.Cast<byte, double>(input.Data.Span).ToArray()).ToList();
-        return new([.. columns[0].Select((a, row) => formula(a, columns[1][row], columns[2][row]))], null, 0);
+        var columns = inputs
+            .Select(input => MemoryMarshal.Cast<byte, double>(input.Data.Span).ToArray())
+            .ToList();
+        return new(
+            [.. columns[0].Select((a, row) => formula(a, columns[1][row], columns[2][row]))],
+            null,
+            0
+        );
     }
 }

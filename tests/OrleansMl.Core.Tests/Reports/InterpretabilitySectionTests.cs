@@ -18,7 +18,10 @@ public sealed class InterpretabilitySectionTests
         Assert.Equal(4.0 / 6, importance[0][3].Number!.Value, 0.08);
         Assert.Equal(1.0 / 6, importance[1][3].Number!.Value, 0.04);
 
-        var b = context.Training.Columns[1].Numbers!.Concat(context.Evaluated.Columns[1].Numbers!).ToArray();
+        var b = context
+            .Training.Columns[1]
+            .Numbers!.Concat(context.Evaluated.Columns[1].Numbers!)
+            .ToArray();
         var mean = section.Data[1].Rows.Average(row => b[(int)row[0].Number!]);
         Assert.All(
             section.Data[0].Rows,
@@ -27,13 +30,20 @@ public sealed class InterpretabilitySectionTests
 
         var curve = section.Charts.Single(chart => chart.XLabel == "b").Series.Single();
         Assert.Equal(2, (curve.Y[^1] - curve.Y[0]) / (curve.X[^1] - curve.X[0]), 1e-9);
-        Assert.StartsWith("The model makes almost no use of 'c' ", writer.Findings.Single().Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "The model makes almost no use of 'c' ",
+            writer.Findings.Single().Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
     [InlineData(0.01, "possible_leak")]
     [InlineData(1, "dominant_feature")]
-    public void A_dominant_column_is_a_possible_leak_only_if_the_model_is_nearly_perfect(double noise, string code)
+    public void A_dominant_column_is_a_possible_leak_only_if_the_model_is_nearly_perfect(
+        double noise,
+        string code
+    )
     {
         var (_, writer) = Write((a, b, c) => a + (0.05 * (b + c)), noise);
 
@@ -41,7 +51,10 @@ public sealed class InterpretabilitySectionTests
         Assert.Contains("'a'", writer.Findings[0].Message, StringComparison.Ordinal);
     }
 
-    private static (ReportContext, SectionWriter) Write(Func<double, double, double, double> formula, double noise)
+    private static (ReportContext, SectionWriter) Write(
+        Func<double, double, double, double> formula,
+        double noise
+    )
     {
         var random = new SplitMix64(1);
         var context = new ExplainedModel(formula).Context(

@@ -41,14 +41,21 @@ public sealed class MembershipSectionTests
         Assert.NotEmpty(Write(context).Findings);
         Assert.Empty(byTime.Findings);
         Assert.Null(Metric(byTime, "epsilon_lower_bound"));
-        Assert.Contains(byTime.Build().Notes, note => note.Contains("at least 1,000 held-out rows", StringComparison.Ordinal));
+        Assert.Contains(
+            byTime.Build().Notes,
+            note => note.Contains("at least 1,000 held-out rows", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
     public void Copies_of_held_out_rows_count_on_neither_side()
     {
         var context = Context(errorOf: _ => 1);
-        var overlap = new TrainingWarning { Code = TrainingWarningCodes.TrainTestOverlap, Message = "" };
+        var overlap = new TrainingWarning
+        {
+            Code = TrainingWarningCodes.TrainTestOverlap,
+            Message = "",
+        };
         var evaluated = ReportRows.Concat([context.Evaluated, context.Training.Take([0, 1, 2])]);
 
         var writer = Write(
@@ -72,7 +79,8 @@ public sealed class MembershipSectionTests
             ExplainedModel.Rows(Members, 1_000, Row)
         );
 
-        (double, double, double, double) Row(int row) => (row, 0, 0, errorOf(row) * random.NextDouble());
+        (double, double, double, double) Row(int row) =>
+            (row, 0, 0, errorOf(row) * random.NextDouble());
     }
 
     private static SectionWriter Write(ReportContext context)

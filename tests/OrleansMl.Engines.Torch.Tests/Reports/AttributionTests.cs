@@ -46,12 +46,23 @@ public sealed class AttributionTests : IDisposable
     [InlineData(Trees, "tree")]
     [InlineData("trainer: { epochs: 2 }", "linear")]
     [InlineData("trainer: { epochs: 2 }\ncombiner: { hidden: [8] }", null)]
-    public void Exact_SHAP_values_equal_those_from_all_subsets_of_columns_in_the_serving_engine(string model, string? method)
+    public void Exact_SHAP_values_equal_those_from_all_subsets_of_columns_in_the_serving_engine(
+        string model,
+        string? method
+    )
     {
         var outcome = _bench.Train(Examples.Customers(600), Customers + model, _observer);
-        using var services = new ServiceCollection().AddLogging().AddOnnxEngine().BuildServiceProvider();
-        using var session = services.GetRequiredService<IInferenceEngine>().Load(outcome.OnnxPath, outcome.Signature!);
-        var table = new FeatureTable(outcome.Signature!, GoldenSample.Parse(File.ReadAllBytes(outcome.GoldenPath)).Inputs);
+        using var services = new ServiceCollection()
+            .AddLogging()
+            .AddOnnxEngine()
+            .BuildServiceProvider();
+        using var session = services
+            .GetRequiredService<IInferenceEngine>()
+            .Load(outcome.OnnxPath, outcome.Signature!);
+        var table = new FeatureTable(
+            outcome.Signature!,
+            GoldenSample.Parse(File.ReadAllBytes(outcome.GoldenPath)).Inputs
+        );
         int[] all = [.. Enumerable.Range(0, table.Rows)];
 
         Check("spent", served => served[0]);
@@ -60,21 +71,40 @@ public sealed class AttributionTests : IDisposable
         void Check(string output, Func<double[], double> score)
         {
             using var onnx = File.OpenRead(outcome.OnnxPath);
-            var layers = services.GetRequiredService<IScoreLayerReader>().Read(onnx, outcome.Signature!, output);
-            var problem = new ShapProblem(table, all[..4], all[4..], Predict(all.Length, (row, _) => row), output != "spent", 0);
+            var layers = services
+                .GetRequiredService<IScoreLayerReader>()
+                .Read(onnx, outcome.Signature!, output);
+            var problem = new ShapProblem(
+                table,
+                all[..4],
+                all[4..],
+                Predict(all.Length, (row, _) => row),
+                output != "spent",
+                0
+            );
 
             var shap = ExactShap.Compute(layers, problem, long.MaxValue, CancellationToken.None);
 
             Assert.Equal(method, shap?.Method);
             foreach (var (row, values) in (shap?.Values ?? []).Index())
             {
-                double[] subsets = [.. Enumerable.Range(0, 1 << values.Length).Select(mask => ValueOf(row, mask))];
+                double[] subsets =
+                [
+                    .. Enumerable.Range(0, 1 << values.Length).Select(mask => ValueOf(row, mask)),
+                ];
                 Assert.Equal(subsets[0], shap!.Bases[row], 1e-3);
-                Assert.All(values, (value, column) => Assert.Equal(Shapley(subsets, column), value, 1e-3));
+                Assert.All(
+                    values,
+                    (value, column) => Assert.Equal(Shapley(subsets, column), value, 1e-3)
+                );
             }
 
             double ValueOf(int row, int mask) =>
-                Predict(all.Length - 4, (other, column) => (mask >> column & 1) == 1 ? row : other + 4).Average(score);
+                Predict(
+                        all.Length - 4,
+                        (other, column) => (mask >> column & 1) == 1 ? row : other + 4
+                    )
+                    .Average(score);
 
             double[][] Predict(int rows, Func<int, int, int> sourceOf) =>
                 TensorMatrix.Read(session.Run(table.Compose(rows, sourceOf), [output])[0], rows);
@@ -103,8 +133,12 @@ public sealed class AttributionTests : IDisposable
     public void A_networks_attributions_add_up_to_its_output_and_its_last_layers_activations_are_its_logits()
     {
         var data = Examples.Customers(40);
-        var plan = TrainingPlanner.Plan(Customers + "combiner: { hidden: [8], activation: tanh }", data.Manifest).Model;
-        var rows = new TableLoader(data).Load(plan, data.Manifest, ["memory"], CancellationToken.None).Train;
+        var plan = TrainingPlanner
+            .Plan(Customers + "combiner: { hidden: [8], activation: tanh }", data.Manifest)
+            .Model;
+        var rows = new TableLoader(data)
+            .Load(plan, data.Manifest, ["memory"], CancellationToken.None)
+            .Train;
         using var scope = torch.NewDisposeScope();
         using var parameters = NetworkParameters.Initialize(plan, seed: 1, torch.CPU);
         using var assembler = new BatchAssembler(rows, plan);
@@ -143,6 +177,8 @@ public sealed class AttributionTests : IDisposable
             .Range(0, subsets.Length)
             .Where(mask => (mask >> column & 1) == 0)
             .GroupBy(int.PopCount)
-            .Sum(ofSize => ofSize.Average(mask => subsets[mask | (1 << column)] - subsets[mask]) / count);
+            .Sum(ofSize =>
+                ofSize.Average(mask => subsets[mask | (1 << column)] - subsets[mask]) / count
+            );
     }
 }

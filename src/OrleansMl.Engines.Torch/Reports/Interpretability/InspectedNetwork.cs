@@ -19,7 +19,13 @@ internal sealed class InspectedNetwork(Network network)
     public IReadOnlyList<torch.Tensor> Embed(Batch batch) =>
         [
             .. batch.Features.Select(
-                (x, group) => IsCategory(group) ? Run(ListOf(group), EncoderOf(group), x) : x
+                (x, group) =>
+                    Groups[group].Inputs[0].Transform switch
+                    {
+                        CategoryTransform => Run(ListOf(group), EncoderOf(group), x),
+                        ImageTransform image => Restandardize(x, image),
+                        _ => x,
+                    }
             ),
         ];
 
@@ -70,8 +76,23 @@ internal sealed class InspectedNetwork(Network network)
     private torch.Tensor Run(string list, IReadOnlyList<Layer> layers, torch.Tensor x) =>
         _compiler.Compile(list, layers)(x, training: false);
 
+    /// <summary>
+    /// Rounds as (pixel / 255 − mean) / deviation does, which training's faster formula does not. Gradients jump where a pooling window
+    /// changes its maximum, so only equal rounding lets users reproduce attributions in PyTorch.
+    /// </summary>
+    private static torch.Tensor Restandardize(torch.Tensor x, ImageTransform image)
+    {
+        var mean = torch.tensor(image.Mean.ToArray(), device: x.device);
+        var deviation = torch.tensor(image.Deviation.ToArray(), device: x.device);
+        var pixels = (((x * deviation) + mean) * 255).round();
+        return ((pixels / 255) - mean) / deviation;
+    }
+
+    /// <summary>Copies images into PyTorch's default layout, which also decides how convolutions round.</summary>
     private static torch.Tensor ChannelsFirst(torch.Tensor x) =>
-        x.Dimensions == 4 ? x.permute(0, 3, 1, 2) : x;
+        x.shape is [var rows, var height, var width, var channels]
+            ? x.permute(0, 3, 1, 2).flatten().view(rows, channels, height, width)
+            : x;
 
     private bool IsCategory(int group) => Groups[group].Inputs[0].Transform is CategoryTransform;
 
