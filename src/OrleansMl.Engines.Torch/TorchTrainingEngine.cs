@@ -13,6 +13,7 @@ using OrleansMl.Engines.Torch.Debugging;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Fitting;
 using OrleansMl.Engines.Torch.Online;
+using OrleansMl.Engines.Torch.Privacy;
 using OrleansMl.Engines.Torch.Reports;
 using OrleansMl.Engines.Torch.Screening;
 using OrleansMl.Engines.Torch.Solving;
@@ -175,6 +176,12 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         using var placement = new TablePlacement(job, plan, BudgetOf(job), observer);
         var loader = new TableLoader(_reader, placement);
         Directory.CreateDirectory(job.ScratchDirectory);
+        if (plan.Privacy is not null)
+            return new PrivateTraining(job, plan, _reader, placement, observer).Run(
+                _time,
+                batcher.Value
+            );
+
         var course = new EpochLossRecorder(observer);
         var copies = new HoldoutCopies(plan);
         Func<StepContext, NetworkRecorder>? record = diagnosis is null ? null : diagnosis.Record;

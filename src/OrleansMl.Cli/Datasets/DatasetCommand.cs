@@ -20,6 +20,7 @@ internal static class DatasetCommand
             ValidationCommands.Block(),
             ValidationCommands.Unblock(),
             ValidationCommands.Bless(),
+            DatasetPrivacyCommand.Build(),
             Remove(),
         }.Examples(
             "oml dataset import fashion *-ubyte.gz",
@@ -35,9 +36,9 @@ internal static class DatasetCommand
         return command.Lists(
             session => session.Client.Datasets.ListAsync(session.Get(limit), session.Stopping),
             ("dataset", d => $"{d.Name}@{d.LatestVersion}"),
-            ("rows", d => TextFormat.Count(d.Rows)),
+            ("rows", d => d.IsPrivate ? "private" : TextFormat.Count(d.Rows)),
             ("splits", d => string.Join(" ", d.Splits.Select(s => $"{s.Key} {s.Value}"))),
-            ("size", d => TextFormat.Bytes(d.Bytes)),
+            ("size", d => d.IsPrivate ? "" : TextFormat.Bytes(d.Bytes)),
             ("columns", d => $"{d.Columns}"),
             ("updated", d => TextFormat.Time(d.UpdatedAt)),
             ("source", d => d.Source)

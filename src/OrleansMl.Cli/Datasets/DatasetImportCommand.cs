@@ -108,7 +108,9 @@ internal static class DatasetImportCommand
             () =>
             {
                 session.Line(
-                    $"{manifest.Id}: {TextFormat.Count(manifest.Rows)} rows ({string.Join(", ", manifest.Statistics.Select(s => $"{s.Split} {TextFormat.Count(s.Rows)}"))}), {manifest.Schema.Count} columns, {TextFormat.Bytes(manifest.Bytes)}"
+                    manifest.Policy is not null
+                        ? $"{manifest.Id}: private, {manifest.Schema.Count} columns"
+                        : $"{manifest.Id}: {TextFormat.Count(manifest.Rows)} rows ({string.Join(", ", manifest.Statistics.Select(s => $"{s.Split} {TextFormat.Count(s.Rows)}"))}), {manifest.Schema.Count} columns, {TextFormat.Bytes(manifest.Bytes)}"
                 );
                 foreach (var decision in manifest.Reading)
                     session.Line(decision);

@@ -12,6 +12,12 @@ internal static class DatasetText
 
     public static void Show(CliSession session, DatasetManifest manifest)
     {
+        if (manifest.Policy is { } policy)
+        {
+            DatasetPrivacyCommand.ShowColumns(session, manifest, policy);
+            return;
+        }
+
         session.Line(
             $"{manifest.Id}: {TextFormat.Count(manifest.Rows)} rows, {TextFormat.Bytes(manifest.Bytes)} in {manifest.Shards.Count} shards"
         );

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Privacy;
 
 namespace OrleansMl.Client.Datasets;
 
@@ -157,6 +158,34 @@ public sealed class DatasetsClient : IDatasetsClient
             ? path.DeleteAsync<DatasetSnapshot>(cancellationToken)
             : path.PutAsync<DatasetSnapshot>(GatewayContent.Yaml(expectations), cancellationToken);
     }
+
+    /// <summary>Makes a dataset private, or replaces its policy. The dataset need not exist yet.</summary>
+    /// <param name="name">The dataset.</param>
+    /// <param name="policy">The budget and the public declarations.</param>
+    /// <param name="cancellationToken">Cancels the wait; the policy may have been saved.</param>
+    /// <exception cref="OrleansMlException"><c>conflict</c> if the rows were already used or the budget is below what was spent; an invalid policy, or no response.</exception>
+    public Task<DatasetPrivacy> SetPrivacyAsync(
+        string name,
+        PrivacyPolicy policy,
+        CancellationToken cancellationToken = default
+    ) =>
+        Path(name)
+            .Add("privacy")
+            .PutAsync<DatasetPrivacy>(GatewayContent.Json(policy), cancellationToken);
+
+    /// <summary>Gets a dataset's privacy budget and ledger.</summary>
+    /// <exception cref="OrleansMlException">The dataset was never private, or no response.</exception>
+    public Task<DatasetPrivacy> GetPrivacyAsync(
+        string name,
+        CancellationToken cancellationToken = default
+    ) => Path(name).Add("privacy").GetAsync<DatasetPrivacy>(cancellationToken);
+
+    /// <summary>Makes the rows of a private dataset readable again. Its ledger is kept.</summary>
+    /// <exception cref="OrleansMlException">The dataset was never private, or no response.</exception>
+    public Task<DatasetPrivacy> LiftPrivacyAsync(
+        string name,
+        CancellationToken cancellationToken = default
+    ) => Path(name).Add("privacy").DeleteAsync<DatasetPrivacy>(cancellationToken);
 
     /// <summary>Blocks a version. If later versions contain its rows, a new version without them is created.</summary>
     /// <param name="name">The dataset.</param>

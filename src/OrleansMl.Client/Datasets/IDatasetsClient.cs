@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Privacy;
 
 namespace OrleansMl.Client.Datasets;
 
@@ -82,6 +83,25 @@ public interface IDatasetsClient
     Task DeleteAsync(
         string name,
         int? version = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DatasetsClient.SetPrivacyAsync"/>
+    Task<DatasetPrivacy> SetPrivacyAsync(
+        string name,
+        PrivacyPolicy policy,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DatasetsClient.GetPrivacyAsync"/>
+    Task<DatasetPrivacy> GetPrivacyAsync(
+        string name,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DatasetsClient.LiftPrivacyAsync"/>
+    Task<DatasetPrivacy> LiftPrivacyAsync(
+        string name,
         CancellationToken cancellationToken = default
     );
 }

@@ -77,4 +77,8 @@ public sealed record DatasetCommit
     /// <summary>The flagged and treated columns of the entire version; null if the new rows were not checked for personal data.</summary>
     [Id(40)]
     public IReadOnlyList<PersonalColumn>? PersonalData { get; init; }
+
+    /// <summary>Whether the rows come from an import of files. A private dataset accepts no other commits.</summary>
+    [Id(60)]
+    public bool IsImport { get; init; }
 }

@@ -76,4 +76,9 @@ public sealed record DatasetManifest
     [Id(40)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PersonalColumn>? PersonalData { get; init; }
+
+    /// <summary>Set if this is the public view of a private dataset. The view has no shards or statistics, and <see cref="Rows"/> is the declared number of training rows.</summary>
+    [Id(60)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Privacy.PrivacyPolicy? Policy { get; init; }
 }

@@ -45,4 +45,9 @@ public sealed record DatasetSnapshot
     [Id(40)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, PersonalDataAction>? PersonalColumns { get; init; }
+
+    /// <summary>The privacy budget; null if the dataset was never private. A private dataset has no <see cref="Latest"/>.</summary>
+    [Id(60)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Privacy.DatasetPrivacy? Privacy { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>A dataset's summary in the catalogue, serialized with <see cref="ContractsJson"/>. The counts describe its latest version.</summary>
@@ -32,4 +34,8 @@ public sealed record DatasetSummary
 
     /// <summary>When the latest version was created.</summary>
     public required DateTimeOffset UpdatedAt { get; init; }
+
+    /// <summary>Whether the dataset is private. Then <see cref="Rows"/> is the declared number of training rows, and sizes are omitted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPrivate { get; init; }
 }

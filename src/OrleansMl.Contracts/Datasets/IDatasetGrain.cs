@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Privacy;
 using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Datasets;
@@ -18,6 +19,7 @@ public interface IDatasetGrain : IGrainWithStringKey
     Task<DatasetSnapshot?> GetAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns the manifest of a version (null for the latest), or null if the version does not exist.</summary>
+    /// <exception cref="AccessRefusedException">The dataset is private.</exception>
     [ClientAccess(Permission.Read, ClientScope.None)]
     [Alias("GetVersion")]
     Task<DatasetManifest?> GetVersionAsync(int? version, CancellationToken cancellationToken);
@@ -51,4 +53,42 @@ public interface IDatasetGrain : IGrainWithStringKey
     )]
     [Alias("Delete")]
     Task DeleteAsync(int? version, CancellationToken cancellationToken);
+
+    /// <summary>Like <see cref="GetVersionAsync"/>, but returns the public view of a private dataset: its schema and policy.</summary>
+    [ClientAccess(Permission.Read, ClientScope.None)]
+    [Alias("GetPublicVersion")]
+    Task<DatasetManifest?> GetPublicVersionAsync(int? version, CancellationToken cancellationToken);
+
+    /// <summary>Makes the dataset private or changes its policy; null lifts the protection. The dataset need not exist yet.</summary>
+    /// <exception cref="InvalidInputException">The policy is invalid.</exception>
+    /// <exception cref="ConflictException">The rows were already used without privacy, or the budget is below what was spent.</exception>
+    [ClientAccess(
+        Permission.Administer,
+        ClientScope.None,
+        Action = "dataset.privacy",
+        Kind = "dataset"
+    )]
+    [Alias("SetPrivacy")]
+    Task<DatasetPrivacy> SetPrivacyAsync(
+        PrivacyPolicy? policy,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Charges a run to the privacy budget, durably. Repeating a charge spends nothing more.</summary>
+    /// <exception cref="ConflictException">The remaining budget is too small.</exception>
+    [Alias("Charge")]
+    Task ChargeAsync(BudgetCharge charge, CancellationToken cancellationToken);
+
+    /// <summary>Returns the complete manifest of a version for a run that has paid for it, or null if the version does not exist.</summary>
+    /// <exception cref="AccessRefusedException">The ledger has no such charge.</exception>
+    [Alias("GetChargedVersion")]
+    Task<DatasetManifest?> GetChargedVersionAsync(
+        int version,
+        string run,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Returns the complete manifest of the latest version, even of a private dataset. Only the importer may call this, to append rows.</summary>
+    [Alias("GetAppendParent")]
+    Task<DatasetManifest?> GetAppendParentAsync(CancellationToken cancellationToken);
 }

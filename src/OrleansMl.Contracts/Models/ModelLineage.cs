@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Models;
 
 /// <summary>The origin of a model version.</summary>
@@ -40,4 +42,9 @@ public sealed record ModelLineage
     /// <summary>For an import whose graph was rewritten for serving: the ONNX file as it was uploaded. Null if it is served unchanged.</summary>
     [Id(20)]
     public Artifacts.ArtifactId? Original { get; init; }
+
+    /// <summary>The differential privacy of the training; null if the version was trained without it.</summary>
+    [Id(60)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Privacy.PrivacyGuarantee? Privacy { get; init; }
 }

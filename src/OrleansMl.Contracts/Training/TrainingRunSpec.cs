@@ -80,4 +80,14 @@ public sealed record TrainingRunSpec
     [Id(35)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ChecksSanity { get; init; }
+
+    /// <summary>The differential privacy that the run provides; null if it trains without it.</summary>
+    [Id(60)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Privacy.PrivacyGuarantee? Privacy { get; init; }
+
+    /// <summary>For a run on a private dataset: the policy with which the run was planned. Otherwise null.</summary>
+    [Id(61)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Privacy.PrivacyPolicy? DatasetPolicy { get; init; }
 }

@@ -47,4 +47,7 @@ public static class CatalogKinds
 
     /// <summary>What was made of what, by <c>thing made</c>; the status is the operation.</summary>
     public const string Derivation = "derivation";
+
+    /// <summary>The names of private datasets, including those without versions, each followed by a space.</summary>
+    public const string PrivateDataset = "private-dataset";
 }

@@ -12,6 +12,9 @@ public sealed record AttemptInput
     /// <summary>The dataset version.</summary>
     public required DatasetManifest Dataset { get; init; }
 
+    /// <summary>For a private dataset: the complete manifest, only for loading the rows. <see cref="Dataset"/> is then the public view.</summary>
+    public DatasetManifest? PrivateRows { get; init; }
+
     /// <summary>Local paths of the manifest's shards, in their order.</summary>
     public required IReadOnlyList<string> ShardPaths { get; init; }
 

@@ -23,6 +23,9 @@ internal sealed class TableLoader(
 
     private static readonly string[] Splits = ["train", "validation", "test"];
 
+    /// <summary>Whether a dataset without usable training rows is loaded instead of rejected.</summary>
+    public bool AllowsEmpty { get; init; }
+
     /// <summary>Reads.</summary>
     /// <param name="plan">Which columns, and what becomes of them.</param>
     /// <param name="dataset">Schema and rows of each split.</param>
@@ -111,7 +114,7 @@ internal sealed class TableLoader(
             }
         }
         var filled = filler.Complete();
-        if (filled[0].Rows == 0)
+        if (filled[0].Rows == 0 && !AllowsEmpty)
             throw new InvalidInputException(
                 choice is { New: 0 }
                     ? $"None of the rows added to {dataset.Id} is in the training split; append more rows, or remove 'rows: new'."

@@ -8,7 +8,8 @@ namespace OrleansMl.Engines.Torch.Models;
 /// <summary>Makes what runs from the specification that the exporter reads too.</summary>
 internal sealed class LayerCompiler(
     NetworkParameters parameters,
-    ActivationObserver? activations = null
+    ActivationObserver? activations = null,
+    LayerWrapper? wrap = null
 )
 {
     private const double Momentum = 0.1;
@@ -36,7 +37,8 @@ internal sealed class LayerCompiler(
                 i++;
                 continue;
             }
-            steps.Add(Compile(name, layers[i], fresh));
+            var compiled = Compile(name, layers[i], fresh);
+            steps.Add(wrap?.Invoke(name, layers[i], compiled) ?? compiled);
             fresh =
                 layers[i]
                     is LinearLayer

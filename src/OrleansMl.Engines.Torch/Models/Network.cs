@@ -16,12 +16,13 @@ internal sealed class Network
     public Network(
         ModelPlan plan,
         NetworkParameters parameters,
-        ActivationObserver? activations = null
+        ActivationObserver? activations = null,
+        LayerWrapper? wrap = null
     )
     {
         Plan = plan;
         Parameters = parameters;
-        var compiler = new LayerCompiler(parameters, activations);
+        var compiler = new LayerCompiler(parameters, activations, wrap);
         _groups =
         [
             .. InputGroup

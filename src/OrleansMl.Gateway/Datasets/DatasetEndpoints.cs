@@ -55,7 +55,7 @@ internal static class DatasetEndpoints
             .TakesPage();
         datasets.MapGet("/{name}", GetAsync).WithSummary("Show a dataset");
         datasets
-            .MapGet("/{name}/versions/{version}", FindAsync)
+            .MapGet("/{name}/versions/{version}", DescribeAsync)
             .WithSummary("Show a dataset version");
         datasets
             .MapGet("/{name}/versions/{version}/rows", PreviewAsync)
@@ -98,6 +98,7 @@ internal static class DatasetEndpoints
             .Audited("dataset.version.delete", "dataset", "name")
             .WithSummary("Delete an unused dataset version");
         ExpectationEndpoints.Map(datasets);
+        PrivacyEndpoints.Map(datasets);
     }
 
     private static async Task ImportAsync(
@@ -206,7 +207,7 @@ internal static class DatasetEndpoints
         // A repeated "delete the latest" would delete the one before it.
         if (version == Latest)
             throw RequestException.Invalid("Specify the version to delete by its number.");
-        var manifest = await FindAsync(name, version, context);
+        var manifest = await DescribeAsync(name, version, context);
         await context
             .Grain<IDatasetGrain>(name)
             .DeleteAsync(manifest.Id.Version, context.RequestAborted);
@@ -214,10 +215,37 @@ internal static class DatasetEndpoints
     }
 
     /// <summary>A version by its number, or the newest.</summary>
-    internal static async Task<DatasetManifest> FindAsync(
+    internal static Task<DatasetManifest> FindAsync(
         string name,
         string version,
         HttpContext context
+    ) =>
+        ReadAsync(
+            name,
+            version,
+            number =>
+                context.Grain<IDatasetGrain>(name).GetVersionAsync(number, context.RequestAborted)
+        );
+
+    /// <summary>Like <see cref="FindAsync"/>, but returns the public view of a private dataset.</summary>
+    private static Task<DatasetManifest> DescribeAsync(
+        string name,
+        string version,
+        HttpContext context
+    ) =>
+        ReadAsync(
+            name,
+            version,
+            number =>
+                context
+                    .Grain<IDatasetGrain>(name)
+                    .DescribeVersionAsync(number, context.RequestAborted)
+        );
+
+    private static async Task<DatasetManifest> ReadAsync(
+        string name,
+        string version,
+        Func<int?, Task<DatasetManifest?>> read
     )
     {
         QueryReading.Name(name, "dataset");
@@ -229,9 +257,7 @@ internal static class DatasetEndpoints
                     : throw RequestException.Invalid(
                         $"'{version}' is not a valid version of dataset '{name}': expected a positive integer or '{Latest}'."
                     );
-        return await context
-                .Grain<IDatasetGrain>(name)
-                .GetVersionAsync(number, context.RequestAborted)
+        return await read(number)
             ?? throw new NotFoundException(
                 number is null
                     ? $"Dataset '{name}' has no versions."

@@ -104,6 +104,11 @@ internal sealed class ImportStep(
             time,
             stop
         );
+        if (dataset?.Privacy is { IsPrivate: true })
+            throw new InvalidInputException(
+                $"dataset '{ask.Dataset}' is private, so a flow cannot tell which files it already has. Use 'oml dataset append'."
+            );
+
         var paths = ask.Files.SelectMany(pattern =>
             ImportRoots.List(pattern, options.Value, projects, ask.Dataset)
         );

@@ -11,6 +11,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Gateway.Lineage;
 
@@ -74,7 +75,7 @@ internal static class LineageEndpoints
         QueryReading.Name(name, "dataset");
         var newest = await context
             .Grain<IDatasetGrain>(name)
-            .GetVersionAsync(version: null, context.RequestAborted);
+            .DescribeVersionAsync(version: null, context.RequestAborted);
         return newest?.Id ?? throw new NotFoundException($"Dataset '{name}' was not found.");
     }
 

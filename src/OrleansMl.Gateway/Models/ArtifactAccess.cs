@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Gateway.Models;
 
@@ -14,17 +15,45 @@ internal static class ArtifactAccess
     /// <exception cref="NotFoundException">No readable resource references the artifact, whether or not it is stored.</exception>
     public static async Task RequireAsync(ArtifactId artifact, HttpContext context)
     {
-        if (Caller.Policy(context).CoversCluster(Caller.Of(context).Grant, Permission.Read))
+        var privateDatasets = context.RequestServices.GetRequiredService<PrivateDatasets>();
+        var readsAll = Caller
+            .Policy(context)
+            .CoversCluster(Caller.Of(context).Grant, Permission.Read);
+        // An unreferenced file may be the upload or a deleted version of a private dataset.
+        if (readsAll && !await privateDatasets.AnyAsync(context.RequestAborted))
             return;
 
         var owners = await context
             .RequestServices.GetRequiredService<IArtifactReferences>()
             .FindOwnersAsync(artifact, context.RequestAborted);
-        if (!owners.Any(owner => MayRead(owner, context)))
+        var isReadable = owners.Any(owner =>
+            readsAll ? !IsTaskInput(owner) : MayRead(owner, context)
+        );
+        if (!isReadable || await IsPrivateAsync(owners, privateDatasets, context.RequestAborted))
             throw new NotFoundException(
                 $"Artifact {artifact} was not found among the files of the caller's projects."
             );
     }
+
+    private static async Task<bool> IsPrivateAsync(
+        IEnumerable<string> owners,
+        PrivateDatasets privateDatasets,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var owner in owners.Select(owner => owner.Split('@')[0]).Distinct())
+        {
+            if (
+                owner.Split('/') is ["dataset", var name]
+                && await privateDatasets.ContainsAsync(name, cancellationToken)
+            )
+                return true;
+        }
+        return false;
+    }
+
+    private static bool IsTaskInput(string owner) =>
+        owner.Split('/') is ["work", _, _] or ["code", ..];
 
     // A task's inputs (work/ID/inputs) do not count, because a client can name any hash as an input.
     private static bool MayRead(string owner, HttpContext context) =>

@@ -11,13 +11,19 @@ internal static class DatasetChecks
 {
     private static readonly string[] Splits = ["train", "validation", "test"];
 
-    /// <exception cref="InvalidInputException">The name or the commit is invalid.</exception>
-    public static void Check(string name, DatasetCommit commit)
+    /// <exception cref="InvalidInputException">The name is invalid.</exception>
+    public static void CheckName(string name)
     {
         if (!ResourceName.IsValid(name))
             throw new InvalidInputException(
                 $"'{name}' is not a dataset name: expected 1 to {ResourceName.MaxLength} characters. Use only lower-case letters, digits, '.', '_' and '-', and begin with a letter or digit."
             );
+    }
+
+    /// <exception cref="InvalidInputException">The name or the commit is invalid.</exception>
+    public static void Check(string name, DatasetCommit commit)
+    {
+        CheckName(name);
         CommandIds.Check(commit.CommandId);
 
         if (commit.Schema.Count == 0)

@@ -30,6 +30,7 @@ internal sealed partial class DatasetGrain
         CancellationToken cancellationToken
     )
     {
+        RequirePublic();
         await CompletePendingAsync(cancellationToken);
         var state = _state.Current;
         if (!HasVersion(verdict.Version))

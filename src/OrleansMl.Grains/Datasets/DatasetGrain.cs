@@ -8,6 +8,7 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Grains.Datasets;
@@ -24,6 +25,8 @@ internal sealed partial class DatasetGrain(
     IArtifactReferences references,
     IProjects projects,
     ProjectStorage quota,
+    PrivateDatasets privateDatasets,
+    Derivations derivations,
     IOptions<DatasetOptions> options,
     IClusterUpgrade upgrade,
     IFlowNotifier notices,
@@ -59,12 +62,14 @@ internal sealed partial class DatasetGrain(
     )
     {
         DatasetChecks.Check(Name, commit);
+        if (!commit.IsImport)
+            RequirePublic();
         await CompletePendingAsync(cancellationToken);
         if (
             _state.Current.Commands.FirstOrDefault(c => c.CommandId == commit.CommandId) is
             { } previous
         )
-            return await ReplayCommitAsync(previous, commit, cancellationToken);
+            return Conceal(await ReplayCommitAsync(previous, commit, cancellationToken));
 
         var state = _state.Current;
         if (state.Versions.Count >= _options.VersionLimit)
@@ -103,13 +108,13 @@ internal sealed partial class DatasetGrain(
             };
         await _state.CommitAsync(state with { Pending = pending });
         await CompletePendingAsync(cancellationToken);
-        return manifest;
+        return Conceal(manifest);
     }
 
     public async Task<DatasetSnapshot?> GetAsync(CancellationToken cancellationToken)
     {
         var state = _state.Current;
-        if (state.LastVersion == 0)
+        if (state is { LastVersion: 0, Privacy: null })
             return null;
 
         var snapshot = new DatasetSnapshot
@@ -118,20 +123,21 @@ internal sealed partial class DatasetGrain(
             LatestVersion = LatestVersion,
             Versions = [.. state.Versions.Select(entry => entry.Version)],
             Holds = state.Holds,
-            Latest = await GetVersionAsync(null, cancellationToken),
+            Latest = Policy is null ? await ReadVersionAsync(null, cancellationToken) : null,
+            Privacy = state.Privacy,
             Expectations = state.Expectations,
             PersonalColumns = state.PersonalColumns,
-            Verdicts = [.. state.Versions.Select(entry => entry.Verdict).OfType<DatasetVerdict>()],
+            Verdicts = Policy is null
+                ? [.. state.Versions.Select(entry => entry.Verdict).OfType<DatasetVerdict>()]
+                : [],
         };
         return projects.HideHolders(snapshot, ChangeNotes.Grant);
     }
 
     public Task<DatasetManifest?> GetVersionAsync(int? version, CancellationToken cancellationToken)
     {
-        var number = version ?? LatestVersion;
-        return HasVersion(number)
-            ? VersionGrain(number).GetAsync(cancellationToken)
-            : Task.FromResult<DatasetManifest?>(null);
+        RequirePublic();
+        return ReadVersionAsync(version, cancellationToken);
     }
 
     public async Task HoldAsync(DatasetHold hold, CancellationToken cancellationToken)
@@ -245,10 +251,11 @@ internal sealed partial class DatasetGrain(
             Statistics = commit.Statistics,
             Rows = shards.Sum(shard => shard.Rows),
             Bytes = shards.Sum(shard => shard.Bytes),
-            Source = commit.Source,
+            Source = Policy is null ? commit.Source : "",
             CreatedAt = time.GetUtcNow(),
             Lineage = commit.Lineage,
-            Origin = commit.Origin,
+            // The hashes of the imported files would appear in the lineage.
+            Origin = Policy is null ? commit.Origin : null,
             Reading = commit.Reading,
             Form = commit.Form,
             PersonalData = commit.PersonalData is [_, ..]
@@ -317,6 +324,7 @@ internal sealed partial class DatasetGrain(
                     entry,
                 ],
                 Pending = null,
+                Privacy = WithDeclaredRows(entry),
                 PersonalColumns = state.PersonalColumnsAfter(pending),
                 Commands =
                 [
@@ -358,7 +366,7 @@ internal sealed partial class DatasetGrain(
         CancellationToken cancellationToken
     )
     {
-        var manifest = await GetVersionAsync(previous.Version, cancellationToken);
+        var manifest = await ReadVersionAsync(previous.Version, cancellationToken);
         if (manifest is null)
             throw new ConflictException(
                 $"Command '{previous.CommandId}' created {Name}@{previous.Version}, which has since been deleted; use a new command id to import again."
@@ -388,21 +396,34 @@ internal sealed partial class DatasetGrain(
                 Name,
                 "",
                 state.CreatedAt,
-                new DatasetSummary
-                {
-                    Name = Name,
-                    LatestVersion = newest.Version,
-                    Versions = state.Versions.Count,
-                    Rows = newest.Rows,
-                    Bytes = newest.Bytes,
-                    Columns = newest.Columns,
-                    Splits = newest.Splits,
-                    Source = newest.Source,
-                    CreatedAt = state.CreatedAt,
-                    UpdatedAt = newest.CreatedAt,
-                }
+                Conceal(
+                    new DatasetSummary
+                    {
+                        Name = Name,
+                        LatestVersion = newest.Version,
+                        Versions = state.Versions.Count,
+                        Rows = newest.Rows,
+                        Bytes = newest.Bytes,
+                        Columns = newest.Columns,
+                        Splits = newest.Splits,
+                        Source = newest.Source,
+                        CreatedAt = state.CreatedAt,
+                        UpdatedAt = newest.CreatedAt,
+                    }
+                )
             )
         );
+    }
+
+    private Task<DatasetManifest?> ReadVersionAsync(
+        int? version,
+        CancellationToken cancellationToken
+    )
+    {
+        var number = version ?? LatestVersion;
+        return HasVersion(number)
+            ? VersionGrain(number).GetAsync(cancellationToken)
+            : Task.FromResult<DatasetManifest?>(null);
     }
 
     private bool HasVersion(int version) =>

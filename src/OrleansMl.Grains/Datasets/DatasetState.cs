@@ -1,5 +1,7 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.PersonalData;
+using OrleansMl.Contracts.Privacy;
 
 namespace OrleansMl.Grains.Datasets;
 
@@ -55,4 +57,9 @@ internal sealed record DatasetState
             actions[column.Column] = column.Action!.Value;
         return actions.Count > 0 ? actions : null;
     }
+
+    /// <summary>The privacy budget and its ledger, which outlive all versions; null if the dataset was never private.</summary>
+    [Id(60)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DatasetPrivacy? Privacy { get; init; }
 }

@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Training.Diagnostics;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
@@ -24,18 +25,26 @@ internal sealed partial class TrainingRunGrain
         if (await BeginAsync([slot], leaseId, cancellationToken) is null)
             return null;
 
-        if (
-            await TryHoldAsync(cancellationToken)
-            && await Dataset(Spec).GetVersionAsync(Spec.Dataset.Version, cancellationToken)
-                is { } dataset
-        )
-            return CreateAssignment(dataset);
+        var error = DescribeMissingDataset(Spec);
+        try
+        {
+            if (
+                await TryHoldAsync(cancellationToken)
+                && await GetDatasetAsync(Spec, cancellationToken) is { } dataset
+            )
+                return CreateAssignment(dataset);
+        }
+        catch (AccessRefusedException denial)
+        {
+            // The dataset became private after the run was submitted.
+            error = denial.Message;
+        }
 
         var end = new AttemptEnd
         {
             Attempt = State.Attempt,
             Outcome = AttemptOutcome.InvalidInput,
-            Error = DescribeMissingDataset(Spec),
+            Error = error,
         };
         await EndAttemptAsync(end, cancellationToken);
         return null;

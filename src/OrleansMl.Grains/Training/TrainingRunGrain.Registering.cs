@@ -157,6 +157,7 @@ internal sealed partial class TrainingRunGrain
                 Config = spec.Config,
                 DataDecides = spec.DataDecides,
                 Parent = spec.Start?.Version,
+                Privacy = spec.Privacy,
             },
             Evaluations = result.Evaluations,
             Notes = result.Notes,

@@ -205,7 +205,10 @@ internal sealed partial class TrainingRunGrain(
     private async Task CreateAsync(TrainingRunSpec spec, CancellationToken cancellationToken)
     {
         RunSpecs.Check(Id, spec, _options.MaxConfigLength);
-        if (await Dataset(spec).GetVersionAsync(spec.Dataset.Version, cancellationToken) is null)
+        // The charge is durable before the run exists. A run's ID is never reused, so repeating it after a crash is safe.
+        if (spec.DatasetPolicy is not null)
+            await Dataset(spec).ChargeAsync(CreateCharge(spec), cancellationToken);
+        if (await GetDatasetAsync(spec, cancellationToken) is null)
             throw new NotFoundException(DescribeMissingDataset(spec));
 
         await CommitAsync(

@@ -10,6 +10,7 @@ using OrleansMl.Core.Search;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
@@ -26,6 +27,7 @@ internal sealed partial class WorkGrain(
     Derivations derivations,
     WorkResultCache earlier,
     ProjectStorage quota,
+    PrivateDatasets privateDatasets,
     IServiceProvider provider,
     WorkItemServices services
 )
@@ -93,6 +95,11 @@ internal sealed partial class WorkGrain(
     protected override async Task<WorkSnapshot> DescribeAsync(CancellationToken cancellationToken)
     {
         var snapshot = Snapshot();
+        if (
+            ImportTasks.DatasetOf(snapshot) is { } dataset
+            && await privateDatasets.ContainsAsync(dataset, cancellationToken)
+        )
+            snapshot = ImportTasks.Conceal(snapshot);
         if (State.Course.Phase is not WorkPhase.Queued)
             return snapshot;
         return snapshot with
@@ -142,7 +149,8 @@ internal sealed partial class WorkGrain(
                 Kind = State.Spec?.Kind ?? "",
                 Phase = course.Phase,
                 Attempt = course.Attempt,
-                Progress = Progress ?? State.Progress,
+                // An import's progress is its row count, and the dataset may be private or become so.
+                Progress = State.Spec?.Kind == ImportWork.Kind ? null : Progress ?? State.Progress,
                 SubmittedBy = State.Spec?.SubmittedBy ?? "",
                 Error = course.Error is { Length: > MaxCatalogErrorLength } error
                     ? error[..MaxCatalogErrorLength]

@@ -159,7 +159,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
             await CommitAsync(State, course);
             await _services.TryAsync(Pool.RemoveAsync(Key, cancellationToken), Key);
         }
-        return Snapshot();
+        return await DescribeAsync(cancellationToken);
     }
 
     public async Task<TSnapshot> ResumeAsync(CancellationToken cancellationToken)

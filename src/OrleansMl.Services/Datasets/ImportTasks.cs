@@ -9,6 +9,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Datasets;
@@ -33,6 +34,26 @@ public sealed class ImportTasks(
                 .Deserialize<ImportSpec>(task.Spec.Document, ContractsJson.Options)!
                 .Dataset
             : null;
+    }
+
+    /// <summary>Removes the files' hashes and the row count from the task of an import into a private dataset.</summary>
+    public static WorkSnapshot Conceal(WorkSnapshot task)
+    {
+        var document = new
+        {
+            dataset = DatasetOf(task),
+            files = Array.Empty<string>(),
+            options = new { },
+        };
+        return task with
+        {
+            Spec = task.Spec with
+            {
+                Document = JsonSerializer.Serialize(document, ContractsJson.Options),
+                Inputs = [],
+            },
+            Progress = null,
+        };
     }
 
     /// <summary>Returns the task of an import. The same files under the same command ID have the same task, so a retry imports nothing twice.</summary>
@@ -112,7 +133,7 @@ public sealed class ImportTasks(
             .Dataset;
         var dataset = grains.GetGrain<IDatasetGrain>(version.Name);
         return await GrainRetry.CallAsync(
-                () => dataset.GetVersionAsync(version.Version, cancellationToken),
+                () => dataset.DescribeVersionAsync(version.Version, cancellationToken),
                 time,
                 CancellationToken.None
             )

@@ -11,6 +11,7 @@ using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Validation;
 using OrleansMl.Services.Work;
 
@@ -27,6 +28,7 @@ public sealed class ImportWork(
     DataValidation validation,
     ImportProtection protection,
     IProjects projects,
+    PrivateDatasets privateDatasets,
     TimeProvider time
 ) : IWork<ImportSpec, ImportedDataset>
 {
@@ -89,7 +91,11 @@ public sealed class ImportWork(
         }
 
         async Task<DatasetManifest> FindParentAsync() =>
-            await grain.GetVersionAsync(version: null, stop)
+            await (
+                await privateDatasets.ContainsAsync(import.Dataset, stop)
+                    ? grain.GetAppendParentAsync(stop)
+                    : grain.GetVersionAsync(version: null, stop)
+            )
             ?? throw new NotFoundException(
                 $"dataset '{work.Document.Dataset}' has no version to append to: import it first."
             );
@@ -220,7 +226,7 @@ public sealed class ImportWork(
         }
         try
         {
-            return await grain.GetVersionAsync(id.Version, stop) is { } there
+            return await grain.DescribeVersionAsync(id.Version, stop) is { Policy: null } there
                 ? await CommitAsync(
                     work,
                     parent: null,
@@ -278,6 +284,7 @@ public sealed class ImportWork(
         var commit = new DatasetCommit
         {
             CommandId = work.Document.Options.CommandId ?? work.Id,
+            IsImport = true,
             Origin = origin,
             AppendTo = parent?.Id.Version,
             Schema = result.Schema,

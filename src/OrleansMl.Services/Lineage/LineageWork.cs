@@ -27,7 +27,10 @@ public sealed class LineageWork(ICatalog catalog, IGrainFactory grains, Derivati
             var dataset = await grain.GetAsync(stop);
             foreach (var version in dataset?.Versions ?? [])
             {
-                if (await grain.GetVersionAsync(version, stop) is { } manifest)
+                if (
+                    dataset!.Privacy is null
+                    && await grain.GetVersionAsync(version, stop) is { } manifest
+                )
                     await derivations.RecordAsync(LineageNodeIds.Describe(manifest), stop);
                 await work.ReportAsync(++recorded, unit: "versions");
             }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Privacy;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
 
@@ -37,7 +38,31 @@ public static class DatasetHolders
                     Holder = Hidden,
                 }
         );
-        return dataset with { Holds = [.. holds.Distinct()] };
+        return dataset with
+        {
+            Holds = [.. holds.Distinct()],
+            Privacy = dataset.Privacy is { } privacy ? projects.HideRuns(privacy, caller) : null,
+        };
+    }
+
+    /// <summary>Replaces the runs in a ledger that a caller may not read with the names of their projects.</summary>
+    public static DatasetPrivacy HideRuns(
+        this IProjects projects,
+        DatasetPrivacy privacy,
+        AccessGrant? caller
+    )
+    {
+        var charges = privacy.Charges.Select(charge =>
+            projects.OwnerOf(charge.Run) is var project
+            && caller?.Has(Permission.Read, project) is false
+                ? charge with
+                {
+                    Run = $"project '{project}'",
+                    By = "",
+                }
+                : charge
+        );
+        return privacy with { Charges = [.. charges] };
     }
 
     // A holder is KIND/NAME, and may continue with '@'.

@@ -18,6 +18,7 @@ public static class ProjectServiceCollectionExtensions
         ));
         services.TryAddSingleton<ProjectStorage>();
         services.TryAddSingleton<TrackedFiles>();
+        services.TryAddSingleton<PrivateDatasets>();
         services.TryAddSingleton<IStorageUsage>(provider =>
             provider.GetRequiredService<ProjectStorage>()
         );

@@ -3,6 +3,7 @@ using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Interpretability;
 using OrleansMl.Core.Reports.Membership;
 using OrleansMl.Core.Reports.Performance;
+using OrleansMl.Core.Reports.Privacy;
 using OrleansMl.Core.Reports.Robustness;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Reports.Automatic;
@@ -36,6 +37,7 @@ public static class ReportServiceCollectionExtensions
 
         // Privacy
         services.AddSingleton<IReportSection, MembershipSection>();
+        services.AddSingleton<IReportSection, GuaranteeSection>();
 
         services.AddSingleton<ReportDataLoader>().AddSingleton<ReportBuilder>();
         services.AddHostedService<AutomaticReports>();

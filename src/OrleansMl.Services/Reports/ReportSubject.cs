@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Services.Comparing;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Reports;
 
@@ -53,9 +54,16 @@ internal sealed record ReportSubject(
         var dataset =
             await grains
                 .GetGrain<IDatasetGrain>(reference.Name)
-                .GetVersionAsync(reference.Version, cancellationToken)
+                .DescribeVersionAsync(reference.Version, cancellationToken)
             ?? throw new NotFoundException(
                 $"Dataset version {reference} was not found. Name another dataset (--data)."
+            );
+
+        if (dataset.Policy is not null)
+            return new(
+                version,
+                null,
+                $"dataset '{reference.Name}' is private, so its rows cannot be reported on; name another dataset (--data)"
             );
 
         var split = RowSelection.Of(version, dataset, request.Split).Split;

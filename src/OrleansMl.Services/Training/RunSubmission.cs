@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
@@ -6,6 +7,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Continuing;
@@ -213,6 +215,19 @@ public sealed class RunSubmission(
             cancellationToken
         );
         var (data, plan, _) = await PlanAsync(config, dataDecides: true, cancellationToken);
+        if (data.Rows.Policy is not null)
+        {
+            var dataset = await grains
+                .GetGrain<IDatasetGrain>(data.Source.Name)
+                .GetAsync(cancellationToken);
+            PrivacyLedger.RequireBudget(
+                data.Source.Name,
+                dataset!.Privacy!,
+                config.Privacy!.Epsilon,
+                config.Privacy.Delta
+            );
+        }
+
         var check = TrainingCheck.Of(config, data.AsSource(), plan);
         var callerNotes = await GetCallerNotesAsync(config.Model, plan, cancellationToken);
         return check with { Notes = [.. check.Notes, .. callerNotes] };
@@ -273,6 +288,8 @@ public sealed class RunSubmission(
                 ),
                 DataDecides = dataDecides,
                 Start = start,
+                Privacy = plan.Privacy?.Guarantee,
+                DatasetPolicy = data.Rows.Policy,
             },
             plan.Notes
         );
@@ -307,6 +324,12 @@ public sealed class RunSubmission(
                 cancellationToken
             );
 
+        if (config.Privacy is not null)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Configurations with 'privacy'",
+                cancellationToken
+            );
         if (config.HasNewSpellings)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,

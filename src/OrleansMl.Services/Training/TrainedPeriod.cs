@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Training;
 
@@ -25,7 +26,7 @@ internal sealed record TrainedPeriod(DatasetManifest Dataset, SplitBoundary Unti
             return null;
         var dataset = await grains
             .GetGrain<IDatasetGrain>(source.Name)
-            .GetVersionAsync(source.Version, cancellationToken);
+            .DescribeVersionAsync(source.Version, cancellationToken);
         if (
             dataset?.Splits
             is not { Time: not null, TrainUntil: { } train, ValidationUntil: { } validation }

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Watching;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Routing;
 
@@ -70,9 +71,12 @@ internal sealed class WatchProfiles(IModelSource models, IGrainFactory grains, I
         DatasetVersionId? reference,
         CancellationToken cancellationToken
     ) =>
+        // A private dataset is no reference either.
         reference is { } id
-            ? await grains
-                .GetGrain<IDatasetGrain>(id.Name)
-                .GetVersionAsync(id.Version, cancellationToken)
+        && await grains
+            .GetGrain<IDatasetGrain>(id.Name)
+            .DescribeVersionAsync(id.Version, cancellationToken)
+            is { Policy: null } manifest
+            ? manifest
             : null;
 }

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training;
 
 namespace OrleansMl.Silo.Training;
@@ -35,7 +36,10 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
             Config = spec.Config,
             DataDecides = spec.DataDecides,
             ChecksSanity = spec.ChecksSanity,
-            Dataset = JoinedRows.AsSource(dataset, spec.Data?.Source),
+            Dataset = spec.DatasetPolicy is { } policy
+                ? PrivacyPolicies.ToPublicView(dataset, policy)
+                : JoinedRows.AsSource(dataset, spec.Data?.Source),
+            PrivateRows = spec.DatasetPolicy is null ? null : dataset,
             ShardPaths = paths,
             Start = spec.Start is { } start
                 ? new StartInput

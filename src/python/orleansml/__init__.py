@@ -28,6 +28,7 @@ from .evaluation import Evaluation, Promotion
 from .feature_view import FeatureView
 from .model_version import ModelVersion
 from .report import Report
+from .privacy_budget import PrivacyBudget
 from .run import Run
 from .search import Search
 from .task import Task
@@ -41,6 +42,9 @@ append_dataset = _default.append_dataset
 get_dataset = _default.get_dataset
 export_dataset = _default.export_dataset
 list_datasets = _default.list_datasets
+set_dataset_privacy = _default.set_dataset_privacy
+get_dataset_privacy = _default.get_dataset_privacy
+lift_dataset_privacy = _default.lift_dataset_privacy
 save_feature_view = _default.save_feature_view
 get_feature_view = _default.get_feature_view
 training_set = _default.training_set
@@ -84,6 +88,7 @@ __all__ = [
     "OrleansMlWarning",
     "PermissionDeniedError",
     "PredictionMismatchError",
+    "PrivacyBudget",
     "Promotion",
     "RateLimitError",
     "Report",
@@ -102,11 +107,13 @@ __all__ = [
     "export_dataset",
     "get_aliases",
     "get_dataset",
+    "get_dataset_privacy",
     "get_feature_view",
     "get_model",
     "get_run",
     "get_task",
     "import_dataset",
+    "lift_dataset_privacy",
     "list_datasets",
     "list_models",
     "list_versions",
@@ -118,6 +125,7 @@ __all__ = [
     "run_script",
     "save_feature_view",
     "set_alias",
+    "set_dataset_privacy",
     "submit",
     "train",
     "training_set",

@@ -47,6 +47,8 @@ class Dataset(Displayed):
             for column in split["columns"]:
                 missing[column["column"]] += column.get("missing", 0)
         kinds = [column["kind"] for column in self.raw["schema"]]
+        if "policy" in self.raw:
+            return pd.DataFrame({"kind": kinds}, index=list(missing))
         return pd.DataFrame({"kind": kinds, "missing": list(missing.values())}, index=list(missing))
 
     @property
@@ -70,6 +72,8 @@ class Dataset(Displayed):
         return _frames.from_parquet(content)
 
     def _title(self) -> str:
+        if "policy" in self.raw:
+            return f"{self.id}: private, about {self.rows:,} training rows"
         splits = ", ".join(f"{split} {rows:,}" for split, rows in self.splits.items())
         return f"{self.id}: {self.rows:,} rows ({splits})"
 

@@ -27,6 +27,7 @@ internal static class ReportsBench
         parts["attacks"] = AttacksPart.RunAsync;
         parts["gradients"] = GradientsPart.RunAsync;
         parts["shap"] = (options, _, stop) => ShapPart.RunAsync(options, stop);
+        parts["private-training"] = PrivateTrainingPart.RunAsync;
         return parts;
     }
 

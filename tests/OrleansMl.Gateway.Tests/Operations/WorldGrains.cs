@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Privacy;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
@@ -60,6 +61,35 @@ internal sealed class WorldDatasetGrain(ClusterWorld world) : Grain, IDatasetGra
             : version is null ? versions[^1]
             : versions.FirstOrDefault(manifest => manifest.Id.Version == version);
     }
+
+    public Task<DatasetManifest?> GetPublicVersionAsync(
+        int? version,
+        CancellationToken cancellationToken
+    ) => GetVersionAsync(version, cancellationToken);
+
+    public Task<DatasetManifest?> GetAppendParentAsync(CancellationToken cancellationToken) =>
+        GetVersionAsync(null, cancellationToken);
+
+    public Task<DatasetManifest?> GetChargedVersionAsync(
+        int version,
+        string run,
+        CancellationToken cancellationToken
+    ) => GetVersionAsync(version, cancellationToken);
+
+    public Task ChargeAsync(BudgetCharge charge, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public Task<DatasetPrivacy> SetPrivacyAsync(
+        PrivacyPolicy? policy,
+        CancellationToken cancellationToken
+    ) =>
+        Task.FromResult(
+            new DatasetPrivacy
+            {
+                IsPrivate = policy is not null,
+                Policy = policy ?? new() { Epsilon = 0 },
+            }
+        );
 
     public async Task<DatasetSnapshot> ExpectAsync(
         string? document,

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Privacy;
+using OrleansMl.Core.Privacy;
 
 namespace OrleansMl.Core.Federated.Configuration;
 

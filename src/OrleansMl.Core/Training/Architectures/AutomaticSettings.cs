@@ -64,6 +64,8 @@ internal static class AutomaticSettings
     {
         if (config.Online is not null)
             return Online(config);
+        if (config.Privacy is not null)
+            return Private(config, RowsOf(dataset, "train"));
         if (start is not null)
             return WarmStart(config, dataset, start);
         var newton = config.Trainer.Optimizer.Kind is OptimizerKind.Newton;
@@ -235,6 +237,42 @@ internal static class AutomaticSettings
             chosen.Add(new ChosenKey($"input_features[{i}].encoder", "{ type: one_hot }"));
         }
         return (inputs, chosen);
+    }
+
+    /// <summary>The noise of a private step is the same for any batch size, so batches are large and steps are few.</summary>
+    private static (TrainingConfig, IReadOnlyList<ChosenKey>) Private(
+        TrainingConfig config,
+        long rows
+    )
+    {
+        List<ChosenKey> chosen = [];
+        if (config.StartFrom is null && IsLinear(config))
+        {
+            (var inputs, chosen) = SpreadCategories(config);
+            config = config with
+            {
+                InputFeatures = new() { Listed = inputs, Except = null },
+            };
+        }
+
+        var trainer = config.Trainer;
+        if (!config.HasKey("trainer.batch_size"))
+        {
+            trainer = trainer with { BatchSize = StepDefaults.PrivateBatchSize(rows) };
+            chosen.Add(new ChosenKey("trainer.batch_size", Write(trainer.BatchSize)));
+        }
+        if (!config.HasKey("trainer.epochs"))
+        {
+            trainer = trainer with { Epochs = StepDefaults.PrivateEpochs };
+            chosen.Add(new ChosenKey("trainer.epochs", Write(trainer.Epochs)));
+        }
+        if (!config.HasKey("trainer.optimizer.learning_rate"))
+        {
+            var rate = StepDefaults.PrivateRate(config.StartFrom is null && IsLinear(config));
+            trainer = trainer with { Optimizer = trainer.Optimizer with { LearningRate = rate } };
+            chosen.Add(new ChosenKey("trainer.optimizer.learning_rate", Write(rate)));
+        }
+        return (config with { Trainer = trainer }, chosen);
     }
 
     /// <summary>Each event is learnt from as it comes.</summary>

@@ -41,6 +41,16 @@ internal static class StepDefaults
     /// <summary>The learning rate with which a model begins that learns from events one by one.</summary>
     public static double OnlineRate(bool linear) => linear ? 0.02 : 0.003;
 
+    /// <summary>Passes over the rows of a private training.</summary>
+    public const int PrivateEpochs = 20;
+
+    /// <summary>Returns the learning rate of a private training.</summary>
+    public static double PrivateRate(bool linear) => linear ? 0.02 : 0.005;
+
+    /// <summary>Returns the expected rows per step of a private training: a twentieth of all rows, within limits.</summary>
+    public static int PrivateBatchSize(long rows) =>
+        (int)Math.Min(rows, Math.Clamp(rows / 20, 32, 16_384));
+
     private static readonly TrainerConfig ManyRows = new();
 
     /// <summary>Examples a step: a power of two.</summary>

@@ -8,6 +8,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.Privacy;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -59,6 +60,13 @@ public static class TrainingPlanner
         ArgumentNullException.ThrowIfNull(config);
         ArgumentNullException.ThrowIfNull(dataset);
         var reading = new PlanReading(limits ?? TrainingConfigLimits.Default, config.Places);
+        dataset = DeclaredStatistics.Apply(config, dataset, reading);
+        if (reading.Failed)
+        {
+            (plan, errors) = (null, reading.Errors());
+            return false;
+        }
+
         var columns = new PlannedColumns(dataset, reading);
         var hasRows = columns.TrainRows > 0;
         var (listed, inputs, leftOut) = hasRows
@@ -67,6 +75,8 @@ public static class TrainingPlanner
         start = start is null ? null : FeatureMatching.Align(start, listed);
         ProbabilisticTargets.CheckInputs(listed, dataset, reading);
         StartRules.Check(listed, dataset, start, reading);
+        DeclaredStatistics.RequireDeclared(listed, dataset, reading);
+        PrivacyPlanner.RequireNoTuning(listed, dataset, reading);
         var (completed, chosen) = dataDecides
             ? AutomaticSettings.Decide(listed, dataset, start)
             : (listed, []);
@@ -84,6 +94,8 @@ public static class TrainingPlanner
         var adversarial = plan is { Members.Count: 0 }
             ? AdversarialRules.Check(completed, plan.Model, dataset, reading)
             : [];
+        if (plan is not null && config.Privacy is not null && !reading.Failed)
+            plan = PrivacyPlanner.Complete(plan, completed, dataset, reading);
         var folds = CrossValidationPlanner.Plan(config.CrossValidation, dataset, reading);
         errors = reading.Errors();
         if (reading.Failed)
@@ -95,6 +107,7 @@ public static class TrainingPlanner
                 Chosen = [.. inputs, .. chosen, .. plan!.Chosen],
                 Notes =
                 [
+                    .. config.Privacy is null ? [] : plan.Notes,
                     .. JoinedRows.Notes(config, dataset),
                     .. leftOut,
                     .. completed.Members.Count > 0

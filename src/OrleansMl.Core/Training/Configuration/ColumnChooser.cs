@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 
@@ -61,7 +62,14 @@ public static class ColumnChooser
                 .Select(column =>
                     labelParts.Contains(column.Name)
                         ? new ColumnChoice(column.Name, null, "is part of the label")
-                        : Choose(column, statistics?.GetValueOrDefault(column.Name), takesRemarks)
+                    : dataset.Policy?.Columns.ContainsKey(column.Name) is false
+                    && PublicColumns.NeedsDeclaration(column)
+                        ? new ColumnChoice(
+                            column.Name,
+                            null,
+                            "has no declared range or values (see privacy.columns)"
+                        )
+                    : Choose(column, statistics?.GetValueOrDefault(column.Name), takesRemarks)
                 ),
         ];
 

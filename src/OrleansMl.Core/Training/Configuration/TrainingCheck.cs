@@ -27,7 +27,9 @@ public static class TrainingCheck
             Name = config.Name,
             Model = config.Model,
             Dataset = dataset.Id,
-            Rows = dataset.Statistics.ToDictionary(s => s.Split, s => s.Rows),
+            Rows = dataset.Policy is null
+                ? dataset.Statistics.ToDictionary(s => s.Split, s => s.Rows)
+                : new() { ["train (declared)"] = dataset.Rows },
             Inputs =
             [
                 .. plan.Model.Inputs.Select(input =>
@@ -45,6 +47,14 @@ public static class TrainingCheck
             Notes = plan.Notes,
         };
 
+        string Summarize(string column) =>
+            dataset.Policy is not null
+                ? "private"
+                : ColumnSummary.Of(
+                    dataset.Schema.First(c => c.Name == column),
+                    statistics.FirstOrDefault(s => s.Column == column)
+                );
+
         int WidthOf(HeadPlan head) =>
             head.Type is FeatureType.Representation
                 ? plan.Model.CombinerWidth
@@ -59,10 +69,7 @@ public static class TrainingCheck
                 Values =
                     type is FeatureType.Representation
                         ? "trained without labels"
-                        : ColumnSummary.Of(
-                            dataset.Schema.First(c => c.Name == column),
-                            statistics.FirstOrDefault(s => s.Column == column)
-                        ),
+                        : Summarize(column),
                 Width = width,
             };
     }

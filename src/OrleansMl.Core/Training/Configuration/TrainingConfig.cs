@@ -84,6 +84,10 @@ public sealed record TrainingConfig : IUsesResources
     [Key("How to train.")]
     public TrainerConfig Trainer { get; init; } = new();
 
+    /// <summary>The differential privacy to train with; null: none.</summary>
+    [Key("Trains with differential privacy (DP-SGD). Required for a private dataset.")]
+    public Privacy.PrivacyConfig? Privacy { get; init; }
+
     /// <summary>How all rows judge the training; null: those that are set aside do.</summary>
     [Key(
         "Cross-validation for small datasets: each fold is scored by a model trained on the other folds. If this key is omitted, the model is evaluated on the dataset's held-out rows instead."

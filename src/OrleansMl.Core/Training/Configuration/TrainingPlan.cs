@@ -19,6 +19,9 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
     /// <summary>How slots share it; null: it runs on one.</summary>
     public WorkersConfig? Workers { get; init; }
 
+    /// <summary>The parameters of DP-SGD; null: the training is not private.</summary>
+    public Privacy.PrivacyPlan? Privacy { get; init; }
+
     /// <summary>The models whose answers are averaged; none: <see cref="Model"/> alone learns.</summary>
     public IReadOnlyList<MemberPlan> Members { get; init; } = [];
 

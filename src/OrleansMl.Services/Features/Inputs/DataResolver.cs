@@ -7,6 +7,7 @@ using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Features.Inputs;
 
@@ -119,7 +120,7 @@ public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = nul
         ArgumentNullException.ThrowIfNull(config);
         return await grains
                 .GetGrain<IDatasetGrain>(config.Dataset.Name)
-                .GetVersionAsync(config.Dataset.Version, cancellationToken)
+                .DescribeVersionAsync(config.Dataset.Version, cancellationToken)
             ?? throw new NotFoundException(
                 $"Dataset {config.Dataset}, named in the configuration, was not found. Import it first."
             );

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Privacy;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Updates.Noise;
 
 namespace OrleansMl.Services.Federated.Rounds;

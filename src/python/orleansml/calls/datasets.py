@@ -6,11 +6,12 @@ from typing import Literal
 import pandas as pd
 
 from .. import _frames, _references
-from .._bodies import given, multipart
+from .._bodies import given, json_body, multipart
 from .._transport import Json, api, new_id
 from .._warnings import warn
 from ..dataset import Dataset
 from ..errors import DataWarning, InvalidInputError
+from ..privacy_budget import PrivacyBudget
 from .tasks import TaskCalls
 
 Table = pd.DataFrame | str | os.PathLike[str]
@@ -72,6 +73,33 @@ class DatasetCalls(TaskCalls):
             for found in self._transport.pages(api("datasets"))
         ]
         return pd.DataFrame(rows, columns=["name", "version", "rows", "columns", "updated"]).set_index("name")
+
+    def set_dataset_privacy(
+        self,
+        name: str,
+        epsilon: float,
+        delta: float | None = None,
+        *,
+        rows: int | None = None,
+        columns: Mapping[str, Mapping[str, object]] | None = None,
+    ) -> PrivacyBudget:
+        """Makes a dataset private, or replaces its budget and declarations. The dataset need not exist yet.
+
+        Nobody can then read its rows or statistics, and runs on it must set `privacy`. Together they may spend
+        `epsilon` and `delta` (0.0001). `columns` declares public ranges and values, such as
+        `{"age": {"min": 18, "max": 90}, "plan": {"values": ["basic", "plus"]}}`, and `rows` the approximate number
+        of training rows.
+        """
+        policy = given(epsilon=epsilon, delta=delta, rows=rows, columns=columns)
+        return PrivacyBudget(name, self._transport.send("PUT", api("datasets", name, "privacy"), json_body(policy)))
+
+    def get_dataset_privacy(self, name: str) -> PrivacyBudget:
+        """Returns a dataset's privacy budget and the runs that have spent it."""
+        return PrivacyBudget(name, self._transport.get(api("datasets", name, "privacy")))
+
+    def lift_dataset_privacy(self, name: str) -> PrivacyBudget:
+        """Makes the rows of a private dataset readable again. Its ledger is kept."""
+        return PrivacyBudget(name, self._transport.send("DELETE", api("datasets", name, "privacy")))
 
     def _upload(self, name: str, data: Table, options: Json, kinds: Mapping[str, str]) -> Dataset:
         files: dict[str, bytes | Path]

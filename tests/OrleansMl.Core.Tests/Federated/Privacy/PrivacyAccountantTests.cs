@@ -1,4 +1,5 @@
 using OrleansMl.Core.Federated.Privacy;
+using OrleansMl.Core.Privacy;
 
 namespace OrleansMl.Core.Tests.Federated.Privacy;
 

@@ -25,6 +25,8 @@ internal static class AccessTable
         IDatasetGrain.GetVersionAsync
         GET /api/v1/labelings/{labeling}
         ILabelingGrain.GetAsync
+        GET /api/v1/datasets/{name}/privacy
+        IDatasetGrain.GetPublicVersionAsync
         GET /api/v1/models/{model}
         GET /api/v1/models/{model}/versions
         GET /api/v1/models/{model}/versions/{reference}
@@ -372,6 +374,9 @@ internal static class AccessTable
 
         admin | own
         PUT /api/v1/models/{model}/review
+        PUT /api/v1/datasets/{name}/privacy <- {"epsilon":-1}
+        DELETE /api/v1/datasets/{name}/privacy
+        IDatasetGrain.SetPrivacyAsync
 
         admin | own | all models
         POST /api/v1/keys <- {"name":"$","roles":[],"projectRoles":{"%":["reader"]}}

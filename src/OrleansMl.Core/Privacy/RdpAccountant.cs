@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Federated.Privacy;
+namespace OrleansMl.Core.Privacy;
 
 /// <summary>
 /// Rényi differential privacy: divergences of the sampled Gaussian mechanism (arXiv 1908.10530) add up over rounds, at each of a set of orders; the

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Federated;
 
-namespace OrleansMl.Core.Federated.Privacy;
+namespace OrleansMl.Core.Privacy;
 
 /// <summary>The accountants by their names in a job's configuration.</summary>
 public static class PrivacyAccountants

@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Federated.Privacy;
+namespace OrleansMl.Core.Privacy;
 
 /// <summary>
 /// One round of the Poisson-sampled Gaussian mechanism, as a pair of distributions on a line: with the device

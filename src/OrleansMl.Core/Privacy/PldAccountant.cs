@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace OrleansMl.Core.Federated.Privacy;
+namespace OrleansMl.Core.Privacy;
 
 /// <summary>
 /// Privacy loss distributions: the loss of all rounds is the sum of independent losses, whose distribution a Fourier transform gives (Koskela et al.

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace OrleansMl.Core.Federated.Privacy;
+namespace OrleansMl.Core.Privacy;
 
 /// <summary>The fast Fourier transform in place, for lengths that are powers of 2 (Cooley and Tukey 1965).</summary>
 internal static class FourierTransform

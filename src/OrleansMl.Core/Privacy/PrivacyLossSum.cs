@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace OrleansMl.Core.Federated.Privacy;
+namespace OrleansMl.Core.Privacy;
 
 /// <summary>
 /// The distribution of the rounds' summed privacy loss, on a grid that just holds what matters for one δ. What the grid cuts off is counted as if it

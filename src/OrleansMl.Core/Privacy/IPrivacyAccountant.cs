@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Federated.Privacy;
+namespace OrleansMl.Core.Privacy;
 
 /// <summary>Adds up what rounds with noise tell about one device. Immutable: an open question ("what if another round?") costs nothing to drop.</summary>
 public interface IPrivacyAccountant

@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Federated.Privacy;
+namespace OrleansMl.Core.Privacy;
 
 /// <summary>Finds the noise for a budget.</summary>
 public static class NoiseCalibration

@@ -1,0 +1,178 @@
+using System.CommandLine;
+using OrleansMl.Client;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Privacy;
+using OrleansMl.Core.Privacy;
+
+namespace OrleansMl.Cli.Datasets;
+
+/// <summary><c>oml dataset privacy</c>.</summary>
+internal static class DatasetPrivacyCommand
+{
+    private const int MaxShownValues = 6;
+
+    public static Command Build()
+    {
+        var command = new Command(
+            "privacy",
+            "Make a dataset private, or show its privacy budget. A private dataset can only be trained on with differential privacy."
+        ).Examples(
+            "oml dataset privacy patients --epsilon 8",
+            "oml dataset privacy patients --set policy.yaml",
+            "oml dataset privacy patients"
+        );
+        var dataset = command.Argument<string>(
+            "DATASET",
+            "The dataset's name. It need not exist yet."
+        );
+        var file = command.Option<string?>(
+            "--set FILE",
+            "Set the budget and the public ranges and values of columns from this file. '-' reads standard input."
+        );
+        var epsilon = command.Option<double?>(
+            "--epsilon",
+            "The epsilon that all runs together may spend."
+        );
+        var delta = command.Option<double?>(
+            "--delta",
+            "The delta that all runs together may spend; 0.0001 at first."
+        );
+        var rows = command.Option<long?>(
+            "--rows",
+            "The approximate number of training rows, which is public; at first their number, rounded to one digit."
+        );
+        var lift = command.Option<bool>(
+            "--lift",
+            "Make the rows readable again. The ledger is kept."
+        );
+        return command.Runs(async session =>
+        {
+            var (name, client) = (session.Get(dataset), session.Client.Datasets);
+            var changes = (session.Get(epsilon), session.Get(delta), session.Get(rows));
+            var isChange = session.Get(file) is not null || changes is not (null, null, null);
+            if (isChange && session.Get(lift))
+                throw new InvalidInputException("--lift cannot be combined with other options.");
+
+            DatasetPrivacy privacy;
+            if (session.Get(lift))
+                privacy = await client.LiftPrivacyAsync(name, session.Stopping);
+            else if (isChange)
+                privacy = await client.SetPrivacyAsync(
+                    name,
+                    Merge(await ReadAsync(session, name, session.Get(file)), changes),
+                    session.Stopping
+                );
+            else
+                privacy = await client.GetPrivacyAsync(name, session.Stopping);
+            session.Result(privacy, () => Show(session, name, privacy));
+        });
+    }
+
+    /// <summary>Prints the public view of a version.</summary>
+    public static void ShowColumns(
+        CliSession session,
+        DatasetManifest manifest,
+        PrivacyPolicy policy
+    )
+    {
+        session.Line(
+            $"{manifest.Id}: private, about {TextFormat.Count(manifest.Rows)} training rows"
+        );
+        session.Table(
+            ["column", "kind", "shape", "declared"],
+            manifest.Schema.Select(
+                IReadOnlyList<string> (column) =>
+                    [
+                        column.Name,
+                        column.Kind.ToString().ToLowerInvariant(),
+                        string.Join('×', column.Shape),
+                        Describe(policy.Columns.GetValueOrDefault(column.Name)),
+                    ]
+            )
+        );
+    }
+
+    /// <summary>Returns the policy in a file, else the dataset's current one; null if there is none.</summary>
+    private static async Task<PrivacyPolicy?> ReadAsync(
+        CliSession session,
+        string name,
+        string? path
+    )
+    {
+        if (path is not null)
+            return PrivacyPolicies.Parse(await TextFiles.ReadAsync(session, path));
+
+        try
+        {
+            return (await session.Client.Datasets.GetPrivacyAsync(name, session.Stopping)).Policy;
+        }
+        catch (OrleansMlException error) when (error.Code == OrleansMlErrorCodes.NotFound)
+        {
+            return null;
+        }
+    }
+
+    private static PrivacyPolicy Merge(
+        PrivacyPolicy? policy,
+        (double? Epsilon, double? Delta, long? Rows) changes
+    )
+    {
+        policy ??= new PrivacyPolicy
+        {
+            Epsilon =
+                changes.Epsilon
+                ?? throw new InvalidInputException("The dataset has no budget yet; add --epsilon."),
+        };
+        policy = policy with
+        {
+            Epsilon = changes.Epsilon ?? policy.Epsilon,
+            Delta = changes.Delta ?? policy.Delta,
+            Rows = changes.Rows ?? policy.Rows,
+        };
+        PrivacyPolicies.Check(policy, schema: null);
+        return policy;
+    }
+
+    private static void Show(CliSession session, string name, DatasetPrivacy privacy)
+    {
+        var policy = privacy.Policy;
+        session.Line($"{name} is {(privacy.IsPrivate ? "private" : "no longer private")}");
+        session.Line($"epsilon: {privacy.SpentEpsilon} of {policy.Epsilon} spent");
+        session.Line(
+            $"delta: {privacy.SpentDelta:0.##########} of {policy.Delta:0.##########} spent"
+        );
+        if (privacy.IsPrivate && policy.Rows is { } rows)
+            session.Line(
+                $"public: the schema, about {TextFormat.Count(rows)} training rows, and the declarations of {policy.Columns.Count} columns"
+            );
+        if (privacy.Charges.Count == 0)
+            return;
+
+        session.Table(
+            ["run", "version", "epsilon", "delta", "by", "charged"],
+            privacy.Charges.Select(
+                IReadOnlyList<string> (charge) =>
+                    [
+                        charge.Run,
+                        $"{charge.Version}",
+                        $"{charge.Epsilon}",
+                        $"{charge.Delta:0.##########}",
+                        charge.By,
+                        TextFormat.Time(charge.At),
+                    ]
+            )
+        );
+    }
+
+    private static string Describe(PublicColumn? column) =>
+        column switch
+        {
+            null => "",
+            { Values.Count: > MaxShownValues } =>
+                $"{string.Join(", ", column.Values.Take(MaxShownValues))}, …",
+            { Values.Count: > 0 } => string.Join(", ", column.Values),
+            { From: not null } => $"{column.From} to {column.To}",
+            _ => $"{column.Min} to {column.Max}",
+        };
+}

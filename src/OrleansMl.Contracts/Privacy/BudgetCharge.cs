@@ -1,0 +1,31 @@
+namespace OrleansMl.Contracts.Privacy;
+
+/// <summary>The part of a private dataset's budget that one training run has spent.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.BudgetCharge")]
+public sealed record BudgetCharge
+{
+    /// <summary>The run's ID, or the name of its project if the caller may not read the run.</summary>
+    [Id(0)]
+    public required string Run { get; init; }
+
+    /// <summary>The dataset version that the run may read.</summary>
+    [Id(1)]
+    public required int Version { get; init; }
+
+    /// <summary>The run's ε.</summary>
+    [Id(2)]
+    public required double Epsilon { get; init; }
+
+    /// <summary>The run's δ.</summary>
+    [Id(3)]
+    public required double Delta { get; init; }
+
+    /// <summary>The caller who submitted the run.</summary>
+    [Id(4)]
+    public string By { get; init; } = "";
+
+    /// <summary>When the budget was charged.</summary>
+    [Id(5)]
+    public DateTimeOffset At { get; init; }
+}

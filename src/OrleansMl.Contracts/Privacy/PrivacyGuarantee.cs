@@ -1,0 +1,35 @@
+namespace OrleansMl.Contracts.Privacy;
+
+/// <summary>The (ε, δ)-differential privacy of a model's weights: adding or removing one training row changes them little.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.PrivacyGuarantee")]
+public sealed record PrivacyGuarantee
+{
+    /// <summary>The upper bound on the privacy loss.</summary>
+    [Id(0)]
+    public required double Epsilon { get; init; }
+
+    /// <summary>The probability with which the bound may fail.</summary>
+    [Id(1)]
+    public required double Delta { get; init; }
+
+    /// <summary>The standard deviation of each step's noise, as a multiple of <see cref="ClipNorm"/>.</summary>
+    [Id(2)]
+    public required double NoiseMultiplier { get; init; }
+
+    /// <summary>The probability with which each row takes part in a step.</summary>
+    [Id(3)]
+    public required double SamplingRate { get; init; }
+
+    /// <summary>The number of optimizer steps.</summary>
+    [Id(4)]
+    public required long Steps { get; init; }
+
+    /// <summary>The L2 norm to which each row's gradient is clipped.</summary>
+    [Id(5)]
+    public required double ClipNorm { get; init; }
+
+    /// <summary>What the run also used or published without noise, one phrase each.</summary>
+    [Id(6)]
+    public IReadOnlyList<string> NotCovered { get; init; } = [];
+}

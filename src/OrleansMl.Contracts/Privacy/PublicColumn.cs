@@ -1,0 +1,65 @@
+using OrleansMl.Contracts.Documents;
+
+namespace OrleansMl.Contracts.Privacy;
+
+/// <summary>What is publicly known about a column. Private training uses it in place of the column's statistics.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.PublicColumn")]
+public sealed record PublicColumn
+{
+    /// <summary>The most values that all columns together may declare.</summary>
+    public const int MaxValues = 10_000;
+
+    /// <summary>The lower end of the usual range.</summary>
+    [Id(0)]
+    [Key("The lower end of the usual range of a number, vector or image.", Unset = "none")]
+    [Range(-1e18, 1e18)]
+    public double? Min { get; init; }
+
+    /// <summary>The upper end of the usual range.</summary>
+    [Id(1)]
+    [Key("The upper end of the usual range.", Unset = "none")]
+    [Range(-1e18, 1e18)]
+    public double? Max { get; init; }
+
+    /// <summary>The approximate mean; null: the middle of the range.</summary>
+    [Id(2)]
+    [Key("The approximate mean.", Unset = "the middle of the range")]
+    [Range(-1e18, 1e18)]
+    public double? Mean { get; init; }
+
+    /// <summary>The approximate standard deviation; null: a quarter of the range.</summary>
+    [Id(3)]
+    [Key("The approximate standard deviation.", Unset = "a quarter of the range")]
+    [Range(0, 1e18, Above = true)]
+    public double? Std { get; init; }
+
+    /// <summary>The categories, classes or tags.</summary>
+    [Id(4)]
+    [Key(
+        "The categories, classes or tags.",
+        Unset = "for a column of integers, all from min to max"
+    )]
+    [Count(1, MaxValues)]
+    [Text("a value", 1_000)]
+    public IReadOnlyList<string> Values
+    {
+        get => field ?? [];
+        init;
+    }
+
+    /// <summary>The earliest usual date, such as <c>2020-01-01</c>.</summary>
+    [Id(5)]
+    [Key("The earliest usual date of a date column.", Unset = "none")]
+    [Text("a date such as 2020-01-01", 40)]
+    public string? From { get; init; }
+
+    /// <summary>The latest usual date.</summary>
+    [Id(6)]
+    [Key(
+        "The latest usual date. Include a time of day if the model should use the hour.",
+        Unset = "none"
+    )]
+    [Text("a date such as 2030-01-01", 40)]
+    public string? To { get; init; }
+}

@@ -1,0 +1,111 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Privacy;
+using OrleansMl.Core.Documents;
+
+namespace OrleansMl.Core.Privacy;
+
+/// <summary>Reads, validates and applies the policies of private datasets.</summary>
+public static class PrivacyPolicies
+{
+    private const int MaxDeclaredCharacters = 500_000;
+
+    /// <summary>Reads a policy from YAML or JSON.</summary>
+    /// <exception cref="InvalidInputException">The document is invalid.</exception>
+    public static PrivacyPolicy Parse(string text) =>
+        Document.TryRead(
+            text,
+            new DocumentLimits(),
+            (PrivacyPolicy read, DocumentReading _) => read,
+            out var policy,
+            out var errors
+        )
+            ? policy
+            : throw DocumentError.ToExceptionListingAll("privacy policy", errors);
+
+    /// <summary>Validates a policy.</summary>
+    /// <param name="policy">The policy.</param>
+    /// <param name="schema">The dataset's columns; null if it has no version.</param>
+    /// <exception cref="InvalidInputException">The policy is invalid.</exception>
+    public static void Check(PrivacyPolicy policy, IReadOnlyList<DatasetColumn>? schema)
+    {
+        ArgumentNullException.ThrowIfNull(policy);
+        if (policy.Epsilon is not (>= 0 and <= 1_000))
+            throw new InvalidInputException($"epsilon: expected 0 to 1,000, got {policy.Epsilon}.");
+        if (policy.Delta is not (>= 0 and <= 0.1))
+            throw new InvalidInputException($"delta: expected 0 to 0.1, got {policy.Delta}.");
+        if (policy.Rows is < 2 or > int.MaxValue)
+            throw new InvalidInputException(
+                $"rows: expected 2 to {int.MaxValue:N0}, got {policy.Rows}."
+            );
+
+        foreach (var (name, column) in policy.Columns)
+        {
+            if (PublicColumns.FindProblem(name, column, schema) is { } problem)
+                throw new InvalidInputException($"columns.{name}: {problem}");
+        }
+
+        var values = policy.Columns.Values.SelectMany(column => column.Values).ToList();
+        if (
+            policy.Columns.Count > PrivacyPolicy.MaxColumns
+            || values.Count > PublicColumn.MaxValues
+            || values.Concat(policy.Columns.Keys).Sum(text => (long)text.Length)
+                > MaxDeclaredCharacters
+        )
+            throw new InvalidInputException(
+                $"columns: expected at most {PrivacyPolicy.MaxColumns:N0} columns, {PublicColumn.MaxValues:N0} values and {MaxDeclaredCharacters:N0} characters in total, got {policy.Columns.Count:N0} columns and {values.Count:N0} values. Declare only the frequent values."
+            );
+    }
+
+    /// <summary>Fills in a policy's row count if it has none.</summary>
+    /// <param name="policy">The policy.</param>
+    /// <param name="trainingRows">The exact number of training rows.</param>
+    public static PrivacyPolicy WithRows(PrivacyPolicy policy, long trainingRows)
+    {
+        ArgumentNullException.ThrowIfNull(policy);
+        var rows = Math.Clamp(RoundCount(trainingRows), 2, int.MaxValue);
+        return policy with { Rows = policy.Rows ?? rows };
+    }
+
+    /// <summary>Rounds a count to one significant digit.</summary>
+    public static long RoundCount(double count)
+    {
+        var unit = Math.Pow(10, Math.Floor(Math.Log10(Math.Max(1, count))));
+        return (long)(Math.Round(count / unit) * unit);
+    }
+
+    /// <summary>Returns what everybody may know about a version. It is built from scratch, so members that manifests gain stay hidden.</summary>
+    public static DatasetManifest ToPublicView(DatasetManifest manifest, PrivacyPolicy policy)
+    {
+        ArgumentNullException.ThrowIfNull(manifest);
+        ArgumentNullException.ThrowIfNull(policy);
+        return new DatasetManifest
+        {
+            Id = manifest.Id,
+            Parent = manifest.Parent,
+            CreatedAt = manifest.CreatedAt,
+            Schema =
+            [
+                .. manifest.Schema.Select(column => new DatasetColumn
+                {
+                    Name = column.Name,
+                    Kind = column.Kind,
+                    Shape = column.Shape,
+                    TruthWords = column.TruthWords,
+                    Nullable = true,
+                }),
+            ],
+            Shards = [],
+            Splits = new SplitPolicy
+            {
+                Kind = manifest.Splits.Kind,
+                Validation = manifest.Splits.Validation,
+                Test = manifest.Splits.Test,
+            },
+            Statistics = [],
+            Rows = policy.Rows ?? 0,
+            Bytes = 0,
+            Policy = policy,
+        };
+    }
+}

@@ -1,0 +1,9 @@
+using OrleansMl.Contracts.Privacy;
+using OrleansMl.Core.Training.Schedules;
+
+namespace OrleansMl.Core.Training.Privacy;
+
+/// <summary>The parameters of a private training.</summary>
+/// <param name="Guarantee">The clipping, sampling and noise.</param>
+/// <param name="Length">The steps. They follow from the public row count, not from the rows that are loaded.</param>
+public sealed record PrivacyPlan(PrivacyGuarantee Guarantee, TrainingLength Length);

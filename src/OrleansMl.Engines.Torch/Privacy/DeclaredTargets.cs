@@ -1,0 +1,60 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Engines.Torch.Datasets;
+
+namespace OrleansMl.Engines.Torch.Privacy;
+
+/// <summary>Reads undeclared classes and infinite targets as missing values. The error that they usually cause would reveal their row.</summary>
+internal sealed class DeclaredTargets(IDatasetReader reader, ModelPlan plan) : IDatasetReader
+{
+    /// <summary>The number of values that were read as missing.</summary>
+    public long Skipped { get; private set; }
+
+    public IEnumerable<DatasetBatch> ReadShard(
+        string path,
+        IReadOnlyList<DatasetColumn> schema,
+        IReadOnlyList<string> columns,
+        bool withLines = false
+    ) =>
+        reader
+            .ReadShard(path, schema, columns, withLines)
+            .Select(batch =>
+                batch with
+                {
+                    Columns =
+                    [
+                        .. columns.Select((name, i) => Mask(name, batch.Columns[i], batch.Rows)),
+                    ],
+                }
+            );
+
+    private ColumnBatch Mask(string name, ColumnBatch column, int rows)
+    {
+        if (plan.Heads.FirstOrDefault(head => head.Column == name) is not { Tag: null } target)
+            return column;
+
+        var classes = target.Classes.ToHashSet();
+        var missing = new bool[rows];
+        for (var row = 0; row < rows; row++)
+        {
+            missing[row] = TableColumnWriter.IsMissing(column, row);
+            if (missing[row] || IsUsable(row))
+                continue;
+            missing[row] = true;
+            Skipped++;
+        }
+        return column with { Missing = missing };
+
+        bool IsUsable(int row) =>
+            target.Type switch
+            {
+                FeatureType.Category => classes.Contains(
+                    CategoryText.Of(target.Source, column, row) ?? ""
+                ),
+                FeatureType.Binary => TableColumnWriter.RawNumber(column, row) is 0 or 1,
+                _ => Math.Abs(TableColumnWriter.RawNumber(column, row)) < float.MaxValue / 2,
+            };
+    }
+}

@@ -1,0 +1,192 @@
+using System.Text;
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Privacy;
+using OrleansMl.Core.Privacy;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Engines.Torch.Tests.Datasets;
+using OrleansMl.Engines.Torch.Tests.Training;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Engines.Torch.Tests.Privacy;
+
+public sealed class PrivateTrainingTests : IDisposable
+{
+    private const string Secret = "canary-value";
+
+    private const string Config = """
+        model: m
+        dataset: memory
+        input_features: [{ name: x, type: number }, { name: city, type: category }, { name: note, type: text }]
+        output_features: [{ name: label, type: category }]
+        privacy: { epsilon: 4 }
+        trainer: { epochs: 3, batch_size: 100, optimizer: { learning_rate: 0.1 }, log_every_steps: 5 }
+        """;
+
+    private static readonly PrivacyPolicy Policy = new()
+    {
+        Epsilon = 10,
+        Rows = 1_000,
+        Columns = new Dictionary<string, PublicColumn>
+        {
+            ["x"] = new() { Min = 0, Max = 100 },
+            ["city"] = new() { Values = ["Bern", "Oslo"] },
+            ["label"] = new() { Values = ["low", "high"] },
+        },
+    };
+
+    private readonly TrainingBench _bench = new();
+
+    public void Dispose() => _bench.Dispose();
+
+    [Fact]
+    public void A_model_of_a_private_dataset_learns_and_its_files_and_reports_hold_no_row()
+    {
+        using var observer = new RecordingObserver();
+        var outcome = TrainPrivately(Rows(row => row % 100 < 50 ? "low" : "high"), observer);
+
+        TrainingBench.CheckExport(outcome);
+        var test = Assert.Single(outcome.Evaluations);
+        Assert.InRange(test.Metrics["accuracy"], 0.75, 1);
+        Assert.Equal(700, test.Examples);
+        Assert.Equal(
+            ["epsilon", "learning_rate"],
+            observer.Points.SelectMany(p => p.Values.Keys).Distinct().Order()
+        );
+        Assert.InRange(observer.Points.Last(p => p.Series == "train").Values["epsilon"], 3.9, 4);
+
+        var golden = Core.Serving.GoldenSample.Parse(File.ReadAllBytes(outcome.GoldenPath));
+        string[] published =
+        [
+            JsonSerializer.Serialize(outcome),
+            Encoding.UTF8.GetString(File.ReadAllBytes(outcome.OnnxPath)),
+            .. golden.Inputs.Select(input => Encoding.UTF8.GetString(input.Data.Span)),
+        ];
+        Assert.All(
+            published,
+            text => Assert.DoesNotContain(Secret, text, StringComparison.Ordinal)
+        );
+    }
+
+    [Fact]
+    public void Without_a_declared_class_in_any_row_the_weights_are_noise_of_the_calibrated_size()
+    {
+        const string OneStep =
+            "trainer: { max_steps: 1, batch_size: 100, optimizer: { type: sgd, learning_rate: 1 } }";
+        var config =
+            $"{Config[..Config.IndexOf("trainer", StringComparison.Ordinal)]}{OneStep}\ncombiner: {{ hidden: [20] }}";
+        var dataset = Rows(_ => Secret);
+        using var observer = new RecordingObserver();
+
+        // Both runs start from the same seed, so their weights differ by two draws of the noise.
+        var differences = Weights(TrainPrivately(dataset, observer, config))
+            .Zip(Weights(TrainPrivately(dataset, observer, config)), (a, b) => (double)a - b)
+            .ToList();
+
+        var plan = TrainingPlanner.Plan(
+            config,
+            PrivacyPolicies.ToPublicView(dataset.Manifest, Policy)
+        );
+        var expected = Math.Sqrt(2) * plan.Privacy!.Guarantee.NoiseMultiplier / 100;
+        Assert.InRange(Math.Sqrt(differences.Average(d => d * d)) / expected, 0.93, 1.07);
+    }
+
+    [Fact]
+    public void A_resumed_run_takes_only_the_remaining_steps_and_ends_at_the_same_epsilon()
+    {
+        var dataset = Rows(row => row % 2 == 0 ? "low" : "high");
+        using var first = new RecordingObserver { HandOverAfter = 15 };
+        using var second = new RecordingObserver();
+
+        Assert.True(TrainPrivately(dataset, first).HandedOver);
+        var outcome = TrainPrivately(
+            dataset,
+            second,
+            resumeFrom: Assert.Single(first.Checkpoints).Path
+        );
+
+        Assert.Equal((15, 30), (second.Progress[0].Step, outcome.Progress!.Step));
+        Assert.InRange(second.Points.Last(p => p.Series == "train").Values["epsilon"], 3.9, 4);
+    }
+
+    [Fact]
+    public void Each_row_is_sampled_independently_at_the_given_rate()
+    {
+        var random = new SecureRandom();
+        var samples = Enumerable.Range(0, 20_000).Select(_ => random.Sample(20, 0.2)).ToList();
+
+        Assert.All(
+            Enumerable.Range(0, 20),
+            row => Assert.InRange(samples.Count(s => s.Contains(row)), 3_600, 4_400)
+        );
+        Assert.InRange(samples.Average(s => Math.Pow(s.Count - 4, 2)), 2.9, 3.5);
+        Assert.Equal([0, 1, 2], random.Sample(3, 1));
+    }
+
+    [Theory]
+    [InlineData("privacy: { epsilon: 4 }", "", "only be trained on with differential privacy")]
+    [InlineData(
+        "model: m",
+        "model: m\ncombiner: { hidden: [4], normalization: batch }",
+        "mixes the rows"
+    )]
+    [InlineData("model: m", "model: m\ncross_validation: 3", "cannot be combined with 'privacy'")]
+    [InlineData(
+        "epochs: 3",
+        "early_stopping: { patience: 2 }",
+        "cannot be combined with 'privacy'"
+    )]
+    [InlineData(
+        "label, type: category",
+        "label, type: category, loss: { class_weights: balanced }",
+        "class weights"
+    )]
+    [InlineData("label, type: category", "label, type: category, threshold: f1", "cannot be tuned")]
+    [InlineData("note, type: text", "note, type: category", "public declaration")]
+    [InlineData("epsilon: 4", "epsilon: 4, columns: { z: { min: 0, max: 1 } }", "no column 'z'")]
+    public void A_setting_that_would_reveal_rows_is_rejected(
+        string old,
+        string replacement,
+        string message
+    )
+    {
+        var view = PrivacyPolicies.ToPublicView(Rows(_ => "low").Manifest, Policy);
+
+        var error = Assert.Throws<InvalidInputException>(() =>
+            TrainingPlanner.Plan(Config.Replace(old, replacement, StringComparison.Ordinal), view)
+        );
+
+        Assert.Contains(message, error.Message, StringComparison.Ordinal);
+    }
+
+    private static MemoryDataset Rows(Func<int, string> label) =>
+        new MemoryDataset(train: 1_037, test: 703)
+            .Number("x", row => row % 100)
+            .Text("city", row => row % 3 == 0 ? "Bern" : Secret)
+            .Text("note", _ => Secret)
+            .Text("label", row => row == 5 ? Secret : label(row));
+
+    private static IEnumerable<float> Weights(TrainingOutcome outcome) =>
+        SafetensorsFile
+            .Read(outcome.WeightsPath)
+            .Tensors.SelectMany(tensor => tensor.AsSingles().ToArray());
+
+    private TrainingOutcome TrainPrivately(
+        MemoryDataset dataset,
+        RecordingObserver observer,
+        string config = Config,
+        string? resumeFrom = null
+    )
+    {
+        var job = _bench.Job(dataset, config, resumeFrom);
+        return new TorchTrainingEngine(dataset, TimeProvider.System).Train(
+            job with
+            {
+                Dataset = PrivacyPolicies.ToPublicView(job.Dataset, Policy),
+                PrivateRows = job.Dataset,
+            },
+            observer
+        );
+    }
+}
