@@ -3,6 +3,7 @@ using OrleansMl.Benchmarks.Code;
 using OrleansMl.Benchmarks.Datasets;
 using OrleansMl.Benchmarks.Features;
 using OrleansMl.Benchmarks.Federated;
+using OrleansMl.Benchmarks.Labels;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Benchmarks.Overhead;
 using OrleansMl.Benchmarks.Projects;
@@ -23,6 +24,7 @@ return await BenchCommand.RunAsync(
         ["projects"] = ProjectsBench.RunAsync,
         ["leakage"] = LeakageBench.RunAsync,
         ["reports"] = ReportsBench.RunAsync,
+        ["labels"] = LabelsBench.RunAsync,
         ["trees"] = TreesBench.RunAsync,
         ["learning"] = LearningOnBench.RunAsync,
         ["features"] = FeaturesBench.RunAsync,

@@ -26,6 +26,7 @@ from .errors import (
 )
 from .evaluation import Evaluation, Promotion
 from .feature_view import FeatureView
+from .labeling import LabeledDataset, Labeling, LabelingAnalysis
 from .model_version import ModelVersion
 from .report import Report
 from .privacy_budget import PrivacyBudget
@@ -49,6 +50,10 @@ save_feature_view = _default.save_feature_view
 get_feature_view = _default.get_feature_view
 training_set = _default.training_set
 read_features = _default.read_features
+save_labeling = _default.save_labeling
+get_labeling = _default.get_labeling
+analyze_labeling = _default.analyze_labeling
+apply_labeling = _default.apply_labeling
 train = _default.train
 auto = _default.auto
 evaluate = _default.evaluate
@@ -82,6 +87,9 @@ __all__ = [
     "Evaluation",
     "FeatureView",
     "InvalidInputError",
+    "LabeledDataset",
+    "Labeling",
+    "LabelingAnalysis",
     "ModelVersion",
     "NotFoundError",
     "OrleansMlError",
@@ -98,7 +106,9 @@ __all__ = [
     "TaskFailedError",
     "TrainingWarning",
     "UnavailableError",
+    "analyze_labeling",
     "append_dataset",
+    "apply_labeling",
     "auto",
     "compare_runs",
     "delete_alias",
@@ -109,6 +119,7 @@ __all__ = [
     "get_dataset",
     "get_dataset_privacy",
     "get_feature_view",
+    "get_labeling",
     "get_model",
     "get_run",
     "get_task",
@@ -124,6 +135,7 @@ __all__ = [
     "run_notebook",
     "run_script",
     "save_feature_view",
+    "save_labeling",
     "set_alias",
     "set_dataset_privacy",
     "submit",

@@ -1,0 +1,5 @@
+# Trains on the probabilistic labels that "oml label apply spam" writes.
+model: spam-filter
+dataset: spam-labeled
+input_features: [{ name: text, type: text }]
+output_features: [{ name: label, type: category }]
