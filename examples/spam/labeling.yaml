@@ -10,4 +10,4 @@ functions:
   - { name: money, regex: '\$\d+|\d+% off', vote: spam }
   - { name: blocked, lookup: { dataset: blocked-senders, keys: [sender] }, vote: spam }
   - { name: personal, keywords: [my, mum, thanks, sorry, see you, love you], vote: ham }
-  - { name: short, sql: "length(text) < 45", vote: ham }
+  - { name: short, sql: "length(text) < 50", vote: ham }

@@ -21,12 +21,15 @@ public interface IDatasetShards
 
     /// <summary>Writes rows into one Parquet file and that into the artifact store, on a thread of its own.</summary>
     /// <param name="schema">The columns.</param>
-    /// <param name="batches">The rows, one or more, with every column in the schema's order.</param>
+    /// <param name="batches">
+    /// The rows, one or more, with every column in the schema's order. A lazy sequence is read on the writing thread, a batch at a
+    /// time; either all of its batches have lines, or none.
+    /// </param>
     /// <param name="cancellationToken">Ends it; what was stored is referred to by nobody and falls to garbage collection.</param>
     /// <exception cref="IOException">The disk or the store is full or away.</exception>
     Task<DatasetShard> StoreAsync(
         IReadOnlyList<DatasetColumn> schema,
-        IReadOnlyList<DatasetBatch> batches,
+        IEnumerable<DatasetBatch> batches,
         CancellationToken cancellationToken
     );
 }

@@ -67,18 +67,15 @@ public sealed class RowLabels
     /// <summary>The number of labeled rows by class.</summary>
     public IReadOnlyDictionary<string, long> Counts { get; }
 
-    /// <summary>Whether the labeled dataset lacks some rows of its source.</summary>
-    public bool DropsRows => Unlabeled is UnlabeledRows.Drop && UncoveredRows > 0;
-
-    /// <summary>Checks whether a row has a label.</summary>
-    public bool IsLabeled(int row) => _labels[row] >= 0;
+    /// <summary>Checks whether the labeled dataset contains a row.</summary>
+    public bool IsKept(int row) => IsLabeled(row) || Unlabeled is UnlabeledRows.Keep;
 
     /// <summary>Returns the values of <see cref="LabelingColumns.Added"/> for some rows.</summary>
-    public IReadOnlyList<ColumnBatch> ToColumns(IReadOnlyList<int> rows)
+    public IReadOnlyList<ColumnBatch> ToColumns(int[] rows)
     {
-        var (labels, sources) = (new string?[rows.Count], new string?[rows.Count]);
-        double[][] probabilities = [.. _classes.Select(_ => new double[rows.Count])];
-        for (var i = 0; i < rows.Count; i++)
+        var (labels, sources) = (new string?[rows.Length], new string?[rows.Length]);
+        double[][] probabilities = [.. _classes.Select(_ => new double[rows.Length])];
+        for (var i = 0; i < rows.Length; i++)
         {
             var row = rows[i];
             for (var c = 0; c < probabilities.Length; c++)
@@ -99,6 +96,8 @@ public sealed class RowLabels
             new() { Texts = sources },
         ];
     }
+
+    private bool IsLabeled(int row) => _labels[row] >= 0;
 
     private double ProbabilityOf(int row, int label)
     {

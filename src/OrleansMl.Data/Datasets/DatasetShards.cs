@@ -20,7 +20,7 @@ internal sealed class DatasetShards(IArtifactStore store, IOptions<DataOptions> 
 
     public Task<DatasetShard> StoreAsync(
         IReadOnlyList<DatasetColumn> schema,
-        IReadOnlyList<DatasetBatch> batches,
+        IEnumerable<DatasetBatch> batches,
         CancellationToken cancellationToken
     ) => StoreAsync(schema, batches, null, cancellationToken);
 
@@ -41,7 +41,7 @@ internal sealed class DatasetShards(IArtifactStore store, IOptions<DataOptions> 
 
     private async Task<DatasetShard> StoreAsync(
         IReadOnlyList<DatasetColumn> schema,
-        IReadOnlyList<DatasetBatch> batches,
+        IEnumerable<DatasetBatch> batches,
         DatasetStatistics? statistics,
         CancellationToken cancellationToken
     )
@@ -53,15 +53,17 @@ internal sealed class DatasetShards(IArtifactStore store, IOptions<DataOptions> 
         var rows = await Task.Factory.StartNew(
             () =>
             {
-                using var writer = new ShardWriter(
-                    path,
-                    schema,
-                    withLines: batches.All(batch => batch.Lines is not null)
-                );
-                foreach (var batch in batches)
+                using var remaining = batches.GetEnumerator();
+                var hasBatch = remaining.MoveNext();
+                var withLines = batches is IReadOnlyCollection<DatasetBatch> all
+                    ? all.All(batch => batch.Lines is not null)
+                    : hasBatch && remaining.Current.Lines is not null;
+
+                using var writer = new ShardWriter(path, schema, withLines);
+                for (; hasBatch; hasBatch = remaining.MoveNext())
                 {
-                    statistics?.Add(batch);
-                    writer.Write(batch);
+                    statistics?.Add(remaining.Current);
+                    writer.Write(remaining.Current);
                 }
                 writer.Close();
                 return writer.Rows;

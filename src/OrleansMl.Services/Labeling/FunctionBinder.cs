@@ -140,12 +140,15 @@ public sealed class FunctionBinder(
         if (lookup.Value is { } value)
             read.Add(LabelingColumns.FindScalar(table, value));
 
-        return new BoundFunction(function, keys, OpenAsync)
+        // The table can be large, and voting does not change it, so all threads share one copy.
+        Task<Voter>? loading = null;
+        object? gate = null;
+        return new BoundFunction(function, keys, stop => LazyInitializer.EnsureInitialized(ref loading, ref gate, () => LoadAsync(stop)))
         {
             Source = LineageNodeIds.Of(table.Id),
         };
 
-        async Task<Voter> OpenAsync(CancellationToken cancellationToken)
+        async Task<Voter> LoadAsync(CancellationToken cancellationToken)
         {
             var voter = new LookupVoter(keys, read, vote, classes);
             await reader.ScanAsync(table, read, (batch, _) => voter.Add(batch), cancellationToken);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
@@ -6,12 +7,11 @@ using OrleansMl.Core.Labeling.Voters;
 
 namespace OrleansMl.Services.Labeling;
 
-/// <summary>Collects one function's votes on a dataset version, starting from the cached ones. Not thread-safe.</summary>
+/// <summary>Collects one function's votes on a dataset version, starting from the cached ones. Threads may work on different shards.</summary>
 internal sealed class FunctionRun
 {
     private readonly BoundFunction _function;
     private readonly DatasetManifest _dataset;
-    private Voter? _voter;
 
     public FunctionRun(
         BoundFunction function,
@@ -23,27 +23,30 @@ internal sealed class FunctionRun
         (_function, Key, _dataset) = (function, key, dataset);
 
         var current = dataset.Shards.Select(shard => shard.Artifact).ToHashSet();
-        Shards = cached.Where(shard => current.Contains(shard.Key)).ToDictionary();
+        Shards = new(cached.Where(shard => current.Contains(shard.Key)));
         MissingRows = dataset
-            .Shards.Where(shard => !Shards.ContainsKey(shard.Artifact))
+            .Shards.Where(Lacks)
             .Sum(shard => shard.Rows);
     }
 
     /// <summary>The key of its entry in the cache.</summary>
     public string Key { get; }
 
-    public Dictionary<ArtifactId, ShardVotes> Shards { get; }
+    public ConcurrentDictionary<ArtifactId, ShardVotes> Shards { get; }
 
     /// <summary>The rows that the cache lacked.</summary>
     public long MissingRows { get; }
 
     public IReadOnlyList<DatasetColumn> Columns => _function.Columns;
 
-    public async Task OpenAsync(CancellationToken cancellationToken)
+    public bool Lacks(DatasetShard shard) => !Shards.ContainsKey(shard.Artifact);
+
+    /// <summary>Prepares the function for one thread. The caller disposes of the result.</summary>
+    public async Task<Voter> OpenAsync(CancellationToken cancellationToken)
     {
         try
         {
-            _voter = await _function.Open(cancellationToken);
+            return await _function.Open(cancellationToken);
         }
         catch (InvalidInputException error)
         {
@@ -51,23 +54,13 @@ internal sealed class FunctionRun
         }
     }
 
-    public void Close() => _voter?.Dispose();
-
-    /// <summary>Votes on a batch that starts at the row <paramref name="first"/> of a shard.</summary>
-    public void Vote(
-        DatasetShard shard,
-        int first,
-        int rows,
-        IReadOnlyList<ColumnBatch> columns,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Votes on some rows of a shard, whose values are given by column name.</summary>
+    public void Vote(Voter voter, DatasetShard shard, Range rows, Dictionary<string, ColumnBatch> values, CancellationToken cancellationToken)
     {
-        var soFar =
-            Shards.GetValueOrDefault(shard.Artifact)
-            ?? new ShardVotes(new short[shard.Rows], FailedRows: 0);
+        var soFar = Shards.GetValueOrDefault(shard.Artifact) ?? new ShardVotes(new short[shard.Rows], FailedRows: 0);
         try
         {
-            var failed = _voter!.Vote(columns, soFar.Votes.AsSpan(first, rows), cancellationToken);
+            var failed = voter.Vote([.. Columns.Select(column => values[column.Name])], soFar.Votes.AsSpan(rows), cancellationToken);
             Shards[shard.Artifact] = soFar with { FailedRows = soFar.FailedRows + failed };
         }
         catch (InvalidInputException error)

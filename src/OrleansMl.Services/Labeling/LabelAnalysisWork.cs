@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Core.Labeling;
+using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Labeling;
@@ -9,10 +10,21 @@ public sealed class LabelAnalysisWork(
     Labelings labelings,
     LabelingVotes votes,
     LabelingAnalyzer analyzer
-) : IWork<LabelAnalysisDocument, LabelingAnalysis>
+) : IWork<LabelAnalysisDocument, LabelingAnalysis>, IDerivedWork<LabelAnalysisDocument, LabelingAnalysis>
 {
     /// <summary>The task's kind.</summary>
     public const string Kind = "label-analysis";
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<string>> FindInputsAsync(LabelAnalysisDocument document, CancellationToken cancellationToken)
+    {
+        var resolved = await labelings.ResolveAsync(document, [], cancellationToken);
+        LabelingAnalyzer.RequireFunction(resolved, document.Function);
+        return resolved.GetInputs();
+    }
+
+    /// <summary>An analysis is never reused: manual labels may have changed, and the expensive part, the votes, has its own cache.</summary>
+    public Task<bool> IsThereAsync(LabelingAnalysis result, CancellationToken cancellationToken) => Task.FromResult(false);
 
     /// <inheritdoc/>
     public async Task<LabelingAnalysis> RunAsync(
@@ -21,8 +33,7 @@ public sealed class LabelAnalysisWork(
     )
     {
         var document = work.Document;
-        var resolved = await labelings.ResolveAsync(document, [], stop);
-        LabelingAnalyzer.RequireFunction(resolved, document.Function);
+        var resolved = await labelings.ResolveAsync(document, work.MadeOf, stop);
 
         var all = await votes.GetAsync(
             resolved,

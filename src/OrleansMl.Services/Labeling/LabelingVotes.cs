@@ -1,15 +1,16 @@
+using System.Collections.Concurrent;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Labeling.Voters;
 
 namespace OrleansMl.Services.Labeling;
 
 /// <summary>Provides the votes of a labeling's functions, and computes only those that are not cached.</summary>
 public sealed class LabelingVotes(VoteCache cache, LabelingRowReader reader)
 {
-    // Each thread decodes the rows for itself, so more threads gain little.
-    private const int MaxThreads = 4;
+    // Each thread prepares its own copy of the functions.
+    private const int MaxThreads = 8;
 
     /// <summary>Returns the votes of all functions, or null unless all are cached.</summary>
     public async Task<IReadOnlyList<FunctionVotes>?> FindAsync(
@@ -43,22 +44,18 @@ public sealed class LabelingVotes(VoteCache cache, LabelingRowReader reader)
 
         var (done, total) = (0L, stale.Sum(function => function.MissingRows));
         using var reporting = new SemaphoreSlim(1);
-        var threads = Math.Min(Environment.ProcessorCount, MaxThreads);
-        await Parallel.ForEachAsync(
-            stale.Index().GroupBy(each => each.Index % threads, each => each.Item),
-            cancellationToken,
-            async (group, stop) =>
-            {
-                await ComputeAsync([.. group], resolved.Dataset, ReportAsync, stop);
-                foreach (var function in group)
-                    await cache.WriteAsync(
-                        function.Key,
-                        function.Shards,
-                        entries[function.Key],
-                        stop
-                    );
-            }
+        var pending = new ConcurrentQueue<DatasetShard>(
+            resolved.Dataset.Shards.DistinctBy(shard => shard.Artifact).Where(shard => stale.Exists(function => function.Lacks(shard)))
         );
+        await Parallel.ForAsync(
+            0,
+            Math.Min(pending.Count, Math.Min(Environment.ProcessorCount, MaxThreads)),
+            cancellationToken,
+            async (_, stop) => await ComputeAsync(stale, pending, ReportAsync, stop)
+        );
+
+        foreach (var function in stale)
+            await cache.WriteAsync(function.Key, function.Shards, entries[function.Key], cancellationToken);
 
         await cache.TrimAsync(
             entries,
@@ -104,67 +101,42 @@ public sealed class LabelingVotes(VoteCache cache, LabelingRowReader reader)
         return functions;
     }
 
-    private async Task ComputeAsync(
-        List<FunctionRun> functions,
-        DatasetManifest dataset,
-        Func<long, Task> report,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Takes shards from the queue until it is empty, and runs the functions that lack them.</summary>
+    private async Task ComputeAsync(List<FunctionRun> functions, ConcurrentQueue<DatasetShard> pending, Func<long, Task> report, CancellationToken cancellationToken)
     {
+        Dictionary<FunctionRun, Voter> voters = [];
         try
         {
             foreach (var function in functions)
-                await function.OpenAsync(cancellationToken);
+                voters[function] = await function.OpenAsync(cancellationToken);
 
-            foreach (var shard in dataset.Shards)
+            while (pending.TryDequeue(out var shard))
             {
-                var lacking = functions.FindAll(function =>
-                    !function.Shards.ContainsKey(shard.Artifact)
-                );
-                if (lacking.Count == 0)
-                    continue;
-
-                List<DatasetColumn> columns =
-                [
-                    .. lacking
-                        .SelectMany(function => function.Columns)
-                        .DistinctBy(column => column.Name),
-                ];
-                await reader.ScanAsync(
-                    shard,
-                    columns,
-                    (batch, first) =>
-                        Vote(lacking, shard, columns, batch, first, cancellationToken),
-                    cancellationToken
-                );
+                var lacking = voters.Where(each => each.Key.Lacks(shard)).ToDictionary();
+                await VoteAsync(lacking, shard, cancellationToken);
                 await report(shard.Rows * lacking.Count);
             }
         }
         finally
         {
-            functions.ForEach(function => function.Close());
+            foreach (var voter in voters.Values)
+                voter.Dispose();
         }
     }
 
-    private static void Vote(
-        List<FunctionRun> functions,
-        DatasetShard shard,
-        List<DatasetColumn> columns,
-        DatasetBatch batch,
-        int first,
-        CancellationToken cancellationToken
-    )
+    private Task VoteAsync(Dictionary<FunctionRun, Voter> voters, DatasetShard shard, CancellationToken cancellationToken)
     {
-        var values = columns
-            .Zip(batch.Columns)
-            .ToDictionary(pair => pair.First.Name, pair => pair.Second);
-        foreach (var function in functions)
-            function.Vote(
-                shard,
-                first,
-                batch.Rows,
-                [.. function.Columns.Select(column => values[column.Name])],
-                cancellationToken
-            );
+        List<DatasetColumn> columns = [.. voters.Keys.SelectMany(function => function.Columns).DistinctBy(column => column.Name)];
+        return reader.ScanAsync(
+            shard,
+            columns,
+            (batch, first) =>
+            {
+                var values = columns.Zip(batch.Columns).ToDictionary(pair => pair.First.Name, pair => pair.Second);
+                foreach (var (function, voter) in voters)
+                    function.Vote(voter, shard, first..(first + batch.Rows), values, cancellationToken);
+            },
+            cancellationToken
+        );
     }
 }

@@ -10,8 +10,8 @@ using SQLitePCL;
 namespace OrleansMl.Storage.Features;
 
 /// <summary>
-/// Computes expressions as the generated columns of a one-row table in memory, where SQLite rejects aggregates and non-deterministic
-/// functions. It calls SQLite directly, because the ADO.NET layer costs ten times as much per row.
+/// Computes expressions with one query per row on an in-memory database. It calls SQLite directly, because the ADO.NET layer costs
+/// ten times as much per row.
 /// </summary>
 internal sealed class SqliteRowProgram : IRowProgram
 {
@@ -42,7 +42,8 @@ internal sealed class SqliteRowProgram : IRowProgram
                 .. expressions.Select(each => Write(each.Source, each.Sql, writer)),
             ];
             _inputs = [.. writer.Columns.Select(index => (index, columns[index]))];
-            _statement = CreateTable(outputs);
+            Validate(outputs);
+            _statement = PrepareQuery(outputs);
         }
         catch
         {
@@ -106,35 +107,28 @@ internal sealed class SqliteRowProgram : IRowProgram
         return sql;
     }
 
-    private sqlite3_stmt CreateTable(List<string> outputs)
+    /// <summary>Lets SQLite check the expressions as generated columns, which must be deterministic and read only their own row.</summary>
+    private void Validate(List<string> outputs)
     {
-        var filter = Array.FindIndex(_expressions, expression => expression.IsFilter);
-        if (filter >= 0)
-            outputs =
-            [
-                .. outputs.Select(
-                    (sql, i) => i == filter ? sql : $"CASE WHEN e{filter} THEN {sql} END"
-                ),
-            ];
-
         var inputs = string.Concat(_inputs.Select((_, i) => $", c{i}"));
         var generated = string.Concat(outputs.Select((sql, i) => $", e{i} AS ({sql})"));
-        Require(
-            raw.sqlite3_exec(
-                _database.Handle,
-                $"CREATE TABLE row (id INTEGER PRIMARY KEY{inputs}{generated})"
-            )
-        );
+        Require(raw.sqlite3_exec(_database.Handle, $"CREATE TABLE row (id INTEGER PRIMARY KEY{inputs}{generated})"));
+    }
 
-        var parameters = string.Concat(_inputs.Select((_, i) => $", ?{i + 1}"));
-        var returned = string.Join(", ", outputs.Select((_, i) => $"e{i}").DefaultIfEmpty("id"));
-        Require(
-            raw.sqlite3_prepare_v2(
-                _database.Handle,
-                $"INSERT OR REPLACE INTO row (id{inputs}) VALUES (1{parameters}) RETURNING {returned}",
-                out var statement
-            )
-        );
+    private sqlite3_stmt PrepareQuery(List<string> outputs)
+    {
+        var inputs = string.Concat(_inputs.Select((_, i) => $", ?{i + 1} AS c{i}"));
+        var row = $"SELECT 1 AS id{inputs}";
+
+        var filter = Array.FindIndex(_expressions, expression => expression.IsFilter);
+        if (filter >= 0)
+        {
+            // OFFSET keeps SQLite from copying the condition into every expression.
+            row = $"SELECT *, {outputs[filter]} AS kept FROM ({row}) LIMIT 1 OFFSET 0";
+            outputs = [.. outputs.Select((sql, i) => i == filter ? "kept" : $"CASE WHEN kept THEN {sql} END")];
+        }
+
+        Require(raw.sqlite3_prepare_v2(_database.Handle, $"SELECT {string.Join(", ", outputs.DefaultIfEmpty("id"))} FROM ({row})", out var statement));
         return statement;
     }
 

@@ -28,6 +28,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/guides/deployment/import-onnx.md",
         "docs/guides/deployment/promotion-and-approval.md",
         "docs/guides/reports/README.md",
+        "docs/guides/labeling/labeling-functions.md",
         "docs/guides/serving/batch-scoring.md",
         "docs/guides/serving/inference-pipelines.md",
         "docs/guides/serving/predictions.md",
@@ -44,6 +45,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/operations/security.md",
         "docs/reference/cli.md",
         "docs/reference/sql-expressions.md",
+        "docs/tutorials/spam-filter.md",
     ];
 
     /// <summary>Every page with a call of curl.</summary>

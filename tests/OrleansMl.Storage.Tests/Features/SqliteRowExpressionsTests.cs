@@ -142,6 +142,7 @@ public sealed class SqliteRowExpressionsTests
 
     [Theory]
     [InlineData("city = 10115", ColumnKind.Boolean, "expected an integer, got 'Oslo'")]
+    [InlineData("julianday(replace(city, city, 'now'))", ColumnKind.Number, "non-deterministic")]
     [InlineData("late / 2", ColumnKind.Integer, "expected an integer, got 3.5")]
     [InlineData("late * 9223372036854775807", ColumnKind.Number, "64-bit")]
     [InlineData("day + late * 1000000", ColumnKind.Date, "years 1 to 9999")]

@@ -18,7 +18,7 @@ public sealed class NoShards : IDatasetShards
     /// <inheritdoc/>
     public Task<DatasetShard> StoreAsync(
         IReadOnlyList<DatasetColumn> schema,
-        IReadOnlyList<DatasetBatch> batches,
+        IEnumerable<DatasetBatch> batches,
         CancellationToken cancellationToken
     ) => throw new NotSupportedException("This test has no shards.");
 }

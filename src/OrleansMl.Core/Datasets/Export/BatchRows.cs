@@ -44,7 +44,12 @@ public static class BatchRows
 
         var copy = new T[rows.Length * width];
         for (var i = 0; i < rows.Length; i++)
-            Array.Copy(values, rows[i] * width, copy, i * width, width);
+        {
+            if (width == 1)
+                copy[i] = values[rows[i]];
+            else
+                Array.Copy(values, rows[i] * width, copy, i * width, width);
+        }
         return copy;
     }
 }

@@ -70,8 +70,7 @@ internal static class SqliteFunctions
                 $"strftime() does not support '%{unknown}' with SQLite's argument order (format first); write strftime(timestamp, format)"
             );
 
-        RequireFixedTime("strftime", [.. arguments.Skip(1)]);
-        return Call(SqlType.Text, "strftime", arguments);
+        return Call(SqlType.Text, "strftime", [arguments[0], .. RequireFixedTime("strftime", [.. arguments.Skip(1)])]);
     }
 
     public static SqlExpressionException NotDeterministic(string what) =>
@@ -81,7 +80,7 @@ internal static class SqliteFunctions
 
     private static TypedSql DateFunction(string name, IReadOnlyList<TypedSql> arguments)
     {
-        RequireFixedTime(name, arguments);
+        arguments = RequireFixedTime(name, arguments);
         var hasFraction = arguments.Any(argument =>
             argument.Value is string modifier
             && modifier.StartsWith("subsec", StringComparison.OrdinalIgnoreCase)
@@ -96,20 +95,25 @@ internal static class SqliteFunctions
         };
     }
 
-    private static void RequireFixedTime(string name, IReadOnlyList<TypedSql> arguments)
+    /// <summary>Rejects arguments that stand for the current time or time zone: literals at once, and other strings row by row.</summary>
+    private static List<TypedSql> RequireFixedTime(string name, IReadOnlyList<TypedSql> arguments)
     {
         if (arguments.Count == 0)
             throw NotDeterministic($"{name}() without a time");
 
         foreach (var argument in arguments)
-        {
-            if (
-                argument.Value is string text
-                && text.ToLowerInvariant() is "now" or "localtime" or "utc"
-            )
-                throw NotDeterministic($"'{text}'");
-        }
+            RequireFixed(argument.Value);
+
+        return
+        [
+            .. arguments.Select(argument =>
+                argument is { Value: null, Type: SqlType.Text or SqlType.Any } ? argument.Map<object>(argument.Type, RequireFixed) : argument
+            ),
+        ];
     }
+
+    private static object? RequireFixed(object? value) =>
+        value is string text && text.ToLowerInvariant() is "now" or "localtime" or "utc" ? throw NotDeterministic($"'{text}'") : value;
 
     private static TypedSql Call(SqlType type, string name, IReadOnlyList<TypedSql> arguments) =>
         TypedSql.Native(type, name, [.. arguments.Select(Plain)]);
