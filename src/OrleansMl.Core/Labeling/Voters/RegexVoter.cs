@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Labeling.Voters;
 
@@ -83,5 +82,5 @@ internal sealed class RegexVoter(LabelingFunctionDocument function, short vote, 
     }
 
     private string DescribeTimeout() =>
-        $"The regular expression exceeded its time limit of {DurationText.Format(_regex.MatchTimeout)} for {RowsPerLimit:N0} rows. Remove nested repetition, lookarounds or backreferences from the pattern, or raise 'timeout'.";
+        $"The regular expression exceeded its time limit of {_regex.MatchTimeout.TotalSeconds} s for {RowsPerLimit:N0} rows. Remove nested repetition, lookarounds or backreferences from the pattern, or raise 'timeout'.";
 }
