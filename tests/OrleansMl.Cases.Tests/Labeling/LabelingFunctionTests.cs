@@ -111,7 +111,7 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
         // The function is right on every training row and wrong on every test row, of which there are more.
         var lines = Enumerable.Range(0, 140).Select(i => i < 40 ? $"{i},{i % 2},{i % 2},train" : $"{i},{i % 2},{1 - (i % 2)},test");
         var file = await WriteAsync("held.csv", string.Join('\n', ["id,vote,gold,part", .. lines, "140,1,,train"]));
-        (await Silo.Oml("dataset", "import", "held-rows", file, "--split-column", "part")).Done();
+        (await Silo.Oml("dataset", "import", "held-rows", file, "--split-by", "part")).Done();
         await _client.Labelings.SaveAsync(
             "held",
             "{ dataset: held-rows, classes: [0, 1], known_labels: gold, label_model: weighted, functions: [{ columns: [vote] }] }",
@@ -178,7 +178,7 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
     private Task<LabelingAnalysis> AnalyzeAsync(string labeling) => _client.Labelings.AnalyzeAsync(labeling, cancellationToken: Token);
 
     private async Task AppendAsync(string dataset, string line) =>
-        (await Silo.Oml("dataset", "import", dataset, await WriteAsync($"{dataset}-more.csv", $"{Header}\n{line}\n"), "--append")).Done();
+        (await Silo.Oml("dataset", "append", dataset, await WriteAsync($"{dataset}-more.csv", $"{Header}\n{line}\n"))).Done();
 
     private async Task<List<JsonElement>> ReadRowsAsync(string dataset) =>
         [.. (await Silo.Oml("dataset", "rows", dataset, "--json")).Done().Json.GetProperty("rows").EnumerateArray().Select(row => row.GetProperty("values"))];
