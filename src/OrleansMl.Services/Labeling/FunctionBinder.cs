@@ -143,7 +143,11 @@ public sealed class FunctionBinder(
         // The table can be large, and voting does not change it, so all threads share one copy.
         Task<Voter>? loading = null;
         object? gate = null;
-        return new BoundFunction(function, keys, stop => LazyInitializer.EnsureInitialized(ref loading, ref gate, () => LoadAsync(stop)))
+        return new BoundFunction(
+            function,
+            keys,
+            stop => LazyInitializer.EnsureInitialized(ref loading, ref gate, () => LoadAsync(stop))
+        )
         {
             Source = LineageNodeIds.Of(table.Id),
         };

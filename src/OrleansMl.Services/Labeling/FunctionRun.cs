@@ -24,9 +24,7 @@ internal sealed class FunctionRun
 
         var current = dataset.Shards.Select(shard => shard.Artifact).ToHashSet();
         Shards = new(cached.Where(shard => current.Contains(shard.Key)));
-        MissingRows = dataset
-            .Shards.Where(Lacks)
-            .Sum(shard => shard.Rows);
+        MissingRows = dataset.Shards.Where(Lacks).Sum(shard => shard.Rows);
     }
 
     /// <summary>The key of its entry in the cache.</summary>
@@ -55,12 +53,24 @@ internal sealed class FunctionRun
     }
 
     /// <summary>Votes on some rows of a shard, whose values are given by column name.</summary>
-    public void Vote(Voter voter, DatasetShard shard, Range rows, Dictionary<string, ColumnBatch> values, CancellationToken cancellationToken)
+    public void Vote(
+        Voter voter,
+        DatasetShard shard,
+        Range rows,
+        Dictionary<string, ColumnBatch> values,
+        CancellationToken cancellationToken
+    )
     {
-        var soFar = Shards.GetValueOrDefault(shard.Artifact) ?? new ShardVotes(new short[shard.Rows], FailedRows: 0);
+        var soFar =
+            Shards.GetValueOrDefault(shard.Artifact)
+            ?? new ShardVotes(new short[shard.Rows], FailedRows: 0);
         try
         {
-            var failed = voter.Vote([.. Columns.Select(column => values[column.Name])], soFar.Votes.AsSpan(rows), cancellationToken);
+            var failed = voter.Vote(
+                [.. Columns.Select(column => values[column.Name])],
+                soFar.Votes.AsSpan(rows),
+                cancellationToken
+            );
             Shards[shard.Artifact] = soFar with { FailedRows = soFar.FailedRows + failed };
         }
         catch (InvalidInputException error)

@@ -10,13 +10,18 @@ public sealed class LabelAnalysisWork(
     Labelings labelings,
     LabelingVotes votes,
     LabelingAnalyzer analyzer
-) : IWork<LabelAnalysisDocument, LabelingAnalysis>, IDerivedWork<LabelAnalysisDocument, LabelingAnalysis>
+)
+    : IWork<LabelAnalysisDocument, LabelingAnalysis>,
+        IDerivedWork<LabelAnalysisDocument, LabelingAnalysis>
 {
     /// <summary>The task's kind.</summary>
     public const string Kind = "label-analysis";
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<string>> FindInputsAsync(LabelAnalysisDocument document, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> FindInputsAsync(
+        LabelAnalysisDocument document,
+        CancellationToken cancellationToken
+    )
     {
         var resolved = await labelings.ResolveAsync(document, [], cancellationToken);
         LabelingAnalyzer.RequireFunction(resolved, document.Function);
@@ -24,7 +29,8 @@ public sealed class LabelAnalysisWork(
     }
 
     /// <summary>An analysis is never reused: manual labels may have changed, and the expensive part, the votes, has its own cache.</summary>
-    public Task<bool> IsThereAsync(LabelingAnalysis result, CancellationToken cancellationToken) => Task.FromResult(false);
+    public Task<bool> IsThereAsync(LabelingAnalysis result, CancellationToken cancellationToken) =>
+        Task.FromResult(false);
 
     /// <inheritdoc/>
     public async Task<LabelingAnalysis> RunAsync(

@@ -13,43 +13,86 @@ public sealed class LabeledDatasetWriter(ILocalArtifacts artifacts, IDatasetShar
     private const int Groups = 4;
 
     /// <summary>Stores the shards, and returns a commit that still lacks its description and origin.</summary>
-    internal async Task<DatasetCommit> WriteAsync(string commandId, ResolvedLabeling resolved, RowLabels labels, CancellationToken cancellationToken)
+    internal async Task<DatasetCommit> WriteAsync(
+        string commandId,
+        ResolvedLabeling resolved,
+        RowLabels labels,
+        CancellationToken cancellationToken
+    )
     {
         var source = resolved.Dataset;
         var leftOut = LabelingColumns.LeftOut(resolved.Labeling).ToHashSet();
-        List<DatasetColumn> kept = [.. source.Schema.Where(column => !leftOut.Contains(column.Name))];
+        List<DatasetColumn> kept =
+        [
+            .. source.Schema.Where(column => !leftOut.Contains(column.Name)),
+        ];
         List<DatasetColumn> schema = [.. kept, .. LabelingColumns.Added(resolved.Labeling)];
 
         var written = new DatasetShard?[source.Shards.Count];
-        List<DatasetStatistics> groups = [.. Enumerable.Range(0, Groups).Select(_ => new DatasetStatistics(schema, new StatisticsLimits()))];
+        List<DatasetStatistics> groups =
+        [
+            .. Enumerable
+                .Range(0, Groups)
+                .Select(_ => new DatasetStatistics(schema, new StatisticsLimits())),
+        ];
         await Parallel.ForAsync(0, Groups, cancellationToken, WriteGroupAsync);
 
         return new DatasetCommit
         {
             CommandId = commandId,
-            Schema = [.. schema.Select((column, i) => column with { Nullable = groups.Exists(group => group.HasMissing(i)) })],
+            Schema =
+            [
+                .. schema.Select(
+                    (column, i) =>
+                        column with
+                        {
+                            Nullable = groups.Exists(group => group.HasMissing(i)),
+                        }
+                ),
+            ],
             NewShards = [.. written.OfType<DatasetShard>()],
-            Splits = source.Splits with { StratifyBy = kept.Find(column => column.Name == source.Splits.StratifyBy)?.Name },
-            Statistics = groups.Select(group => group.ToStatistics()).Aggregate((left, right) => DatasetStatistics.Combine(left, right, new StatisticsLimits())),
+            Splits = source.Splits with
+            {
+                StratifyBy = kept.Find(column => column.Name == source.Splits.StratifyBy)?.Name,
+            },
+            Statistics = groups
+                .Select(group => group.ToStatistics())
+                .Aggregate(
+                    (left, right) => DatasetStatistics.Combine(left, right, new StatisticsLimits())
+                ),
         };
 
         async ValueTask WriteGroupAsync(int group, CancellationToken stop)
         {
             for (var i = group; i < written.Length; i += Groups)
             {
-                var (shard, first) = (source.Shards[i], (int)source.Shards.Take(i).Sum(earlier => earlier.Rows));
+                var (shard, first) = (
+                    source.Shards[i],
+                    (int)source.Shards.Take(i).Sum(earlier => earlier.Rows)
+                );
                 if (!Enumerable.Range(first, (int)shard.Rows).Any(labels.IsKept))
                     continue;
 
                 using var file = await artifacts.AcquireAsync(shard.Artifact, stop);
                 var rows = shards.ReadRows(file.Path, kept, 0, shard.Rows, withLines: true);
-                written[i] = await shards.StoreAsync(schema, AddLabels(rows, first, kept, labels, groups[group], stop), stop);
+                written[i] = await shards.StoreAsync(
+                    schema,
+                    AddLabels(rows, first, kept, labels, groups[group], stop),
+                    stop
+                );
             }
         }
     }
 
     // Lazy, so that only one batch is in memory: keeping a shard's strings alive costs more than writing them.
-    private static IEnumerable<DatasetBatch> AddLabels(IEnumerable<DatasetBatch> source, int first, List<DatasetColumn> kept, RowLabels labels, DatasetStatistics statistics, CancellationToken cancellationToken)
+    private static IEnumerable<DatasetBatch> AddLabels(
+        IEnumerable<DatasetBatch> source,
+        int first,
+        List<DatasetColumn> kept,
+        RowLabels labels,
+        DatasetStatistics statistics,
+        CancellationToken cancellationToken
+    )
     {
         foreach (var read in source)
         {
@@ -61,7 +104,10 @@ public sealed class LabeledDatasetWriter(ILocalArtifacts artifacts, IDatasetShar
             if (rows.Length == 0)
                 continue;
 
-            var batch = rows.Length == read.Rows ? read : BatchRows.Where(read, kept, row => labels.IsKept(start + row));
+            var batch =
+                rows.Length == read.Rows
+                    ? read
+                    : BatchRows.Where(read, kept, row => labels.IsKept(start + row));
             batch = batch with { Columns = [.. batch.Columns, .. labels.ToColumns(rows)] };
             statistics.Add(batch);
             yield return batch;

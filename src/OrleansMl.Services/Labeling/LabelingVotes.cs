@@ -45,7 +45,9 @@ public sealed class LabelingVotes(VoteCache cache, LabelingRowReader reader)
         var (done, total) = (0L, stale.Sum(function => function.MissingRows));
         using var reporting = new SemaphoreSlim(1);
         var pending = new ConcurrentQueue<DatasetShard>(
-            resolved.Dataset.Shards.DistinctBy(shard => shard.Artifact).Where(shard => stale.Exists(function => function.Lacks(shard)))
+            resolved
+                .Dataset.Shards.DistinctBy(shard => shard.Artifact)
+                .Where(shard => stale.Exists(function => function.Lacks(shard)))
         );
         await Parallel.ForAsync(
             0,
@@ -55,7 +57,12 @@ public sealed class LabelingVotes(VoteCache cache, LabelingRowReader reader)
         );
 
         foreach (var function in stale)
-            await cache.WriteAsync(function.Key, function.Shards, entries[function.Key], cancellationToken);
+            await cache.WriteAsync(
+                function.Key,
+                function.Shards,
+                entries[function.Key],
+                cancellationToken
+            );
 
         await cache.TrimAsync(
             entries,
@@ -102,7 +109,12 @@ public sealed class LabelingVotes(VoteCache cache, LabelingRowReader reader)
     }
 
     /// <summary>Takes shards from the queue until it is empty, and runs the functions that lack them.</summary>
-    private async Task ComputeAsync(List<FunctionRun> functions, ConcurrentQueue<DatasetShard> pending, Func<long, Task> report, CancellationToken cancellationToken)
+    private async Task ComputeAsync(
+        List<FunctionRun> functions,
+        ConcurrentQueue<DatasetShard> pending,
+        Func<long, Task> report,
+        CancellationToken cancellationToken
+    )
     {
         Dictionary<FunctionRun, Voter> voters = [];
         try
@@ -124,17 +136,34 @@ public sealed class LabelingVotes(VoteCache cache, LabelingRowReader reader)
         }
     }
 
-    private Task VoteAsync(Dictionary<FunctionRun, Voter> voters, DatasetShard shard, CancellationToken cancellationToken)
+    private Task VoteAsync(
+        Dictionary<FunctionRun, Voter> voters,
+        DatasetShard shard,
+        CancellationToken cancellationToken
+    )
     {
-        List<DatasetColumn> columns = [.. voters.Keys.SelectMany(function => function.Columns).DistinctBy(column => column.Name)];
+        List<DatasetColumn> columns =
+        [
+            .. voters
+                .Keys.SelectMany(function => function.Columns)
+                .DistinctBy(column => column.Name),
+        ];
         return reader.ScanAsync(
             shard,
             columns,
             (batch, first) =>
             {
-                var values = columns.Zip(batch.Columns).ToDictionary(pair => pair.First.Name, pair => pair.Second);
+                var values = columns
+                    .Zip(batch.Columns)
+                    .ToDictionary(pair => pair.First.Name, pair => pair.Second);
                 foreach (var (function, voter) in voters)
-                    function.Vote(voter, shard, first..(first + batch.Rows), values, cancellationToken);
+                    function.Vote(
+                        voter,
+                        shard,
+                        first..(first + batch.Rows),
+                        values,
+                        cancellationToken
+                    );
             },
             cancellationToken
         );

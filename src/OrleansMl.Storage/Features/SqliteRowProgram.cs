@@ -112,7 +112,12 @@ internal sealed class SqliteRowProgram : IRowProgram
     {
         var inputs = string.Concat(_inputs.Select((_, i) => $", c{i}"));
         var generated = string.Concat(outputs.Select((sql, i) => $", e{i} AS ({sql})"));
-        Require(raw.sqlite3_exec(_database.Handle, $"CREATE TABLE row (id INTEGER PRIMARY KEY{inputs}{generated})"));
+        Require(
+            raw.sqlite3_exec(
+                _database.Handle,
+                $"CREATE TABLE row (id INTEGER PRIMARY KEY{inputs}{generated})"
+            )
+        );
     }
 
     private sqlite3_stmt PrepareQuery(List<string> outputs)
@@ -125,10 +130,21 @@ internal sealed class SqliteRowProgram : IRowProgram
         {
             // OFFSET keeps SQLite from copying the condition into every expression.
             row = $"SELECT *, {outputs[filter]} AS kept FROM ({row}) LIMIT 1 OFFSET 0";
-            outputs = [.. outputs.Select((sql, i) => i == filter ? "kept" : $"CASE WHEN kept THEN {sql} END")];
+            outputs =
+            [
+                .. outputs.Select(
+                    (sql, i) => i == filter ? "kept" : $"CASE WHEN kept THEN {sql} END"
+                ),
+            ];
         }
 
-        Require(raw.sqlite3_prepare_v2(_database.Handle, $"SELECT {string.Join(", ", outputs.DefaultIfEmpty("id"))} FROM ({row})", out var statement));
+        Require(
+            raw.sqlite3_prepare_v2(
+                _database.Handle,
+                $"SELECT {string.Join(", ", outputs.DefaultIfEmpty("id"))} FROM ({row})",
+                out var statement
+            )
+        );
         return statement;
     }
 

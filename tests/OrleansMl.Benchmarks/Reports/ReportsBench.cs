@@ -3,8 +3,10 @@ namespace OrleansMl.Benchmarks.Reports;
 /// <summary>Compares the computations of model reports with independent tools. <c>--only</c> selects one part, and <c>--scale</c> shrinks each.</summary>
 internal static class ReportsBench
 {
-    public static Task<BenchReport> RunAsync(BenchOptions options, CancellationToken cancellationToken) =>
-        RunPartsAsync(Parts(), options, cancellationToken);
+    public static Task<BenchReport> RunAsync(
+        BenchOptions options,
+        CancellationToken cancellationToken
+    ) => RunPartsAsync(Parts(), options, cancellationToken);
 
     /// <summary>Runs all parts of a benchmark, or the one that <c>--only</c> selects.</summary>
     public static async Task<BenchReport> RunPartsAsync(

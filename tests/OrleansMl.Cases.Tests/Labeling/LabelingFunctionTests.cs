@@ -1,8 +1,16 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Orleans;
+using Orleans.Hosting;
 using OrleansMl.Cases.Tests.Features;
 using OrleansMl.Cli;
 using OrleansMl.Client;
+using OrleansMl.Client.Grains;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Labeling;
+using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Cases.Tests.Labeling;
 
@@ -21,7 +29,9 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
         "eve,call me back tomorrow,0,",
     ];
 
-    private readonly OrleansMlClient _client = new(new OrleansMlClientOptions { Endpoints = [silo.Address] });
+    private readonly OrleansMlClient _client = new(
+        new OrleansMlClientOptions { Endpoints = [silo.Address] }
+    );
 
     [Fact]
     public async Task The_analysis_counts_each_kind_of_function_and_recomputes_only_what_changed()
@@ -46,15 +56,27 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
 
         Assert.Equal((6, 5, 4), (analysis.Rows, analysis.CoveredRows, analysis.LabeledRows));
         Assert.Equal(
-            ["win 3 3 1 2/3", "link 1 1 0 1/1", "short 1 1 1 1/1", "sender 3 3 1 2/2", "elsewhere 3 3 1 2/2"],
-            analysis.Functions.Select(f => $"{f.Name} {f.Votes} {f.Overlaps * 6:0} {f.Conflicts * 6:0} {f.Correct}/{f.Correct + f.Incorrect}")
+            [
+                "win 3 3 1 2/3",
+                "link 1 1 0 1/1",
+                "short 1 1 1 1/1",
+                "sender 3 3 1 2/2",
+                "elsewhere 3 3 1 2/2",
+            ],
+            analysis.Functions.Select(f =>
+                $"{f.Name} {f.Votes} {f.Overlaps * 6:0} {f.Conflicts * 6:0} {f.Correct}/{f.Correct + f.Incorrect}"
+            )
         );
         var win = analysis.Functions[0];
         Assert.Equal(0.2077, win.AccuracyInterval!.Low, 1e-4);
         Assert.Equal(0.9385, win.AccuracyInterval.High, 1e-4);
         Assert.Equal(("we win", "ham"), (win.Examples[0].Values["text"], win.Examples[0].Label));
 
-        var changed = await _client.Labelings.SaveAsync("lf", Document.Replace("win, prize", "prize", StringComparison.Ordinal), Token);
+        var changed = await _client.Labelings.SaveAsync(
+            "lf",
+            Document.Replace("win, prize", "prize", StringComparison.Ordinal),
+            Token
+        );
         Assert.Equal(["lf:win@2", "lf:link@1"], changed.Functions.Take(2).Select(f => f.Id));
         Assert.Equal(["win"], (await AnalyzeAsync("lf")).Computed);
 
@@ -89,7 +111,14 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
         Assert.Equal((4, 1, 1), (result.HumanRows, result.FunctionRows, result.UncoveredRows));
         var rows = await ReadRowsAsync("out-labeled");
         Assert.Equal(
-            ["sender", "text", "gold", "gold_probability_ham", "gold_probability_spam", "gold_source"],
+            [
+                "sender",
+                "text",
+                "gold",
+                "gold_probability_ham",
+                "gold_probability_spam",
+                "gold_source",
+            ],
             rows[0].EnumerateObject().Select(column => column.Name)
         );
         Assert.Equal(
@@ -109,8 +138,13 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
     public async Task Labels_of_test_rows_do_not_reach_the_label_model()
     {
         // The function is right on every training row and wrong on every test row, of which there are more.
-        var lines = Enumerable.Range(0, 140).Select(i => i < 40 ? $"{i},{i % 2},{i % 2},train" : $"{i},{i % 2},{1 - (i % 2)},test");
-        var file = await WriteAsync("held.csv", string.Join('\n', ["id,vote,gold,part", .. lines, "140,1,,train"]));
+        var lines = Enumerable
+            .Range(0, 140)
+            .Select(i => i < 40 ? $"{i},{i % 2},{i % 2},train" : $"{i},{i % 2},{1 - (i % 2)},test");
+        var file = await WriteAsync(
+            "held.csv",
+            string.Join('\n', ["id,vote,gold,part", .. lines, "140,1,,train"])
+        );
         (await Silo.Oml("dataset", "import", "held-rows", file, "--split-by", "part")).Done();
         await _client.Labelings.SaveAsync(
             "held",
@@ -141,9 +175,15 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
 
         await AppendAsync("flowing-rows", "zoe,a prize for you,1,");
 
-        await UntilAsync(() => Silo.Oml("dataset", "rows", "flowing-labeled"), run => run.Out.Contains("zoe", StringComparison.Ordinal));
+        await UntilAsync(
+            async () => (await Silo.Oml("dataset", "rows", "flowing-labeled")).Out,
+            text => text.Contains("zoe", StringComparison.Ordinal)
+        );
         var rows = await ReadRowsAsync("flowing-labeled");
-        Assert.Equal(["spam", "ham", "", "", "", "ham", "spam"], rows.Select(row => $"{row.GetProperty("label")}"));
+        Assert.Equal(
+            ["spam", "ham", "", "", "", "ham", "spam"],
+            rows.Select(row => $"{row.GetProperty("label")}")
+        );
     }
 
     [Fact]
@@ -152,34 +192,109 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
         await ImportAsync("bad-rows", Messages);
         (string Keys, string Cause)[] cases =
         [
-            ("known_labels: gold, functions: [{ name: f, sql: \"gold = 'spam'\", vote: spam }]", "the column of known labels"),
-            ("functions: [{ name: f, keywords: [a], vote: spam }]", "has several: sender, text, gold"),
-            ("functions: [{ name: f, regex: '(', column: text, vote: spam }]", "Function 'f': regex: "),
+            (
+                "known_labels: gold, functions: [{ name: f, sql: \"gold = 'spam'\", vote: spam }]",
+                "the column of known labels"
+            ),
+            (
+                "functions: [{ name: f, keywords: [a], vote: spam }]",
+                "has several: sender, text, gold"
+            ),
+            (
+                "functions: [{ name: f, regex: '(', column: text, vote: spam }]",
+                "Function 'f': regex: "
+            ),
             ("functions: [{ name: f, sql: 'txt > 1', vote: spam }]", "txt"),
             ("functions: [{ name: f, keywords: [a], vote: span }]", "did you mean 'spam'?"),
-            ("functions: [{ name: f, keywords: [a], threshold: 0.5, vote: spam }]", "applies only to model"),
+            (
+                "functions: [{ name: f, keywords: [a], threshold: 0.5, vote: spam }]",
+                "applies only to model"
+            ),
             ("label: gold", "set 'known_labels: gold'"),
             ("output: bad-rows", "would replace their source"),
         ];
 
         foreach (var (keys, cause) in cases)
         {
-            var file = await WriteAsync("bad-labeling.yaml", $"{{ dataset: bad-rows, classes: [ham, spam], {keys} }}");
-            Assert.Contains(cause, (await Silo.Oml("label", "save", "bad", file)).Ended(ExitCodes.BadInput).Error);
+            var file = await WriteAsync(
+                "bad-labeling.yaml",
+                $"{{ dataset: bad-rows, classes: [ham, spam], {keys} }}"
+            );
+            Assert.Contains(
+                cause,
+                (await Silo.Oml("label", "save", "bad", file)).Ended(ExitCodes.BadInput).Error
+            );
         }
 
-        (await Silo.Oml("label", "show", "bad")).Ended(ExitCodes.NotFound);
-        await _client.Labelings.SaveAsync("bad", "{ dataset: bad-rows, classes: [ham, spam], functions: [{ columns: [sender] }] }", Token);
-        Assert.Contains("'sender' has the value 'ann', which is not a class", (await Silo.Oml("label", "apply", "bad")).Ended(ExitCodes.Failed).Error);
+        (await Silo.Oml("label", "analyze", "bad")).Ended(ExitCodes.NotFound);
+        await _client.Labelings.SaveAsync(
+            "bad",
+            "{ dataset: bad-rows, classes: [ham, spam], functions: [{ columns: [sender] }] }",
+            Token
+        );
+        Assert.Contains(
+            "'sender' has the value 'ann', which is not a class",
+            (await Silo.Oml("label", "apply", "bad")).Ended(ExitCodes.Failed).Error
+        );
+    }
+
+    [Fact]
+    public async Task An_Orleans_client_saves_and_applies_a_labeling()
+    {
+        await ImportAsync("called-rows", Messages);
+        var builder = Host.CreateApplicationBuilder();
+        builder.Logging.ClearProviders();
+        builder.UseOrleansClient(client =>
+            client.UseLocalhostClustering(Silo.OrleansPort, serviceId: "oml", clusterId: "oml")
+        );
+        using var host = builder.Build();
+        await host.StartAsync(Token);
+        var grains = host.Services.GetRequiredService<IClusterClient>();
+
+        await grains
+            .GetGrain<ILabelingGrain>("called")
+            .SaveAsync(
+                "{ dataset: called-rows, classes: [ham, spam], known_labels: gold }",
+                "app",
+                Token
+            );
+        var task = grains.GetGrain<IWorkGrain>("called-label");
+        await task.SubmitAsync(
+            new WorkSpec { Kind = "label", Document = "labeling: called" },
+            Token
+        );
+        var ended = await task.WaitForEndAsync(Token);
+        await host.StopAsync(Token);
+
+        var result = JsonSerializer.Deserialize<LabelingResult>(
+            ended.Result!,
+            ContractsJson.Options
+        )!;
+        Assert.Equal((4, 4), (result.Rows, result.HumanRows));
+        Assert.Null(result.LabelModel);
     }
 
     public void Dispose() => _client.Dispose();
 
-    private Task<LabelingAnalysis> AnalyzeAsync(string labeling) => _client.Labelings.AnalyzeAsync(labeling, cancellationToken: Token);
+    private Task<LabelingAnalysis> AnalyzeAsync(string labeling) =>
+        _client.Labelings.AnalyzeAsync(labeling, cancellationToken: Token);
 
     private async Task AppendAsync(string dataset, string line) =>
-        (await Silo.Oml("dataset", "append", dataset, await WriteAsync($"{dataset}-more.csv", $"{Header}\n{line}\n"))).Done();
+        (
+            await Silo.Oml(
+                "dataset",
+                "append",
+                dataset,
+                await WriteAsync($"{dataset}-more.csv", $"{Header}\n{line}\n")
+            )
+        ).Done();
 
     private async Task<List<JsonElement>> ReadRowsAsync(string dataset) =>
-        [.. (await Silo.Oml("dataset", "rows", dataset, "--json")).Done().Json.GetProperty("rows").EnumerateArray().Select(row => row.GetProperty("values"))];
+        [
+            .. (await Silo.Oml("dataset", "rows", dataset, "--json"))
+                .Done()
+                .Json.GetProperty("rows")
+                .EnumerateArray()
+                .Select(row => row.GetProperty("values")),
+        ];
 }

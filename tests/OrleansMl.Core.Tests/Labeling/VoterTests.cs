@@ -19,7 +19,11 @@ public sealed class VoterTests
     [InlineData("caf", "café", false)]
     [InlineData("免费", "今天免费领取", true)]
     [InlineData("win", null, false)]
-    public void A_keyword_matches_whole_words_in_any_case(string keyword, string? text, bool matches)
+    public void A_keyword_matches_whole_words_in_any_case(
+        string keyword,
+        string? text,
+        bool matches
+    )
     {
         using var voter = new KeywordVoter(new() { Keywords = ["wi", keyword] }, vote: 1);
 
@@ -29,7 +33,11 @@ public sealed class VoterTests
     [Fact]
     public void Nested_repetition_is_matched_in_linear_time()
     {
-        using var voter = new RegexVoter(new() { Regex = "^(a+)+$", Timeout = TimeSpan.FromMinutes(1) }, vote: 1, TimeProvider.System);
+        using var voter = new RegexVoter(
+            new() { Regex = "^(a+)+$", Timeout = TimeSpan.FromMinutes(1) },
+            vote: 1,
+            TimeProvider.System
+        );
 
         Assert.Equal(LabelClasses.None, Vote(voter, new string('a', 100) + "!"));
     }
@@ -37,9 +45,15 @@ public sealed class VoterTests
     [Fact]
     public void A_pattern_that_needs_backtracking_stops_at_its_time_limit()
     {
-        using var voter = new RegexVoter(new() { Regex = @"^(a|aa)+\1(?=b)", Timeout = TimeSpan.FromMilliseconds(50) }, vote: 1, TimeProvider.System);
+        using var voter = new RegexVoter(
+            new() { Regex = @"^(a|aa)+\1(?=b)", Timeout = TimeSpan.FromMilliseconds(50) },
+            vote: 1,
+            TimeProvider.System
+        );
 
-        var error = Assert.Throws<InvalidInputException>(() => Vote(voter, new string('a', 200) + "!b"));
+        var error = Assert.Throws<InvalidInputException>(() =>
+            Vote(voter, new string('a', 200) + "!b")
+        );
 
         Assert.Contains("exceeded its time limit", error.Message);
     }
@@ -57,7 +71,11 @@ public sealed class VoterTests
     {
         var column = new DatasetColumn { Name = "id", Kind = ColumnKind.Integer };
         var before = RowId.Of([column], [new ColumnBatch { Integers = [17] }], rows: 1);
-        var after = RowId.Of([column with { Kind = ColumnKind.Number }], [new ColumnBatch { Numbers = [17] }], rows: 1);
+        var after = RowId.Of(
+            [column with { Kind = ColumnKind.Number }],
+            [new ColumnBatch { Numbers = [17] }],
+            rows: 1
+        );
 
         Assert.Equal(before, after);
         Assert.Equal(RowId.Of(["17"]), before[0]);
@@ -65,12 +83,17 @@ public sealed class VoterTests
     }
 
     [Fact]
-    public void The_reference_in_the_documentation_is_what_is_read() => RepositoryFiles.AssertKeys("labeling.md", typeof(LabelingDocument));
+    public void The_reference_in_the_documentation_is_what_is_read() =>
+        RepositoryFiles.AssertKeys("labeling.md", typeof(LabelingDocument));
 
     private static short Vote(Voter voter, string? text)
     {
         var votes = new short[1];
-        voter.Vote([new ColumnBatch { Texts = [text] }], votes, TestContext.Current.CancellationToken);
+        voter.Vote(
+            [new ColumnBatch { Texts = [text] }],
+            votes,
+            TestContext.Current.CancellationToken
+        );
         return votes[0];
     }
 }

@@ -70,7 +70,11 @@ internal static class SqliteFunctions
                 $"strftime() does not support '%{unknown}' with SQLite's argument order (format first); write strftime(timestamp, format)"
             );
 
-        return Call(SqlType.Text, "strftime", [arguments[0], .. RequireFixedTime("strftime", [.. arguments.Skip(1)])]);
+        return Call(
+            SqlType.Text,
+            "strftime",
+            [arguments[0], .. RequireFixedTime("strftime", [.. arguments.Skip(1)])]
+        );
     }
 
     public static SqlExpressionException NotDeterministic(string what) =>
@@ -107,13 +111,17 @@ internal static class SqliteFunctions
         return
         [
             .. arguments.Select(argument =>
-                argument is { Value: null, Type: SqlType.Text or SqlType.Any } ? argument.Map<object>(argument.Type, RequireFixed) : argument
+                argument is { Value: null, Type: SqlType.Text or SqlType.Any }
+                    ? argument.Map<object>(argument.Type, RequireFixed)
+                    : argument
             ),
         ];
     }
 
     private static object? RequireFixed(object? value) =>
-        value is string text && text.ToLowerInvariant() is "now" or "localtime" or "utc" ? throw NotDeterministic($"'{text}'") : value;
+        value is string text && text.ToLowerInvariant() is "now" or "localtime" or "utc"
+            ? throw NotDeterministic($"'{text}'")
+            : value;
 
     private static TypedSql Call(SqlType type, string name, IReadOnlyList<TypedSql> arguments) =>
         TypedSql.Native(type, name, [.. arguments.Select(Plain)]);
