@@ -16,7 +16,7 @@ output_features:
 
 trainer:
   optimizer: { type: adam, learning_rate: 0.002 }
-  schedule: { type: cosine, warmup_steps: 100 }
+  schedule: { type: cosine }
   epochs: 10
   batch_size: 128
   adversarial: { epsilon: 0.1, steps: 2 }

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Core.Training.Adversarial;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Models;
@@ -24,7 +25,10 @@ internal sealed class GradientAttack(
 {
     // A batch shrinks in this many stages, since convolutions compile a kernel for each new batch size.
     private const int Stages = 8;
-    private const int BatchElements = 200_000;
+
+    // Input elements per batch. The activations of convolutions are many times larger than their input, and should stay in the cache.
+    private const int DenseElements = 200_000;
+    private const int ConvolvedElements = 24_000;
 
     private HeadPlan Head => network.Plan.Heads[output];
 
@@ -41,7 +45,9 @@ internal sealed class GradientAttack(
         try
         {
             var elements = Math.Max(1, bounds.Sum(group => group.Radius.numel()));
-            var stage = (int)Math.Clamp((BatchElements / elements / Stages) + 1, 1, 32);
+            var isConvolved = network.Plan.Inputs.Any(input => input.Encoder.Any(layer => layer is Conv2dLayer));
+            var perBatch = isConvolved && device.type == DeviceType.CPU ? ConvolvedElements : DenseElements;
+            var stage = (int)Math.Clamp((perBatch / elements / Stages) + 1, 1, 32);
             var errors = new double[table.Rows];
             using var batches = new BatchAssembler(table with { Targets = [] }, network.Plan);
             foreach (var rows in Enumerable.Range(0, table.Rows).Chunk(Stages * stage))

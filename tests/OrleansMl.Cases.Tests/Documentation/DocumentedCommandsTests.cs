@@ -29,6 +29,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/guides/deployment/promotion-and-approval.md",
         "docs/guides/reports/README.md",
         "docs/guides/labeling/labeling-functions.md",
+        "docs/guides/reports/robustness.md",
         "docs/guides/serving/batch-scoring.md",
         "docs/guides/serving/inference-pipelines.md",
         "docs/guides/serving/predictions.md",

@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Reports.Robustness;
 /// <summary>Runs the attacks that a model allows, and reports their metrics, curves, examples and findings.</summary>
 internal sealed class AttackAnalysis
 {
-    private const double BudgetShare = 0.7;
+    private const double BudgetShare = 0.5;
     private const int MaxElements = 32_000_000;
     private const double NotableDamage = 0.5;
 

@@ -12,7 +12,7 @@ internal sealed class CorruptionAnalysis(
 )
 {
     private const int Levels = 3;
-    private const double BudgetShare = 0.3;
+    private const double BudgetShare = 0.2;
     private const double NotableDamage = 0.25;
 
     private readonly RobustnessScore _score = new(context.IsClassification);

@@ -20,7 +20,7 @@ internal sealed class SquareProposals(
     private readonly int _channels = image.Column.Shape[2];
 
     /// <summary>Returns ε in the 255 levels of a byte, rounded down.</summary>
-    public static int LevelsAt(double epsilon) => (int)((255 * epsilon) + 1e-9);
+    public static int LevelsAt(double epsilon) => Math.Min(255, (int)((255 * epsilon) + 1e-9));
 
     /// <inheritdoc/>
     public void Apply(ReportRows target, int at, int row, int round, ref SplitMix64 random)
