@@ -45,8 +45,11 @@ internal sealed class GradientAttack(
         try
         {
             var elements = Math.Max(1, bounds.Sum(group => group.Radius.numel()));
-            var isConvolved = network.Plan.Inputs.Any(input => input.Encoder.Any(layer => layer is Conv2dLayer));
-            var perBatch = isConvolved && device.type == DeviceType.CPU ? ConvolvedElements : DenseElements;
+            var isConvolved = network.Plan.Inputs.Any(input =>
+                input.Encoder.Any(layer => layer is Conv2dLayer)
+            );
+            var perBatch =
+                isConvolved && device.type == DeviceType.CPU ? ConvolvedElements : DenseElements;
             var stage = (int)Math.Clamp((perBatch / elements / Stages) + 1, 1, 32);
             var errors = new double[table.Rows];
             using var batches = new BatchAssembler(table with { Targets = [] }, network.Plan);
