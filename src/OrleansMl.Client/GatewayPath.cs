@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client;
@@ -41,6 +42,23 @@ internal sealed class GatewayPath(GatewayTransport transport, string root)
             .Append('=')
             .Append(Uri.EscapeDataString(value.ToString()!));
         _hasQuery = true;
+        return this;
+    }
+
+    /// <summary>Appends the options for reading a table.</summary>
+    public GatewayPath WithTable(TableOptions? options)
+    {
+        With("encoding", options?.Encoding)
+            .With("separator", options?.Separator)
+            .With("decimal-mark", options?.DecimalMark)
+            .With("date-order", options?.DateOrder)
+            .With("header", options?.Header)
+            .With("names", options?.Names is { } names ? string.Join(',', names) : null)
+            .With("skip-lines", options?.SkipLines)
+            .With("keep-words", options?.KeepWords)
+            .With("sheet", options?.Sheet);
+        foreach (var word in options?.Missing ?? [])
+            With("missing", word);
         return this;
     }
 

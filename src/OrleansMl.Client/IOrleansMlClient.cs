@@ -31,6 +31,9 @@ public interface IOrleansMlClient
     /// <inheritdoc cref="OrleansMlClient.Labelings"/>
     ILabelingsClient Labelings { get; }
 
+    /// <inheritdoc cref="OrleansMlClient.ManualLabels"/>
+    IManualLabelsClient ManualLabels { get; }
+
     /// <inheritdoc cref="OrleansMlClient.Runs"/>
     IRunsClient Runs { get; }
 

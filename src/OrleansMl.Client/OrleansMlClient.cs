@@ -56,6 +56,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         Datasets = new DatasetsClient(_transport);
         Features = new FeaturesClient(_transport);
         Labelings = new LabelingsClient(_transport);
+        ManualLabels = new ManualLabelsClient(_transport);
         Runs = new RunsClient(_transport);
         Experiments = new ExperimentsClient(_transport);
         Models = new ModelsClient(_transport);
@@ -82,6 +83,9 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
 
     /// <summary>Labelings: save, analyze, apply, delete.</summary>
     public LabelingsClient Labelings { get; }
+
+    /// <summary>Manual labels: active learning, agreement, review, import, export.</summary>
+    public ManualLabelsClient ManualLabels { get; }
 
     /// <summary>Training runs: submit, watch, cancel, resume, compare.</summary>
     public RunsClient Runs { get; }
@@ -203,6 +207,8 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     IFeaturesClient IOrleansMlClient.Features => Features;
 
     ILabelingsClient IOrleansMlClient.Labelings => Labelings;
+
+    IManualLabelsClient IOrleansMlClient.ManualLabels => ManualLabels;
 
     IRunsClient IOrleansMlClient.Runs => Runs;
 

@@ -46,6 +46,7 @@ public static class ConsoleEndpoints
         SignInEndpoints.Map(pages);
         ProviderSignIn.Map(pages);
         FeaturePages.Map(pages);
+        Labeling.LabelingPages.Map(pages);
         RunPages.Map(pages);
         ExperimentPages.Map(pages);
         ModelPages.Map(pages);

@@ -47,6 +47,7 @@ public static class GatewayEndpoints
         DatasetEndpoints.Map(app);
         FeatureEndpoints.Map(app);
         LabelingEndpoints.Map(app);
+        Labeling.Manual.ManualLabelEndpoints.Map(app);
         RunEndpoints.Map(app);
         ExperimentEndpoints.Map(app);
         ModelEndpoints.Map(app);

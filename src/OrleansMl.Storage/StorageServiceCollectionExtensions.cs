@@ -75,6 +75,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<Core.Tracking.ITrackingPurgeListener, SqlScorerStore>();
         services.AddSingleton<ITrainingMetricsStore, SqlTrainingMetricsStore>();
         services.AddSingleton<IFeedbackStore, SqlFeedbackStore>();
+        services.AddSingleton<Core.Labeling.Manual.ILabelLog, Labeling.SqlLabelLog>();
         services.AddSingleton<IQualityStore, SqlQualityStore>();
         services.AddSingleton<IAuditLog, SqlAuditLog>();
         services.AddSingleton<IClusterKeys, SqlClusterKeys>();

@@ -85,7 +85,7 @@ internal static class DatasetExportCommand
             ),
         };
 
-    private static void RequireFolder(string path)
+    internal static void RequireFolder(string path)
     {
         if (
             Directory.Exists(path)

@@ -16,7 +16,16 @@ internal static class LabelCommand
             "label",
             "Label a dataset's rows with labeling functions and by hand."
         );
-        Command[] subcommands = [Save(), List(), Show(), Analyze(), Apply(), Delete()];
+        Command[] subcommands =
+        [
+            Save(),
+            List(),
+            Show(),
+            Analyze(),
+            Apply(),
+            .. Manual.ManualLabelCommands.All(),
+            Delete(),
+        ];
         foreach (var subcommand in subcommands)
             command.Add(subcommand);
 

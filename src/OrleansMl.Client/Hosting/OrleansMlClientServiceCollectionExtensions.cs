@@ -62,6 +62,7 @@ public static class OrleansMlClientServiceCollectionExtensions
         AddPart(client => client.Datasets);
         AddPart(client => client.Features);
         AddPart(client => client.Labelings);
+        AddPart(client => client.ManualLabels);
         AddPart(client => client.Runs);
         AddPart(client => client.Experiments);
         AddPart(client => client.Code);

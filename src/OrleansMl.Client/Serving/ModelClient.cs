@@ -199,17 +199,7 @@ public sealed class ModelClient : IModelClient
             .Add("predict", "file")
             .With("name", name)
             .With("target", Target)
-            .With("encoding", options?.Encoding)
-            .With("separator", options?.Separator)
-            .With("decimal-mark", options?.DecimalMark)
-            .With("date-order", options?.DateOrder)
-            .With("header", options?.Header)
-            .With("names", options?.Names is { } names ? string.Join(',', names) : null)
-            .With("skip-lines", options?.SkipLines)
-            .With("keep-words", options?.KeepWords)
-            .With("sheet", options?.Sheet);
-        foreach (var word in options?.Missing ?? [])
-            path.With("missing", word);
+            .WithTable(options);
         return await FileAnswers.OfAsync(
             await _transport.SendAsync(
                 path.Call(HttpMethod.Post) with

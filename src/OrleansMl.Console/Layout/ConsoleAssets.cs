@@ -18,6 +18,9 @@ internal sealed class ConsoleAssets
         ("console.css", "text/css; charset=utf-8"),
         ("mark.svg", "image/svg+xml"),
         ("console.js", "text/javascript; charset=utf-8"),
+        ("label-outbox.js", "text/javascript; charset=utf-8"),
+        ("label-row.js", "text/javascript; charset=utf-8"),
+        ("label-page.js", "text/javascript; charset=utf-8"),
         ("blazor.web.js", "text/javascript; charset=utf-8"),
     }
         .Select(file => (Name: file.Item1, Type: file.Item2, Content: ReadResource(file.Item1)))

@@ -1,6 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
-using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
@@ -17,7 +15,7 @@ public static class LabelingServiceCollectionExtensions
         Action<WorkKindRules>? work = null
     )
     {
-        services.TryAddSingleton<IManualLabels, NoManualLabels>();
+        Manual.ManualLabelingServices.AddTo(services);
         return services
             .AddSingleton<LabelingRowReader>()
             .AddSingleton<FunctionBinder>()

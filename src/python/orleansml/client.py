@@ -6,11 +6,21 @@ from .calls.deployment import DeploymentCalls
 from .calls.experiments import ExperimentCalls
 from .calls.features import FeatureCalls
 from .calls.labelings import LabelingCalls
+from .calls.manual_labels import ManualLabelCalls
 from .calls.reports import ReportCalls
 from .calls.training import TrainingCalls
 
 
-class Client(CodeCalls, DeploymentCalls, ExperimentCalls, FeatureCalls, LabelingCalls, ReportCalls, TrainingCalls):
+class Client(
+    CodeCalls,
+    DeploymentCalls,
+    ExperimentCalls,
+    FeatureCalls,
+    LabelingCalls,
+    ManualLabelCalls,
+    ReportCalls,
+    TrainingCalls,
+):
     """A connection to a cluster. It is thread-safe and needs no closing.
 
     `url` and `key` default to the environment variables OML_URL and OML_API_KEY, which are read at each call.

@@ -32,6 +32,15 @@ public static class CsvText
             line.Append(text);
     }
 
+    /// <summary>Appends a line of cells; null is an empty cell.</summary>
+    public static void AppendLine(StringBuilder text, IEnumerable<string?> cells)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        foreach (var (i, cell) in cells.Index())
+            Append(text, cell ?? "", isFirst: i == 0);
+        text.Append('\n');
+    }
+
     /// <summary>Appends a string in quotes, without a separator.</summary>
     public static void AppendQuoted(StringBuilder line, string text)
     {

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving.Rows;
@@ -18,8 +17,7 @@ internal sealed class FilePredictions(
     InferenceService service,
     ModelSignatures signatures,
     Spool spool,
-    ImportSlots slots,
-    IOptions<GatewayOptions> options
+    ImportSlots slots
 )
 {
     /// <summary>Scores the request's body as a file.</summary>
@@ -29,7 +27,10 @@ internal sealed class FilePredictions(
         var callers = await signatures.OfCallersAsync(version, context.RequestAborted);
         using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
-        var request = await ReceiveAsync(folder, callers, context);
+        var request = await TableUpload.ReceiveAsync(spool, folder, context) with
+        {
+            ExpectedNames = TableInputs.Names(callers),
+        };
         using var table = await ScoringCalls.OffPoolAsync(
             () => reader.Open(request),
             context.RequestAborted
@@ -51,38 +52,5 @@ internal sealed class FilePredictions(
         using var batches = table.Read(columns, cancellationToken).GetEnumerator();
         while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
             yield return (batches.Current, [.. Enumerable.Range(0, batches.Current.Rows)]);
-    }
-
-    private async Task<TableRequest> ReceiveAsync(
-        SpoolFolder folder,
-        ModelSignature signature,
-        HttpContext context
-    )
-    {
-        var limit = options.Value.MaxUploadBytes;
-        var name = QueryReading.Text(context.Request, "name") ?? "the file";
-        if (context.Request.ContentLength > limit)
-            throw TooLarge();
-        spool.RequireSpace(context.Request.ContentLength ?? 0);
-        RequestBodies.LiftServerLimit(context);
-        var path = folder.NextFile();
-        await SpooledCopy.ToFileAsync(
-            context.Request.Body,
-            path,
-            spool,
-            limit,
-            TooLarge,
-            context.RequestAborted
-        );
-        return new TableRequest
-        {
-            File = new DatasetSourceFile(name, path),
-            Format = QueryReading.Text(context.Request, "format"),
-            Options = TableKeys.Read(context.Request.Query),
-            ExpectedNames = TableInputs.Names(signature),
-        };
-
-        Exception TooLarge() =>
-            RequestException.TooLarge(name, limit, nameof(GatewayOptions.MaxUploadBytes));
     }
 }

@@ -154,6 +154,15 @@ internal static class AccessTable
 
         reader trainer operator admin | own
         IDatasetImportGrain.WaitAsync
+        GET /api/v1/labelings/{labeling}/next
+        GET /api/v1/labelings/{labeling}/review
+        GET /api/v1/labelings/{labeling}/progress
+        GET /api/v1/labelings/{labeling}/agreement
+        GET /api/v1/labelings/{labeling}/labels/export
+        IManualLabelsGrain.NextAsync
+        IManualLabelsGrain.ReviewAsync
+        IManualLabelsGrain.GetProgressAsync
+        IManualLabelsGrain.GetAgreementAsync
         GET /api/v1/models/{model}/serving
         IModelServingGrain.GetAsync
         GET /api/v1/models/{model}/traffic
@@ -231,6 +240,9 @@ internal static class AccessTable
         IFeatureViewGrain.SaveAsync
         PUT /api/v1/labelings/{labeling} <- {dataset: $, classes: [a, b]}
         ILabelingGrain.SaveAsync
+        POST /api/v1/labelings/{labeling}/labels <- {"changes":[{"row":"1","label":"a"}]}
+        POST /api/v1/labelings/{labeling}/labels/import
+        IManualLabelsGrain.SetAsync
         POST /api/v1/models/{model}/versions/{reference}/propose
         POST /api/v1/runs <- {{{{Run}}}}
         POST /api/v1/runs/{id}/cancel

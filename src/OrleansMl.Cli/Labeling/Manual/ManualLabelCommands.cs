@@ -1,0 +1,218 @@
+using System.CommandLine;
+using OrleansMl.Cli.Datasets;
+using OrleansMl.Client.Labeling;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Labeling.Manual;
+
+namespace OrleansMl.Cli.Labeling.Manual;
+
+/// <summary>The subcommands of <c>oml label</c> for labels from people.</summary>
+internal static class ManualLabelCommands
+{
+    private const string CountText = "Number of rows, 1 to 200.";
+    private const string OutputText =
+        "Write the rows to a CSV file. Fill in its column 'label', and import it.";
+
+    public static IEnumerable<Command> All() =>
+        [Next(), Set(), Review(), Progress(), Agreement(), Import(), Export()];
+
+    private static Command Next()
+    {
+        var command = new Command(
+            "next",
+            "List the rows whose labels would help most (active learning)."
+        ).Examples("oml label next spam", "oml label next spam --count 50 --output todo.csv");
+        var name = Name(command);
+        var count = command.Option("--count N", CountText, otherwise: 10);
+        var order = command.Option(
+            "--order",
+            "How rows are chosen. 'test' draws test rows at random; 'overlap' lists rows that others labeled.",
+            otherwise: "active"
+        );
+        order.AcceptOnlyFromAmong([
+            .. Enum.GetNames<LabelOrder>().Select(n => n.ToLowerInvariant()),
+        ]);
+        var output = command.Option<string?>("--output FILE", OutputText);
+
+        return command.Runs(async session =>
+        {
+            var queue = await session.Client.ManualLabels.NextAsync(
+                session.Get(name),
+                session.Get(count),
+                Enum.Parse<LabelOrder>(session.Get(order), ignoreCase: true),
+                session.Stopping
+            );
+            await QueueOutput.WriteAsync(session, queue, session.Get(output), isReview: false);
+        });
+    }
+
+    private static Command Set()
+    {
+        var command = new Command(
+            "set",
+            "Label a row under your API key's name, or skip it, or remove your label."
+        ).Examples("oml label set spam 17 ham", "oml label set spam 17 spam --decide");
+        var name = Name(command);
+        var row = command.Argument<string>(
+            "ROW",
+            "The row's ID, or its key value if the labeling has one key column."
+        );
+        var label = command.Argument<string?>("CLASS", "The label.", ArgumentArity.ZeroOrOne);
+        var decide = command.Option<bool>(
+            "--decide",
+            "Set the row's review decision, which overrides everyone's labels."
+        );
+        var skip = command.Option<bool>("--skip", "Do not offer this row to you again.");
+        var remove = command.Option<bool>(
+            "--remove",
+            "Remove your label or skip; with --decide, remove the review decision."
+        );
+
+        return command.Runs(async session =>
+        {
+            var change = new LabelChange
+            {
+                Row = session.Get(row),
+                Label = session.Get(label),
+                Action = ActionOf(session.Get(decide), session.Get(skip), session.Get(remove)),
+            };
+            var receipt = await session.Client.ManualLabels.SetAsync(
+                session.Get(name),
+                [change],
+                cancellationToken: session.Stopping
+            );
+            session.Result(receipt, ManualLabelText.Describe(change));
+        });
+    }
+
+    private static LabelAction ActionOf(bool decide, bool skip, bool remove) =>
+        (decide, skip, remove) switch
+        {
+            (false, false, false) => LabelAction.Label,
+            (true, false, false) => LabelAction.Decide,
+            (false, true, false) => LabelAction.Skip,
+            (false, false, true) => LabelAction.Remove,
+            (true, false, true) => LabelAction.Reopen,
+            _ => throw new InvalidInputException(
+                "--skip cannot be combined with --decide or --remove."
+            ),
+        };
+
+    private static Command Review()
+    {
+        var command = new Command(
+            "review",
+            "List rows whose labels are tied, disputed or probably wrong."
+        ).Examples("oml label review spam");
+        var name = Name(command);
+        var count = command.Option("--count N", CountText, otherwise: 10);
+        var part = command.Option(
+            "--part N",
+            "Which 20,000 labeled rows a classifier checks.",
+            otherwise: 1
+        );
+        var output = command.Option<string?>("--output FILE", OutputText);
+
+        return command.Runs(async session =>
+        {
+            var queue = await session.Client.ManualLabels.ReviewAsync(
+                session.Get(name),
+                session.Get(count),
+                session.Get(part),
+                session.Stopping
+            );
+            await QueueOutput.WriteAsync(session, queue, session.Get(output), isReview: true);
+        });
+    }
+
+    private static Command Progress()
+    {
+        var command = new Command("progress", "Count the labels by class and by person.");
+        var name = Name(command.Examples("oml label progress spam"));
+        return command.Shows(
+            session =>
+                session.Client.ManualLabels.GetProgressAsync(session.Get(name), session.Stopping),
+            ManualLabelText.Show
+        );
+    }
+
+    private static Command Agreement()
+    {
+        var command = new Command(
+            "agreement",
+            "Measure how well people agree: Krippendorff's alpha, and Cohen's kappa per pair."
+        );
+        var name = Name(command.Examples("oml label agreement spam"));
+        return command.Shows(
+            session =>
+                session.Client.ManualLabels.GetAgreementAsync(session.Get(name), session.Stopping),
+            ManualLabelText.Show
+        );
+    }
+
+    private static Command Import()
+    {
+        var command = new Command("import", "Import labels from a file, all or none.").Examples(
+            "oml label import spam labels.csv"
+        );
+        var name = Name(command);
+        var file = command.Argument<string>(
+            "FILE",
+            "A CSV, Excel, JSON or Parquet file with the labels, and with row_id or the labeling's key columns."
+        );
+        var column = command.Option<string?>(
+            "--column NAME",
+            "The column that holds the labels. Default: label."
+        );
+        var skipUnknown = command.Option<bool>(
+            "--skip-unknown-rows",
+            "Leave out lines for rows that the dataset does not have, instead of failing."
+        );
+        var table = TableFlags.AddTo(command);
+
+        return command.Shows(
+            session =>
+                session.Client.ManualLabels.ImportAsync(
+                    session.Get(name),
+                    session.Get(file),
+                    new LabelFileOptions
+                    {
+                        Column = session.Get(column),
+                        SkipUnknownRows = session.Get(skipUnknown),
+                        Table = table(session),
+                    },
+                    session.Stopping
+                ),
+            ManualLabelText.Show
+        );
+    }
+
+    private static Command Export()
+    {
+        var command = new Command("export", "Write the manual labels to a CSV file.").Examples(
+            "oml label export spam labels.csv"
+        );
+        var name = Name(command);
+        var file = command.Argument<string>("FILE", "The file to write.");
+        var resolved = command.Option<bool>(
+            "--resolved",
+            "Write each row's final label instead of each person's. Ties are left out."
+        );
+
+        return command.Runs(async session =>
+        {
+            var path = session.Get(file);
+            DatasetExportCommand.RequireFolder(path);
+            var bytes = await session.Client.ManualLabels.ExportAsync(
+                session.Get(name),
+                path,
+                session.Get(resolved),
+                session.Stopping
+            );
+            session.Result(new { file = path, bytes }, $"{path}: {TextFormat.Bytes(bytes)}");
+        });
+    }
+
+    private static Argument<string> Name(Command command) =>
+        command.Argument<string>("LABELING", "The labeling's name.");
+}

@@ -1,0 +1,146 @@
+using OrleansMl.Contracts.Labeling.Manual;
+
+namespace OrleansMl.Client.Labeling;
+
+/// <summary>Labels rows manually, under the name of the client's API key.</summary>
+public sealed class ManualLabelsClient : IManualLabelsClient
+{
+    private readonly GatewayTransport _transport;
+
+    internal ManualLabelsClient(GatewayTransport transport) => _transport = transport;
+
+    /// <summary>Gets the rows that the caller should label next.</summary>
+    /// <param name="labeling">The labeling's name.</param>
+    /// <param name="count">The number of rows, 1 to 200.</param>
+    /// <param name="order">How rows are chosen.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such labeling, or no response.</exception>
+    public Task<LabelQueue> NextAsync(
+        string labeling,
+        int count = 10,
+        LabelOrder order = LabelOrder.Active,
+        CancellationToken cancellationToken = default
+    ) =>
+        GetAsync<LabelQueue>(
+            At(labeling, "next").With("count", count).With("order", order),
+            cancellationToken
+        );
+
+    /// <summary>Changes the caller's labels, and returns once the changes are durable.</summary>
+    /// <param name="labeling">The labeling's name.</param>
+    /// <param name="changes">1 to 10,000 changes, applied in order.</param>
+    /// <param name="commandId">An idempotency key; null generates one.</param>
+    /// <param name="cancellationToken">Cancels the wait; the labels may have been stored.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> for an unknown row or class, in which case nothing is stored; or no response.</exception>
+    public Task<LabelReceipt> SetAsync(
+        string labeling,
+        IReadOnlyList<LabelChange> changes,
+        string? commandId = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var request = new LabelChangeRequest
+        {
+            Changes = changes,
+            CommandId = commandId ?? NewId(),
+        };
+        var call = At(labeling, "labels").Call(HttpMethod.Post) with
+        {
+            Content = GatewayContent.Json(request),
+            Transfer = true,
+        };
+        return _transport.SendAsync<LabelReceipt>(call, cancellationToken);
+    }
+
+    /// <summary>Gets rows whose labels are tied, disputed or probably wrong. Settle them with <see cref="LabelAction.Decide"/>.</summary>
+    /// <param name="labeling">The labeling's name.</param>
+    /// <param name="count">The number of rows, 1 to 200.</param>
+    /// <param name="part">Which 20,000 labeled rows a classifier checks, from 1.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such labeling, or no response.</exception>
+    public Task<LabelQueue> ReviewAsync(
+        string labeling,
+        int count = 10,
+        int part = 1,
+        CancellationToken cancellationToken = default
+    ) =>
+        GetAsync<LabelQueue>(
+            At(labeling, "review").With("count", count).With("part", part),
+            cancellationToken
+        );
+
+    /// <summary>Counts the labels by class and by person.</summary>
+    /// <exception cref="OrleansMlException">No such labeling, or no response.</exception>
+    public Task<LabelProgress> GetProgressAsync(
+        string labeling,
+        CancellationToken cancellationToken = default
+    ) => GetAsync<LabelProgress>(At(labeling, "progress"), cancellationToken);
+
+    /// <summary>Measures how well people agree on the rows that several of them labeled.</summary>
+    /// <exception cref="OrleansMlException">No such labeling, or no response.</exception>
+    public Task<LabelAgreement> GetAgreementAsync(
+        string labeling,
+        CancellationToken cancellationToken = default
+    ) => GetAsync<LabelAgreement>(At(labeling, "agreement"), cancellationToken);
+
+    /// <summary>Imports labels from a CSV, Excel, JSON or Parquet file, all or none.</summary>
+    /// <param name="labeling">The labeling's name.</param>
+    /// <param name="path">A file with the labels, and with <c>row_id</c> or the labeling's key columns.</param>
+    /// <param name="options">How to read the file.</param>
+    /// <param name="cancellationToken">Cancels the wait; the labels may have been stored.</param>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> for an unknown row or class, in which case nothing is stored; or no response.</exception>
+    public Task<LabelReceipt> ImportAsync(
+        string labeling,
+        string path,
+        LabelFileOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var length = FileContent.LengthOf(path);
+        var call = At(labeling, "labels")
+            .Add("import")
+            .With("name", Path.GetFileName(path))
+            .With("column", options?.Column)
+            .With("skip-unknown-rows", options?.SkipUnknownRows)
+            .With("commandId", NewId())
+            .WithTable(options?.Table)
+            .Call(HttpMethod.Post) with
+        {
+            Content = () => new FileContent(path, length, _ => { }),
+            Transfer = true,
+        };
+        return _transport.SendAsync<LabelReceipt>(call, cancellationToken);
+    }
+
+    /// <summary>Writes the manual labels to a CSV file, and returns its size in bytes.</summary>
+    /// <param name="labeling">The labeling's name.</param>
+    /// <param name="path">The file, which is created or replaced only when the export is complete.</param>
+    /// <param name="resolved">Whether to write each row's final label instead of each person's.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">No such labeling, or no response.</exception>
+    public Task<long> ExportAsync(
+        string labeling,
+        string path,
+        bool resolved = false,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var call = At(labeling, "labels").Add("export").With("resolved", resolved).Get() with
+        {
+            Accept = "*/*",
+            Transfer = true,
+        };
+        return new FileDownload(_transport, call, path) { HasChecksum = false }.RunAsync(
+            cancellationToken
+        );
+    }
+
+    private GatewayPath At(string labeling, string resource) =>
+        _transport.At("api/v1/labelings").Add(labeling, resource);
+
+    // A silo's first request indexes the dataset, which can take longer than an ordinary call may.
+    private Task<T> GetAsync<T>(GatewayPath path, CancellationToken cancellationToken) =>
+        _transport.SendAsync<T>(path.Get() with { Transfer = true }, cancellationToken);
+
+    private string NewId() => CommandId.New(_transport.Options.TimeProvider);
+}
