@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Reports;
+using OrleansMl.Core.Reports.Interpretability;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Services.Comparing;
 using OrleansMl.Services.Projects;
@@ -82,7 +83,9 @@ internal sealed record ReportSubject(
         );
 
         // Reject a misspelled column now rather than in the task.
-        _ = new OutputReader(version, ReportTarget.Of(version, dataset, request.Label));
+        var reader = new OutputReader(version, ReportTarget.Of(version, dataset, request.Label));
+        if (request.ExplainedClass is { } explained && reader.ModelClassCount > 0)
+            _ = ExplainedClass.IndexOf(explained, reader.Classes);
         foreach (var group in request.Groups)
             ReportTarget.RequireColumn(dataset, "groups", group);
         return new(version, dataset, null)

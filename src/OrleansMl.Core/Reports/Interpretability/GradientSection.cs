@@ -89,7 +89,7 @@ public sealed class GradientSection : IReportSection
         var predictions = context.Model.Predict(
             rows.Take([.. Enumerable.Range(0, Math.Min(explained, rows.Count))])
         );
-        var chosen = InterpretabilitySection.ExplainedClass(context);
+        var chosen = ExplainedClass.Of(context);
         return new GradientRequest
         {
             Rows = rows,

@@ -16,7 +16,7 @@ public sealed class InterpretabilitySection(IEnumerable<IScoreLayerReader> reade
     {
         ArgumentNullException.ThrowIfNull(context);
         ArgumentNullException.ThrowIfNull(section);
-        var element = ExplainedClass(context);
+        var element = ExplainedClass.Of(context);
         var sample = new ExplainedSample(context);
         if (!sample.Served.All(row => row.All(double.IsFinite)))
         {
@@ -44,22 +44,6 @@ public sealed class InterpretabilitySection(IEnumerable<IScoreLayerReader> reade
         importance.Write(section);
         summary.AddBeeswarm(section, importance.Ranking);
         PartialDependence.Write(context, sample, importance.Ranking, element, section);
-    }
-
-    /// <summary>Returns the class to explain; null for each row's most probable class, and for a regression.</summary>
-    internal static int? ExplainedClass(ReportContext context)
-    {
-        if (context.Options.ExplainedClass is not { } name)
-            return context.PositiveClass;
-        if (!context.IsClassification)
-            throw new InvalidInputException(
-                $"explained_class: the model predicts a number, so it has no class '{name}'. Remove this key."
-            );
-        return context.Classes.ToList().IndexOf(name) is >= 0 and var index
-            ? index
-            : throw new InvalidInputException(
-                $"explained_class: expected one of {string.Join(", ", context.Classes.Take(20))}, got '{name}'."
-            );
     }
 
     private (ShapProblem Problem, ShapValues Values)? Explain(
