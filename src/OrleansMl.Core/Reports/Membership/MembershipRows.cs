@@ -15,6 +15,9 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
     private const int MaxRows = 30_000;
     private const int MinWindow = 200;
 
+    /// <summary>Held-out rows count as copies if they match a training row this much more often than training rows match each other.</summary>
+    private const double MinCopiedFraction = 0.02;
+
     /// <summary>Why rows were not assigned to the splits independently, which a bound on ε requires; null if they were.</summary>
     public string? Dependence { get; private init; }
 
@@ -28,8 +31,9 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
             ExplainedSample.Draw(context.Training.Count, MaxRows, context.Seed),
             ExplainedSample.Draw(context.Evaluated.Count, MaxRows, context.Seed)
         );
-        var warnings = context.Version.Warnings ?? [];
-        if (warnings.Any(warning => warning.Code == TrainingWarningCodes.TrainTestOverlap))
+        // Imported models have no warnings, because nothing checked their rows.
+        var warnings = context.Version.Warnings;
+        if (warnings?.Any(warning => warning.Code == TrainingWarningCodes.TrainTestOverlap) != false)
             rows = rows.WithoutCopies(context, section);
         NoteTraining(context, section);
 
@@ -47,9 +51,9 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
             };
         }
 
-        if (splits.Kind is SplitKind.Given)
+        if (splits.Kind is SplitKind.Given || context.Version.Lineage.Config is null)
             section.AddNote(
-                "The splits were given at import. If the held-out rows were not drawn at random from the same data, that difference also looks like membership."
+                "The training rows and the held-out rows were chosen outside the cluster. If they are not a random split of the same data, that difference also looks like membership."
             );
         return rows;
     }
@@ -74,6 +78,11 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
     {
         var (members, others) = (Fingerprints(context.Training), Fingerprints(context.Evaluated));
         var shared = members.Intersect(others).ToHashSet();
+        var heldOutCopies = (double)others.Count(shared.Contains) / others.Length;
+        var byChance = members.CountBy(row => row).Where(same => same.Value > 1).Sum(same => (double)same.Value) / members.Length;
+        if (context.Version.Warnings is null && heldOutCopies <= byChance + MinCopiedFraction)
+            return this;
+
         var kept = new MembershipRows(
             [.. Members.Where(row => !shared.Contains(members[row]))],
             [.. NonMembers.Where(row => !shared.Contains(others[row]))]
