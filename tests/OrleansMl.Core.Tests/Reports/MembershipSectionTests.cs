@@ -1,4 +1,6 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Privacy;
+using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Membership;
@@ -19,6 +21,27 @@ public sealed class MembershipSectionTests
         Assert.Equal(0.95, Metric(writer, "membership_auc")!.Value, 0.02);
         Assert.InRange(Metric(writer, "epsilon_lower_bound")!.Value, 2, 10);
         Assert.NotNull(Metric(writer, "membership_tpr_01pct"));
+    }
+
+    [Theory]
+    [InlineData(0.5, true)]
+    [InlineData(8, false)]
+    public void A_bound_above_the_promised_epsilon_is_a_critical_finding(double epsilon, bool isContradicted)
+    {
+        var context = Context(errorOf: row => row < Members ? 0.1 : 1);
+        var promise = new PrivacyGuarantee
+        {
+            Epsilon = epsilon,
+            Delta = 1e-5,
+            NoiseMultiplier = 1,
+            SamplingRate = 0.1,
+            Steps = 1,
+            ClipNorm = 1,
+        };
+
+        var writer = Write(context with { Version = context.Version with { Lineage = new() { Privacy = promise } } });
+
+        Assert.Equal(isContradicted, writer.Findings.Any(finding => finding.Severity is FindingSeverity.Critical));
     }
 
     [Fact]

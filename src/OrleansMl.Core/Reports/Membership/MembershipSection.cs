@@ -107,13 +107,27 @@ public sealed class MembershipSection : IReportSection
             return;
         }
 
-        var bound = attack.Attack.EpsilonLowerBound(0, context.Seed);
+        var promise = context.Version.Lineage.Privacy;
+        var bound = attack.Attack.EpsilonLowerBound(promise?.Delta ?? 0, context.Seed);
         section.AddMetric(
             "epsilon_lower_bound",
             "Lower bound on ε from the attack, at 95% confidence",
             bound,
             higherIsBetter: false
         );
+        if (promise is null)
+            return;
+
+        var figure = $"ε ≥ {bound:0.###} against the promised ε = {promise.Epsilon:0.###} at δ = {promise.Delta:G2}";
+        section.AddNote($"The attack shows {figure}.");
+        if (bound > promise.Epsilon)
+            section.AddFinding(
+                FindingSeverity.Critical,
+                "privacy_promise_contradicted",
+                "The attack recognizes training rows more often than the differential-privacy guarantee allows.",
+                figure,
+                "Check that the held-out rows are a random sample of the same data, and that no record occurs twice. Do not rely on the guarantee until then."
+            );
     }
 
     private static void AddCurves(List<AttackSummary> attacks, SectionWriter section) =>
@@ -199,9 +213,10 @@ public sealed class MembershipSection : IReportSection
 
         var figure =
             $"AUC {auc:0.000} ({interval.Low:0.000} to {interval.High:0.000}) of the {attack.Title}; 0.5 is guessing";
-        var remedy = context.Plan switch
+        var remedy = context switch
         {
-            { Trees: not null } => "use fewer or smaller trees, or a higher min_data_in_leaf",
+            { Version.Lineage.Privacy: not null } => "train with a smaller ε",
+            { Plan.Trees: not null } => "use fewer or smaller trees, or a higher min_data_in_leaf",
             _ => "regularize the model, stop training earlier, or train with differential privacy",
         };
         if (rows.IsShifted)

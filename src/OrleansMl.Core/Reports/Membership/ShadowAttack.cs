@@ -83,7 +83,13 @@ internal static class ShadowAttack
     }
 
     private static string? FindObstacle(ReportContext context) =>
-        context.WorkerObstacle ?? (context.Options.ShadowModels == 0 ? "shadow_models is 0" : null);
+        context switch
+        {
+            { Version.Lineage.Privacy: not null } =>
+                "shadow models are trained without differential privacy, so they would not resemble this version",
+            { Options.ShadowModels: 0 } => "shadow_models is 0",
+            _ => context.WorkerObstacle,
+        };
 
     /// <summary>Returns the number of models and of rows per model. To fit the budget, it reduces the models first.</summary>
     private static (int Models, int Rows) Size(ReportContext context)

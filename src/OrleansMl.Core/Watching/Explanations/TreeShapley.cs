@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansMl.Core.Training.Trees;
 
 namespace OrleansMl.Core.Watching.Explanations;
@@ -81,6 +82,8 @@ public sealed class TreeShapley(IReadOnlyList<double[]> background, int[] player
     }
 
     /// <summary>Returns what the leaves below a node give to each player that is in, and take from each player that is out.</summary>
+    // A report is often the first caller, and unoptimized 128-bit arithmetic would take most of its time.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private (double In, double Out) Walk(int node, UInt128 rows, int inside, int outside)
     {
         var (gain, loss) = (0.0, 0.0);
@@ -134,6 +137,7 @@ public sealed class TreeShapley(IReadOnlyList<double[]> background, int[] player
         return (with.In + without.In, with.Out + without.Out);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private UInt128 FindGoingLeft(int decision)
     {
         var mask = UInt128.Zero;
