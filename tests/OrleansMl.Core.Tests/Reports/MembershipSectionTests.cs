@@ -26,7 +26,10 @@ public sealed class MembershipSectionTests
     [Theory]
     [InlineData(0.5, true)]
     [InlineData(8, false)]
-    public void A_bound_above_the_promised_epsilon_is_a_critical_finding(double epsilon, bool isContradicted)
+    public void A_bound_above_the_promised_epsilon_is_a_critical_finding(
+        double epsilon,
+        bool isContradicted
+    )
     {
         var context = Context(errorOf: row => row < Members ? 0.1 : 1);
         var promise = new PrivacyGuarantee
@@ -39,9 +42,17 @@ public sealed class MembershipSectionTests
             ClipNorm = 1,
         };
 
-        var writer = Write(context with { Version = context.Version with { Lineage = new() { Privacy = promise } } });
+        var writer = Write(
+            context with
+            {
+                Version = context.Version with { Lineage = new() { Privacy = promise } },
+            }
+        );
 
-        Assert.Equal(isContradicted, writer.Findings.Any(finding => finding.Severity is FindingSeverity.Critical));
+        Assert.Equal(
+            isContradicted,
+            writer.Findings.Any(finding => finding.Severity is FindingSeverity.Critical)
+        );
     }
 
     [Fact]

@@ -33,7 +33,9 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
         );
         // Imported models have no warnings, because nothing checked their rows.
         var warnings = context.Version.Warnings;
-        if (warnings?.Any(warning => warning.Code == TrainingWarningCodes.TrainTestOverlap) != false)
+        if (
+            warnings?.Any(warning => warning.Code == TrainingWarningCodes.TrainTestOverlap) != false
+        )
             rows = rows.WithoutCopies(context, section);
         NoteTraining(context, section);
 
@@ -79,7 +81,11 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
         var (members, others) = (Fingerprints(context.Training), Fingerprints(context.Evaluated));
         var shared = members.Intersect(others).ToHashSet();
         var heldOutCopies = (double)others.Count(shared.Contains) / others.Length;
-        var byChance = members.CountBy(row => row).Where(same => same.Value > 1).Sum(same => (double)same.Value) / members.Length;
+        var byChance =
+            members
+                .CountBy(row => row)
+                .Where(same => same.Value > 1)
+                .Sum(same => (double)same.Value) / members.Length;
         if (context.Version.Warnings is null && heldOutCopies <= byChance + MinCopiedFraction)
             return this;
 

@@ -118,7 +118,8 @@ public sealed class MembershipSection : IReportSection
         if (promise is null)
             return;
 
-        var figure = $"ε ≥ {bound:0.###} against the promised ε = {promise.Epsilon:0.###} at δ = {promise.Delta:G2}";
+        var figure =
+            $"ε ≥ {bound:0.###} against the promised ε = {promise.Epsilon:0.###} at δ = {promise.Delta:G2}";
         section.AddNote($"The attack shows {figure}.");
         if (bound > promise.Epsilon)
             section.AddFinding(
