@@ -30,7 +30,7 @@ public sealed record PromoteDocument : EvaluateDocument
 
     /// <summary>Whether the alias may only move to a newer, compatible version.</summary>
     [Key(
-        "Leave the alias where it is if it points to a newer version, or if the version's inputs or outputs would break the alias's callers."
+        "Leave the alias where it is if it points to a newer version, or if the version's inputs or outputs would break the alias's callers. Rules on a report fail if more than three newer versions exist."
     )]
     public bool ForwardOnly { get; init; }
 

@@ -28,6 +28,7 @@ public sealed class PromoteWork(
     public const string Kind = "promote";
 
     private const int MaxReason = 500;
+    private const int MaxNewerVersions = 3;
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(
@@ -266,6 +267,17 @@ public sealed class PromoteWork(
             .ToLookup(metric => metric.OfChampion);
         if (decision is { Promoted: false } || needed.Count == 0)
             return decision;
+
+        // Online learning registers versions faster than reports are computed, and the backlog must not grow.
+        var latest = await model.ResolveAsync("latest", stop);
+        if (ask.ForwardOnly && latest - id.Version > MaxNewerVersions)
+            return new PromotionDecision
+            {
+                Alias = ask.Alias,
+                Promoted = false,
+                Reason =
+                    $"version {latest} was registered before the report on {id} was started, so the rules were not applied",
+            };
 
         List<string> problems = [];
         var own = await reports.GetAsync(

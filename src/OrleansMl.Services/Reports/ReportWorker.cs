@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
@@ -45,18 +46,11 @@ internal sealed class ReportWorker(
             analysis,
             input
         );
-        var config = ReportTarget.ConfigOf(version);
         var spec = new WorkSpec
         {
             Kind = AnalysisDocument.Kind,
             Document = JsonSerializer.Serialize(document, ContractsJson.Options),
-            Needs = config is null
-                ? new WorkNeeds { Accelerator = Accelerators.Cpu }
-                : new WorkNeeds
-                {
-                    Accelerator = config.ChooseAccelerator(isAutoSupported: true),
-                    Labels = config.Compute.Labels,
-                },
+            Needs = GetNeeds(ReportTarget.ConfigOf(version)),
             Inputs = [input],
             KeepFor = Retention,
             SubmittedBy = $"report/{report}",
@@ -80,6 +74,20 @@ internal sealed class ReportWorker(
         using var result = new MemoryStream();
         await file.CopyToAsync(result, stop);
         return result.ToArray();
+    }
+
+    /// <summary>A model that was trained on a GPU prefers one, but its report must not wait for GPUs that the cluster no longer has.</summary>
+    private static WorkNeeds GetNeeds(TrainingConfig? config)
+    {
+        if (config is null)
+            return new WorkNeeds { Accelerator = Accelerators.Cpu };
+
+        var usesCpu = config.ChooseAccelerator(isAutoSupported: true) == Accelerators.Cpu;
+        return new WorkNeeds
+        {
+            Accelerator = usesCpu ? Accelerators.Cpu : Accelerators.Auto,
+            Labels = config.Compute.Labels,
+        };
     }
 
     private async Task<WorkSnapshot> WaitAsync(IWorkGrain child, WorkSpec spec)
