@@ -33,4 +33,9 @@ public sealed record DatasetOrigin
     [Id(37)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? LabelingInputs { get; init; }
+
+    /// <summary>For a version that a screening saved: the version that also has the flagged rows.</summary>
+    [Id(36)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DatasetVersionId? ScreenedFrom { get; init; }
 }

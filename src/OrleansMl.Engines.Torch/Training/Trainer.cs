@@ -224,14 +224,6 @@ internal sealed class Trainer : TrainingAttempt
         );
         long? seed = _hasDropout ? (long)(random.Next() >> 1) : null;
 
-        if (_extensions.PrivateGradients is { } gradients)
-        {
-            gradients.SetGradients(_step, seed);
-            // The size of a sampled batch is private, so the expected size is counted.
-            Update(Config.BatchSize);
-            return;
-        }
-
         var batch = _batches.Assemble(NextRows(), _step);
         var there = batch.To(Device);
         there = _extensions.Transform?.Apply(there, _step) ?? there;

@@ -74,12 +74,15 @@ public static class LineageNodeIds
                 )
                 .Distinct()
         );
+        if (manifest.Origin?.ScreenedFrom is { } screened)
+            inputs.Add(Of(screened));
         if (manifest.Lineage is { } scored)
             inputs.AddRange([Of(scored.Model), Of(scored.Input)]);
         var operation = manifest switch
         {
             { Lineage: not null } => "scoring",
             { Origin.LabelingInputs: not null } => "labeling",
+            { Origin.ScreenedFrom: not null } => "screening",
             { Origin.Datasets.Count: > 0 } => "join",
             _ => "import",
         };

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Screening;
@@ -63,6 +64,11 @@ public sealed class CleanedDatasets(
             Statistics = statistics.ToStatistics(),
             Source = $"{source.Id} without {removed.Count:N0} flagged rows",
             Form = source.Form,
+            Origin = new DatasetOrigin
+            {
+                Hash = Derivations.HashOf([source.Id.ToString(), .. kept.Select(shard => shard.Artifact.Hex)]),
+                ScreenedFrom = source.Id,
+            },
         };
         return await GrainRetry.CallAsync(
             () => grains.GetGrain<IDatasetGrain>(name).CommitAsync(commit, cancellationToken),

@@ -37,10 +37,8 @@ public sealed class ScreeningWork(
         ArgumentNullException.ThrowIfNull(document);
         await upgrade.RequireAsync(IClusterUpgrade.Since020, "Screening tasks", cancellationToken);
         var reference = DatasetReference.Parse(document.Dataset);
-        if (document.SaveAs == reference.Name)
-            throw new InvalidInputException(
-                $"save_as: expected a name other than '{reference.Name}', so that the original rows are kept."
-            );
+        if (document.SaveAs is { } name)
+            await RequireReplaceableAsync(name, reference.Name, cancellationToken);
 
         var dataset = await GetAsync(reference, cancellationToken);
         ScreeningPlan.Create(dataset, JobOf(document, dataset.Id));
@@ -122,6 +120,13 @@ public sealed class ScreeningWork(
 
     private static ScreeningJob JobOf(ScreeningDocument document, DatasetVersionId dataset) =>
         new(dataset, document.Target, document.Except, document.MinScore);
+
+    private async Task RequireReplaceableAsync(string name, string source, CancellationToken cancellationToken)
+    {
+        var existing = await grains.GetGrain<IDatasetGrain>(name).GetAsync(cancellationToken);
+        if (name == source || (existing is not null && existing.Latest?.Origin?.ScreenedFrom is null))
+            throw new InvalidInputException($"save_as: the cleaned rows would replace the dataset '{name}', which contains other data. Choose another name.");
+    }
 
     private async Task<WorkSnapshot> RankAsync(
         string parent,

@@ -28,9 +28,10 @@ from .evaluation import Evaluation, Promotion
 from .feature_view import FeatureView
 from .labeling import LabeledDataset, Labeling, LabelingAnalysis
 from .model_version import ModelVersion
-from .report import Report
 from .privacy_budget import PrivacyBudget
+from .report import Report
 from .run import Run
+from .screening import Screening
 from .search import Search
 from .task import Task
 
@@ -54,6 +55,7 @@ save_labeling = _default.save_labeling
 get_labeling = _default.get_labeling
 analyze_labeling = _default.analyze_labeling
 apply_labeling = _default.apply_labeling
+screen = _default.screen
 train = _default.train
 auto = _default.auto
 evaluate = _default.evaluate
@@ -101,6 +103,7 @@ __all__ = [
     "RateLimitError",
     "Report",
     "Run",
+    "Screening",
     "Search",
     "Task",
     "TaskFailedError",
@@ -136,6 +139,7 @@ __all__ = [
     "run_script",
     "save_feature_view",
     "save_labeling",
+    "screen",
     "set_alias",
     "set_dataset_privacy",
     "submit",

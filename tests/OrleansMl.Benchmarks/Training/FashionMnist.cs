@@ -62,6 +62,12 @@ internal sealed class FashionMnist : IDatasetReader
             Bytes = _pixels.Length,
         };
 
+    /// <summary>Returns a row's pixels, which may be changed.</summary>
+    public Span<byte> Image(int row) => _pixels.AsSpan(row * Side * Side, Side * Side);
+
+    /// <summary>Returns a row's label, which may be changed.</summary>
+    public ref long Label(int row) => ref _labels[row];
+
     public IEnumerable<DatasetBatch> ReadShard(
         string path,
         IReadOnlyList<DatasetColumn> schema,

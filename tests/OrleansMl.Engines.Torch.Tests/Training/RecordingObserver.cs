@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Diagnostics;
 
 namespace OrleansMl.Engines.Torch.Tests.Training;
 
@@ -13,6 +14,8 @@ internal sealed class RecordingObserver : ITrainingObserver, IDisposable
     public List<MetricPoint> Points { get; } = [];
 
     public List<(string Path, long Step)> Checkpoints { get; } = [];
+
+    public List<DiagnosticsUpdate> Diagnostics { get; } = [];
 
     /// <summary>After this step a hand-over is asked for.</summary>
     public long? HandOverAfter { get; init; }
@@ -34,6 +37,8 @@ internal sealed class RecordingObserver : ITrainingObserver, IDisposable
     }
 
     public void OnCheckpoint(string path, long step) => Checkpoints.Add((path, step));
+
+    public void OnDiagnostics(DiagnosticsUpdate update) => Diagnostics.Add(update);
 
     public void Dispose() => _stop.Dispose();
 }

@@ -14,12 +14,5 @@ internal sealed class StepExtensions : IDisposable
     /// <summary>Changes each batch; null leaves batches as they are.</summary>
     public IBatchTransform? Transform { get; }
 
-    /// <summary>Computes each step's gradients; null uses shuffled batches and plain backpropagation.</summary>
-    public IPrivateGradients? PrivateGradients { get; }
-
-    public void Dispose()
-    {
-        (Transform as IDisposable)?.Dispose();
-        PrivateGradients?.Dispose();
-    }
+    public void Dispose() => (Transform as IDisposable)?.Dispose();
 }

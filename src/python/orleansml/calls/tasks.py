@@ -2,10 +2,12 @@ from .._bodies import Document, document_body
 from .._transport import Json, Transport, api, new_id
 from ..code_task import CodeTask
 from ..evaluation import Evaluation, Promotion
+from ..screening import Screening
 from ..search import Search
 from ..task import Task
 
 _HANDLES: dict[str, type[Task]] = {
+    "screen": Screening,
     "search": Search,
     "evaluate": Evaluation,
     "promote": Promotion,

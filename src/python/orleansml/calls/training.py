@@ -11,6 +11,7 @@ from ..errors import InvalidInputError
 from ..evaluation import Evaluation
 from ..model_version import ModelVersion
 from ..run import Run
+from ..screening import Screening
 from ..search import Search
 from .datasets import DatasetCalls, dataset_id
 from .models import model_id
@@ -45,6 +46,31 @@ class TrainingCalls(DatasetCalls):
         submitted = self._transport.send("POST", api("runs"), document_body(config), **query)
         run = Run(self._transport, submitted)
         return run.wait(progress=progress) if wait else run
+
+    def screen(
+        self,
+        dataset: Dataset | str,
+        target: str,
+        *,
+        exclude: str | Sequence[str] | None = None,
+        min_score: float | None = None,
+        save_as: str | None = None,
+        wait: bool = True,
+        progress: bool | None = None,
+    ) -> Screening:
+        """Ranks a dataset's rows by how likely their class label is wrong or their image has a backdoor trigger.
+
+        `save_as` names a new dataset without the poisoned rows and without the flagged rows of the training split.
+        """
+        document = given(
+            dataset=dataset_id(dataset),
+            target=target,
+            min_score=min_score,
+            save_as=save_as,
+            **{"except": listed(exclude) or None},
+        )
+        screening = Screening(self._transport, self._submit("screen", document))
+        return screening.wait(progress=progress) if wait else screening
 
     def get_run(self, run_id: str) -> Run:
         return Run(self._transport, self._transport.get(api("runs", run_id)))
