@@ -11,8 +11,15 @@ public sealed class LabelNoiseModel
     private const int Iterations = 200;
     private const int MaxFittedValues = 200_000;
     private const float MinProbability = 1e-4f;
-    private const double MinNoise = 0.001;
     private const double MaxNoise = 0.4;
+
+    /// <summary>
+    /// A prior of this many wrong labels among <see cref="PriorRows"/> rows. In a small dataset, "no noise and uncertain models" explains the labels
+    /// about as well as "some noise and certain models", and would flag nothing.
+    /// </summary>
+    private const double PriorWrong = 8;
+
+    private const double PriorRows = 100;
 
     private readonly IReadOnlyList<float[]> _logs;
     private readonly float[] _logPrior;
@@ -21,6 +28,8 @@ public sealed class LabelNoiseModel
 
     /// <summary>One per model, then one for the class frequencies.</summary>
     private readonly double[] _weights;
+
+    private double _noise = PriorWrong / PriorRows;
 
     private LabelNoiseModel(
         IReadOnlyList<float[]> predictions,
@@ -51,7 +60,7 @@ public sealed class LabelNoiseModel
     }
 
     /// <summary>The estimated fraction of wrong labels.</summary>
-    public double NoiseRate { get; private set; } = 0.03;
+    public double NoiseRate { get; private set; }
 
     /// <summary>The fraction of the labels' entropy that the predictions explain; about 0 if the inputs say nothing about the labels.</summary>
     public double Skill { get; private set; }
@@ -116,7 +125,8 @@ public sealed class LabelNoiseModel
                         * (Logs(i, row)[label] - TensorPrimitives.Dot(probabilities, Logs(i, row)));
             }
 
-            NoiseRate = Math.Clamp(wrong / rows.Length, MinNoise, MaxNoise);
+            NoiseRate = wrong / rows.Length;
+            _noise = Math.Min((wrong + PriorWrong) / (rows.Length + PriorRows), MaxNoise);
             Skill = 1 - (loss / entropy);
             for (var i = 0; i < gradient.Length; i++)
             {
@@ -157,7 +167,7 @@ public sealed class LabelNoiseModel
     private ReadOnlySpan<float> Logs(int source, int row) =>
         source < _logs.Count ? _logs[source].AsSpan(row * _classes, _classes) : _logPrior;
 
-    private double Flipped(double given) => NoiseRate * (1 - given) / (_classes - 1);
+    private double Flipped(double given) => _noise * (1 - given) / (_classes - 1);
 
-    private double Likelihood(double given) => ((1 - NoiseRate) * given) + Flipped(given);
+    private double Likelihood(double given) => ((1 - _noise) * given) + Flipped(given);
 }

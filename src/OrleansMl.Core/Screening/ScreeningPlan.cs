@@ -33,7 +33,7 @@ public sealed record ScreeningPlan(
     private const long MaxPredictions = 20_000_000;
 
     private const int MaxTreeClasses = 30;
-    private const int Steps = 1_200;
+    private const int Steps = 1_600;
     private const int MaxFlatPixels = 2_048;
     private const long TextValues = 50_000_000;
 
@@ -172,7 +172,7 @@ public sealed record ScreeningPlan(
                 },
                 schedule = new { type = "cosine" },
                 batch_size = batchSize,
-                epochs = Math.Clamp(Steps * batchSize / rows, 4, hasImage ? 12 : 40),
+                epochs = Math.Clamp(Steps * batchSize / rows, 4, hasImage ? 12 : 60),
             },
         };
     }

@@ -31,6 +31,8 @@ internal static class ReportsBench
     {
         var parts = new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal);
         parts["attacks"] = AttacksPart.RunAsync;
+        parts["diagnostics"] = DiagnosticsPart.RunAsync;
+        parts["screening"] = ScreeningPart.RunAsync;
         parts["gradients"] = GradientsPart.RunAsync;
         parts["shap"] = (options, _, stop) => ShapPart.RunAsync(options, stop);
         parts["private-training"] = PrivateTrainingPart.RunAsync;
