@@ -138,7 +138,7 @@ public sealed class BackdoorSearch
             Array.Sort(values);
             var bin = values[values.Length / 2] >> rule.Shift;
             var isShared =
-                values.Count(value => value >> rule.Shift == bin) >= 0.97 * values.Length
+                values.Count(value => value >> rule.Shift == bin) >= 0.8 * values.Length
                 && background.Count(row => _images.Pixels(row)[index] >> rule.Shift == bin)
                     < 0.5 * background.Length;
             if (isShared || rule.Terms.Contains((index, bin)))

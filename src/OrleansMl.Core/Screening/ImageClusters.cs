@@ -18,6 +18,9 @@ internal sealed class ImageClusters
     /// <summary>A class is foreign to a cluster if it has less than this fraction of the cluster's rows, and less than elsewhere.</summary>
     private const double MaxForeignFraction = 0.2;
 
+    /// <summary>Each cell is clipped at this quantile from either end, which hides a bright trigger where images are usually dark.</summary>
+    private const double Clipped = 0.06;
+
     private readonly int[] _clusterOf;
     private readonly bool[][] _isForeign;
 
@@ -28,6 +31,9 @@ internal sealed class ImageClusters
         var sample = new float[Math.Min(rows, MaxFittedRows)][];
         for (var i = 0; i < sample.Length; i++)
             sample[i] = Thumbnail(images, (int)random.NextBelow(rows));
+        var (low, high) = (Quantiles(sample, Clipped), Quantiles(sample, 1 - Clipped));
+        foreach (var thumbnail in sample)
+            TensorPrimitives.Clamp(thumbnail, low, high, thumbnail);
         var centers = FindCenters(
             sample,
             Math.Clamp(
@@ -44,7 +50,9 @@ internal sealed class ImageClusters
         for (var row = 0; row < rows; row++)
         {
             pulse();
-            _clusterOf[row] = Nearest(centers, Thumbnail(images, row));
+            var thumbnail = Thumbnail(images, row);
+            TensorPrimitives.Clamp(thumbnail, low, high, thumbnail);
+            _clusterOf[row] = Nearest(centers, thumbnail);
             counts[_clusterOf[row]][images.Labels[row]]++;
             totals[images.Labels[row]]++;
         }
@@ -67,6 +75,9 @@ internal sealed class ImageClusters
     /// <summary>Returns whether images like this row's rarely have a label.</summary>
     public bool IsForeign(int row, int label) => _isForeign[_clusterOf[row]][label];
 
+    private static float[] Quantiles(float[][] sample, double quantile) =>
+        [.. sample[0].Select((_, cell) => sample.Select(thumbnail => thumbnail[cell]).Order().ElementAt((int)(quantile * sample.Length)))];
+
     private static float[][] FindCenters(float[][] sample, int count, Action pulse)
     {
         float[][] centers = [.. sample.Take(Math.Max(1, count))];
@@ -81,10 +92,13 @@ internal sealed class ImageClusters
                 TensorPrimitives.Add(sums[nearest], thumbnail, sums[nearest]);
                 sizes[nearest]++;
             }
+
+            // A tiny cluster may consist of poisoned images alone, which would make them look typical.
+            var minSize = iteration < Iterations / 2 ? 0 : sample.Length / centers.Length / 5;
             centers =
             [
                 .. sums.Zip(sizes)
-                    .Where(cluster => cluster.Second > 0)
+                    .Where(cluster => cluster.Second > minSize)
                     .Select(cluster =>
                         Array.ConvertAll(cluster.First, sum => sum / cluster.Second)
                     ),

@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Screening;
 public static class ScreeningNotes
 {
     private const double ReliableAccuracy = 0.75;
-    private const double LargeFraction = 0.3;
+    private const double LargeFraction = 0.15;
     private const int MaxNamed = 5;
 
     /// <summary>Returns the notes, one sentence each.</summary>
@@ -45,7 +45,7 @@ public static class ScreeningNotes
         var depleted = ranking
             .Rows.Where(row => row.Reason is SuspectReason.Mislabeled)
             .CountBy(row => labels[row.Index])
-            .Where(flagged => flagged.Value > LargeFraction * sizes[flagged.Key])
+            .Where(flagged => flagged.Value > Math.Max(2, LargeFraction * sizes[flagged.Key]))
             .OrderByDescending(flagged => flagged.Value)
             .Take(MaxNamed);
         notes.AddRange(

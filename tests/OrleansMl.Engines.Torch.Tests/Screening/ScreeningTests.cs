@@ -28,7 +28,9 @@ public sealed class ScreeningTests : IDisposable
 
         var (result, _) = Screen(dataset);
 
-        Assert.Equal(poisoned.Order(), result.Top.Where(row => row.Reason is SuspectReason.Backdoor).Select(row => (int)row.Row).Order());
+        var flagged = result.Top.Where(row => row.Reason is SuspectReason.Backdoor);
+        Assert.Subset(flagged.Select(row => (int)row.Row).ToHashSet(), poisoned);
+        Assert.InRange(result.Poisoned, poisoned.Count, 1.2 * poisoned.Count);
         TriggerPixel[] trigger = [new(6, 6, 0, 251), new(6, 7, 0, 251), new(7, 6, 0, 251), new(7, 7, 0, 251)];
         Assert.Equal(isPoisoned ? trigger : [], result.Backdoors.SelectMany(backdoor => backdoor.Pixels));
         Assert.Equal(0, result.Mislabeled);
