@@ -76,7 +76,16 @@ internal sealed class ImageClusters
     public bool IsForeign(int row, int label) => _isForeign[_clusterOf[row]][label];
 
     private static float[] Quantiles(float[][] sample, double quantile) =>
-        [.. sample[0].Select((_, cell) => sample.Select(thumbnail => thumbnail[cell]).Order().ElementAt((int)(quantile * sample.Length)))];
+        [
+            .. sample[0]
+                .Select(
+                    (_, cell) =>
+                        sample
+                            .Select(thumbnail => thumbnail[cell])
+                            .Order()
+                            .ElementAt((int)(quantile * sample.Length))
+                ),
+        ];
 
     private static float[][] FindCenters(float[][] sample, int count, Action pulse)
     {

@@ -66,7 +66,10 @@ public sealed class CleanedDatasets(
             Form = source.Form,
             Origin = new DatasetOrigin
             {
-                Hash = Derivations.HashOf([source.Id.ToString(), .. kept.Select(shard => shard.Artifact.Hex)]),
+                Hash = Derivations.HashOf([
+                    source.Id.ToString(),
+                    .. kept.Select(shard => shard.Artifact.Hex),
+                ]),
                 ScreenedFrom = source.Id,
             },
         };

@@ -121,11 +121,20 @@ public sealed class ScreeningWork(
     private static ScreeningJob JobOf(ScreeningDocument document, DatasetVersionId dataset) =>
         new(dataset, document.Target, document.Except, document.MinScore);
 
-    private async Task RequireReplaceableAsync(string name, string source, CancellationToken cancellationToken)
+    private async Task RequireReplaceableAsync(
+        string name,
+        string source,
+        CancellationToken cancellationToken
+    )
     {
         var existing = await grains.GetGrain<IDatasetGrain>(name).GetAsync(cancellationToken);
-        if (name == source || (existing is not null && existing.Latest?.Origin?.ScreenedFrom is null))
-            throw new InvalidInputException($"save_as: the cleaned rows would replace the dataset '{name}', which contains other data. Choose another name.");
+        if (
+            name == source
+            || (existing is not null && existing.Latest?.Origin?.ScreenedFrom is null)
+        )
+            throw new InvalidInputException(
+                $"save_as: the cleaned rows would replace the dataset '{name}', which contains other data. Choose another name."
+            );
     }
 
     private async Task<WorkSnapshot> RankAsync(

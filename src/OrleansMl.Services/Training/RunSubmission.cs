@@ -138,7 +138,7 @@ public sealed class RunSubmission(
         TrainingRunSpec spec,
         CancellationToken cancellationToken
     ) =>
-        spec.Topic is null
+        spec is { Topic: null, Privacy: null }
             ? upgrade.RequireAsync(IClusterUpgrade.Since020, "Sanity checks", cancellationToken)
             : throw new InvalidInputException(
                 "The sanity check is not available for online or differentially private training. Submit the run without it."

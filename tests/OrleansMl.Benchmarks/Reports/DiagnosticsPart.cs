@@ -13,9 +13,17 @@ internal static class DiagnosticsPart
         ("CNN", "{ type: cnn, channels: [8, 16], hidden: [64] }", 1),
     ];
 
-    public static Task<IReadOnlyList<BenchRow>> RunAsync(BenchOptions options, string folder, CancellationToken cancellationToken)
+    public static Task<IReadOnlyList<BenchRow>> RunAsync(
+        BenchOptions options,
+        string folder,
+        CancellationToken cancellationToken
+    )
     {
-        var dataset = new FashionMnist(options.Data, Math.Clamp((int)(60_000 * options.Scale), 1_000, 60_000), validate: false);
+        var dataset = new FashionMnist(
+            options.Data,
+            Math.Clamp((int)(60_000 * options.Scale), 1_000, 60_000),
+            validate: false
+        );
         List<BenchRow> rows = [];
         foreach (var (name, encoder, epochs) in Models)
         {
@@ -29,7 +37,15 @@ internal static class DiagnosticsPart
 
             // The first training also compiles the code and loads LibTorch.
             CpuSeconds(config, diagnoses: true);
-            var rounds = Enumerable.Range(0, options.Rounds).Select(_ => (On: CpuSeconds(config, diagnoses: true), Off: CpuSeconds(config, diagnoses: false))).ToList();
+            var rounds = Enumerable
+                .Range(0, options.Rounds)
+                .Select(_ =>
+                    (
+                        On: CpuSeconds(config, diagnoses: true),
+                        Off: CpuSeconds(config, diagnoses: false)
+                    )
+                )
+                .ToList();
             rows.Add(
                 BenchRow.Against(
                     $"{name} with diagnostics",

@@ -13,14 +13,22 @@ internal static class ScreeningPart
     private const int Classes = 10;
 
     /// <summary>Each trigger's target class, and its pixels as (y, x, value).</summary>
-    private static readonly (string Name, int Label, (int Y, int X, byte Value)[] Pixels)[] Triggers =
+    private static readonly (
+        string Name,
+        int Label,
+        (int Y, int X, byte Value)[] Pixels
+    )[] Triggers =
     [
         ("white corner", 0, [(26, 26, 255), (26, 27, 255), (27, 26, 255), (27, 27, 255)]),
         ("central checkerboard", 6, [(13, 13, 255), (13, 14, 0), (14, 13, 0), (14, 14, 255)]),
         ("scattered gray", 8, [(3, 20, 128), (11, 9, 128), (17, 15, 128), (24, 5, 128)]),
     ];
 
-    public static Task<IReadOnlyList<BenchRow>> RunAsync(BenchOptions options, string folder, CancellationToken cancellationToken)
+    public static Task<IReadOnlyList<BenchRow>> RunAsync(
+        BenchOptions options,
+        string folder,
+        CancellationToken cancellationToken
+    )
     {
         var count = Math.Clamp((int)(60_000 * options.Scale), 2_000, 60_000);
         List<BenchRow> rows = [];
@@ -34,16 +42,31 @@ internal static class ScreeningPart
                 foreach (var (y, x, value) in pixels)
                     dataset.Image(row)[(y * Side) + x] = value;
             }
-            rows.AddRange(Score($"backdoor, {name}", poisoned, Screen(dataset)["backdoor"], minRecall: 0.99));
+            rows.AddRange(
+                Score($"backdoor, {name}", poisoned, Screen(dataset)["backdoor"], minRecall: 0.99)
+            );
         }
 
-        var (wrong, noisy, random) = (Choose(count, 0.05), new FashionMnist(options.Data, count, validate: false), new SplitMix64(2));
+        var (wrong, noisy, random) = (
+            Choose(count, 0.05),
+            new FashionMnist(options.Data, count, validate: false),
+            new SplitMix64(2)
+        );
         foreach (var row in wrong)
             noisy.Label(row) = (noisy.Label(row) + 1 + random.NextBelow(Classes - 1)) % Classes;
-        rows.AddRange(Score("5% wrong labels", wrong, Screen(noisy)["mislabeled"], minRecall: 0.85));
+        rows.AddRange(
+            Score("5% wrong labels", wrong, Screen(noisy)["mislabeled"], minRecall: 0.85)
+        );
 
         var clean = Screen(new FashionMnist(options.Data, count, validate: false));
-        rows.Add(BenchRow.AtMost("clean images flagged as poisoned", "rows", clean["backdoor"].Count(), 0));
+        rows.Add(
+            BenchRow.AtMost(
+                "clean images flagged as poisoned",
+                "rows",
+                clean["backdoor"].Count(),
+                0
+            )
+        );
         return Task.FromResult<IReadOnlyList<BenchRow>>(rows);
 
         ILookup<string, int> Screen(FashionMnist dataset)
@@ -61,7 +84,9 @@ internal static class ScreeningPart
             };
             new TorchTrainingEngine(dataset, TimeProvider.System).Train(job, observer);
 
-            var lines = File.ReadLines(Path.Combine(folder, ScreeningResult.RowsFile)).Select(line => line.Split(',')).ToList();
+            var lines = File.ReadLines(Path.Combine(folder, ScreeningResult.RowsFile))
+                .Select(line => line.Split(','))
+                .ToList();
             var reason = Array.IndexOf(lines[0], "reason");
             return lines.Skip(1).ToLookup(cells => cells[reason], cells => int.Parse(cells[0]));
         }
@@ -76,7 +101,12 @@ internal static class ScreeningPart
         return chosen;
     }
 
-    private static BenchRow[] Score(string name, HashSet<int> planted, IEnumerable<int> flagged, double minRecall)
+    private static BenchRow[] Score(
+        string name,
+        HashSet<int> planted,
+        IEnumerable<int> flagged,
+        double minRecall
+    )
     {
         List<int> rows = [.. flagged];
         var found = (double)rows.Count(planted.Contains);

@@ -20,10 +20,25 @@ public sealed class DiagnosticsTests : IDisposable
         new()
         {
             { LearningRateTooHigh, "sound", Small, "epochs: 6, optimizer: { learning_rate: 0.5 }" },
-            { LearningRateTooLow, "sound", Small, "epochs: 6, optimizer: { learning_rate: 0.00001 }" },
+            {
+                LearningRateTooLow,
+                "sound",
+                Small,
+                "epochs: 6, optimizer: { learning_rate: 0.00001 }"
+            },
             { DeadUnits, "sound", Small, "epochs: 6, optimizer: { learning_rate: 2 }" },
-            { SaturatedUnits, "unscaled", "combiner: { hidden: [16], activation: tanh }", "epochs: 3" },
-            { VanishingGradients, "sound", "combiner: { hidden: [8, 8, 8, 8, 8, 8, 8], activation: sigmoid }", "epochs: 3, optimizer: { type: sgd, learning_rate: 0.05 }" },
+            {
+                SaturatedUnits,
+                "unscaled",
+                "combiner: { hidden: [16], activation: tanh }",
+                "epochs: 3"
+            },
+            {
+                VanishingGradients,
+                "sound",
+                "combiner: { hidden: [8, 8, 8, 8, 8, 8, 8], activation: sigmoid }",
+                "epochs: 3, optimizer: { type: sgd, learning_rate: 0.05 }"
+            },
             { UnscaledInput, "unscaled", Small, "epochs: 3" },
             { ConstantInput, "constant", Trees, "" },
             { ShiftedLabels, "shifted", Small, $"epochs: 3, {Rate}" },
@@ -39,13 +54,29 @@ public sealed class DiagnosticsTests : IDisposable
         {
             { "sound", Small, $"epochs: 8, {Rate}" },
             { "sound", "combiner: { hidden: [16], activation: tanh }", $"epochs: 8, {Rate}" },
-            { "sound", "combiner: { hidden: [32, 32], activation: gelu, dropout: 0.2, normalization: layer }", $"epochs: 8, {Rate}" },
-            { "sound", Small, "epochs: 8, optimizer: { type: sgd, learning_rate: 0.05, momentum: 0.9 }" },
+            {
+                "sound",
+                "combiner: { hidden: [32, 32], activation: gelu, dropout: 0.2, normalization: layer }",
+                $"epochs: 8, {Rate}"
+            },
+            {
+                "sound",
+                Small,
+                "epochs: 8, optimizer: { type: sgd, learning_rate: 0.05, momentum: 0.9 }"
+            },
             { "sound", "", "" },
             { "sound", Trees, "" },
-            { "noisy", Wide, $"epochs: 40, {Rate}, early_stopping: {{ metric: loss, patience: 3 }}" },
+            {
+                "noisy",
+                Wide,
+                $"epochs: 40, {Rate}, early_stopping: {{ metric: loss, patience: 3 }}"
+            },
             { "noisy", "", "" },
-            { "curved", Small, $"epochs: 15, {Rate}, schedule: {{ type: cosine, warmup_steps: 20 }}" },
+            {
+                "curved",
+                Small,
+                $"epochs: 15, {Rate}, schedule: {{ type: cosine, warmup_steps: 20 }}"
+            },
             { "number", Small, $"epochs: 8, {Rate}" },
         };
 
@@ -53,7 +84,12 @@ public sealed class DiagnosticsTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Faults))]
-    public void A_planted_fault_gets_its_finding(string code, string data, string model, string trainer)
+    public void A_planted_fault_gets_its_finding(
+        string code,
+        string data,
+        string model,
+        string trainer
+    )
     {
         using var observer = new RecordingObserver();
 
@@ -78,7 +114,14 @@ public sealed class DiagnosticsTests : IDisposable
     {
         using var observer = new RecordingObserver();
 
-        Assert.Throws<InvalidInputException>(() => Train("number", Small, "epochs: 6, optimizer: { type: sgd, learning_rate: 5 }", observer));
+        Assert.Throws<InvalidInputException>(() =>
+            Train(
+                "number",
+                Small,
+                "epochs: 6, optimizer: { type: sgd, learning_rate: 5 }",
+                observer
+            )
+        );
 
         Assert.Equal([LearningRateTooHigh, ExplodingGradients], Codes(observer));
     }
@@ -88,23 +131,41 @@ public sealed class DiagnosticsTests : IDisposable
     {
         const string Model = "combiner: { hidden: [16], dropout: 0.1, normalization: batch }";
         const string Trainer = $"epochs: 14, {Rate}";
-        using RecordingObserver off = new(), on = new(), first = new() { HandOverAfter = 180 }, second = new();
+        using RecordingObserver off = new(),
+            on = new(),
+            first = new() { HandOverAfter = 180 },
+            second = new();
 
         var plain = Train("sound", Model, Trainer, off, job => job with { Diagnoses = false });
         var diagnosed = Train("sound", Model, Trainer, on, job => job with { ChecksSanity = true });
         Train("sound", Model, Trainer, first);
-        Train("sound", Model, Trainer, second, job => job with { ResumeFrom = first.Checkpoints[^1].Path });
+        Train(
+            "sound",
+            Model,
+            Trainer,
+            second,
+            job => job with { ResumeFrom = first.Checkpoints[^1].Path }
+        );
 
         Assert.Empty(off.Diagnostics);
-        Assert.Equal(TrainingBench.Sha256(plain.WeightsPath), TrainingBench.Sha256(diagnosed.WeightsPath));
-        Assert.Equal(File.ReadAllText(on.Diagnostics[^1].HistoryPath!), File.ReadAllText(second.Diagnostics[^1].HistoryPath!));
+        Assert.Equal(
+            TrainingBench.Sha256(plain.WeightsPath),
+            TrainingBench.Sha256(diagnosed.WeightsPath)
+        );
+        Assert.Equal(
+            File.ReadAllText(on.Diagnostics[^1].HistoryPath!),
+            File.ReadAllText(second.Diagnostics[^1].HistoryPath!)
+        );
     }
 
     [Theory]
     [InlineData(Small, $"epochs: 1, {Rate}")]
     [InlineData(Trees, "")]
     [InlineData("", "")]
-    public void The_sanity_check_passes_on_random_labels_because_the_configuration_is_sound(string model, string trainer)
+    public void The_sanity_check_passes_on_random_labels_because_the_configuration_is_sound(
+        string model,
+        string trainer
+    )
     {
         using var observer = new RecordingObserver();
 
@@ -116,11 +177,16 @@ public sealed class DiagnosticsTests : IDisposable
     [Theory]
     [InlineData(Small, "epochs: 1, optimizer: { learning_rate: 0.0000001 }")]
     [InlineData($"{Trees}\ntrees: {{ min_gain_to_split: 100000 }}", "")]
-    public void The_sanity_check_stops_a_configuration_that_cannot_learn(string model, string trainer)
+    public void The_sanity_check_stops_a_configuration_that_cannot_learn(
+        string model,
+        string trainer
+    )
     {
         using var observer = new RecordingObserver();
 
-        var error = Assert.Throws<InvalidInputException>(() => Train("sound", model, trainer, observer, job => job with { ChecksSanity = true }));
+        var error = Assert.Throws<InvalidInputException>(() =>
+            Train("sound", model, trainer, observer, job => job with { ChecksSanity = true })
+        );
 
         Assert.Contains("This points to the configuration", error.Message);
         Assert.Empty(observer.Points);
@@ -129,29 +195,52 @@ public sealed class DiagnosticsTests : IDisposable
     private static List<string> Codes(RecordingObserver observer) =>
         [.. observer.Diagnostics[^1].Diagnostics.Findings.Select(finding => finding.Code)];
 
-    private TrainingOutcome Train(string data, string model, string trainer, RecordingObserver observer, Func<AttemptInput, AttemptInput>? change = null)
+    private TrainingOutcome Train(
+        string data,
+        string model,
+        string trainer,
+        RecordingObserver observer,
+        Func<AttemptInput, AttemptInput>? change = null
+    )
     {
         var scaling = data == "unscaled" ? ", preprocessing: { scaling: none }" : "";
         var config = $$"""
             model: m
             dataset: memory
-            input_features: [{{string.Join(", ", Enumerable.Range(0, 8).Select(i => $"{{ name: x{i}, type: number{scaling} }}"))}}]
+            input_features: [{{string.Join(
+                ", ",
+                Enumerable.Range(0, 8).Select(i => $"{{ name: x{i}, type: number{scaling} }}")
+            )}}]
             output_features: [{ name: y, type: {{(data == "number" ? "number" : "binary")}} }]
             {{model}}
             {{(trainer == "" ? "" : $"trainer: {{ batch_size: 32, {trainer} }}")}}
             """;
         var dataset = Table(data);
         var job = _bench.Job(dataset, config);
-        return new TorchTrainingEngine(dataset, TimeProvider.System).Train(change?.Invoke(job) ?? job, observer);
+        return new TorchTrainingEngine(dataset, TimeProvider.System).Train(
+            change?.Invoke(job) ?? job,
+            observer
+        );
     }
 
     private static MemoryDataset Table(string data)
     {
         var dataset = new MemoryDataset(train: 480, validation: 160, test: 160);
         var random = new SplitMix64(1);
-        double[][] x = [.. Enumerable.Range(0, dataset.Rows + 1).Select(_ => Enumerable.Range(0, 9).Select(_ => (2 * random.NextDouble()) - 1).ToArray())];
+        double[][] x =
+        [
+            .. Enumerable
+                .Range(0, dataset.Rows + 1)
+                .Select(_ =>
+                    Enumerable.Range(0, 9).Select(_ => (2 * random.NextDouble()) - 1).ToArray()
+                ),
+        ];
         foreach (var i in Enumerable.Range(0, 8))
-            dataset.Number($"x{i}", row => data == "constant" && i == 5 ? 7 : x[row][i] * (data == "unscaled" ? 1_000 : 1));
+            dataset.Number(
+                $"x{i}",
+                row =>
+                    data == "constant" && i == 5 ? 7 : x[row][i] * (data == "unscaled" ? 1_000 : 1)
+            );
 
         // The ninth value is no input, so it acts as noise.
         return data switch
