@@ -7,6 +7,9 @@ from tensorboard.backend.event_processing.event_accumulator import EventAccumula
 
 import orleansml
 
+# One input determines the label on purpose.
+pytestmark = pytest.mark.filterwarnings("ignore:Possible target leakage")
+
 WRONG = [7, 58, 121, 190, 243, 282]
 
 

@@ -1,5 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Training;
@@ -35,6 +37,15 @@ internal static class RunExport
         }
 
         var events = TensorBoardExport.Write(run.StartedAt ?? run.SubmittedAt, points, history);
-        return Results.Bytes(events, "application/octet-stream", TensorBoardExport.FileName);
+
+        // Clients verify a download against the hash in its ETag.
+        var tag = new EntityTagHeaderValue($"\"{ArtifactId.Of(events.Span).Hex}\"");
+        return Results.Bytes(
+            events,
+            "application/octet-stream",
+            TensorBoardExport.FileName,
+            enableRangeProcessing: true,
+            entityTag: tag
+        );
     }
 }
