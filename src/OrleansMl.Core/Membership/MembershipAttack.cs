@@ -74,7 +74,7 @@ public sealed class MembershipAttack
     public double FalsePositiveRateAt(double score) =>
         1 - ((double)CountBelow(_others, score, orEqual: false) / _others.Length);
 
-    /// <summary>Returns a lower bound on the ε of any differential-privacy guarantee with this δ, at 95% confidence.</summary>
+    /// <summary>Returns a lower bound on the ε of any differential-privacy guarantee with this δ, at 99% confidence.</summary>
     /// <param name="delta">The guarantee's δ.</param>
     /// <param name="seed">Chooses among tied rows, and the rows of the larger side.</param>
     public double EpsilonLowerBound(double delta, long seed)

@@ -8,14 +8,15 @@ namespace OrleansMl.Core.Membership;
 /// </summary>
 public static class PrivacyAudit
 {
-    private const double Significance = 0.05;
+    /// <summary>Stricter than that of the intervals, because a bound above a promised ε is a serious claim.</summary>
+    private const double Significance = 0.01;
     private const double MaxEpsilon = 16;
     private const int Bisections = 20;
 
     /// <summary>The numbers of guesses that are tried. They are fixed, and share the significance level.</summary>
     private static readonly int[] Guesses = [30, 100, 300, 1_000, 3_000, 10_000];
 
-    /// <summary>Returns the largest ε that the ranking refutes at 95% confidence; 0 if it refutes none.</summary>
+    /// <summary>Returns the largest ε that the ranking refutes at 99% confidence; 0 if it refutes none.</summary>
     /// <param name="ranked">Whether each row is a member, from the likeliest member to the least likely. Half of the rows are members.</param>
     /// <param name="delta">The δ of the guarantee.</param>
     public static double LowerBound(bool[] ranked, double delta)

@@ -64,7 +64,7 @@ public sealed class MembershipAttackTests
                 ),
         ];
 
-        Assert.InRange(bounds.Count(bound => bound > epsilon), 0, 2);
+        Assert.InRange(bounds.Count(bound => bound > epsilon), 0, 1);
         Assert.InRange(bounds.Average(), 0.7 * epsilon, epsilon + 0.01);
     }
 
@@ -73,8 +73,8 @@ public sealed class MembershipAttackTests
     {
         var perfect = new MembershipAttack(Uniform(100, 1), Uniform(100, 0));
 
-        // With four tests, 100 correct guesses refute any success rate below (0.05 / 4)^(1/100).
-        var rate = Math.Pow(0.05 / 4, 0.01);
+        // With four tests, 100 correct guesses refute any success rate below (0.01 / 4)^(1/100).
+        var rate = Math.Pow(0.01 / 4, 0.01);
         Assert.Equal(Math.Log(rate / (1 - rate)), perfect.EpsilonLowerBound(0, 1), 1e-3);
         Assert.Equal(0, perfect.EpsilonLowerBound(0.01, 1));
     }

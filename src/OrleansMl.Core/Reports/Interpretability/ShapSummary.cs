@@ -32,6 +32,8 @@ internal sealed class ShapSummary(
                 _ when !context.IsClassification => shap.Scale == ShapScales.Output
                     ? $"the predicted '{context.Label}'"
                     : $"the {shap.Scale} of the predicted '{context.Label}'",
+                _ when sample.Predictions.Probabilities is null =>
+                    $"the decision (0 or 1) for {label}",
                 ShapScales.Logit => $"the logit (the score before the softmax) of {label}",
                 _ => $"the {shap.Scale} of {label}",
             };

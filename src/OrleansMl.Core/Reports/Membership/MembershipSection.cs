@@ -111,7 +111,7 @@ public sealed class MembershipSection : IReportSection
         var bound = attack.Attack.EpsilonLowerBound(promise?.Delta ?? 0, context.Seed);
         section.AddMetric(
             "epsilon_lower_bound",
-            "Lower bound on ε from the attack, at 95% confidence",
+            "Lower bound on ε from the attack, at 99% confidence",
             bound,
             higherIsBetter: false
         );
