@@ -81,6 +81,7 @@ internal static class GroupScores
             higherIsBetter ? scores.Min() : scores.Max(),
             higherIsBetter
         );
+        if (large.Count > 1)
         section.AddMetric(
             $"{metric}_gap_by_{name}",
             $"Largest {metric} gap by {column}",

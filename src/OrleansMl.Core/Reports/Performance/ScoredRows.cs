@@ -21,7 +21,7 @@ internal sealed class ScoredRows
         Context = context;
         All = [.. Enumerable.Range(0, context.Evaluated.Count)];
         Head = context.Plan?.Heads.FirstOrDefault(head => head.Name == context.Output);
-        Errors = Array.ConvertAll(All, ErrorOf);
+        Errors = Array.ConvertAll(All, row => ErrorOf(Predicted[row], Targets[row]));
         Dependence = FindDependence(context);
         Baseline = FindBaseline(context);
         Overall = Accumulate(All);
@@ -83,6 +83,16 @@ internal sealed class ScoredRows
         return Context.IsClassification ? 1 - error : error;
     }
 
+    /// <summary>Returns the mean error of the best constant prediction for some rows.</summary>
+    public double ErrorOfConstant(int[] rows)
+    {
+        var targets = Array.ConvertAll(rows, row => Targets[row]);
+        var constant = Context.IsClassification
+            ? targets.CountBy(target => target).MaxBy(label => label.Value).Key
+            : QuantileOf(targets, Context.Quantile ?? 0.5);
+        return targets.Average(target => ErrorOf(constant, target));
+    }
+
     /// <summary>Returns the 95% interval of <see cref="MainMetric"/> for some rows; null if they are too few.</summary>
     public ConfidenceInterval? MainInterval(OutputMetrics metrics, int[] rows)
     {
@@ -127,6 +137,9 @@ internal sealed class ScoredRows
         return classes;
     }
 
+    private static double QuantileOf(double[] values, double level) =>
+        values.Order().ElementAt((int)(level * (values.Length - 1)));
+
     private static RowDependence FindDependence(ReportContext context)
     {
         if (context.Dataset is not { } dataset)
@@ -154,7 +167,7 @@ internal sealed class ScoredRows
         if (!context.IsClassification)
         {
             var fitted = context.Quantile is { } level
-                ? targets.Order().ElementAt((int)(level * (targets.Length - 1)))
+                ? QuantileOf(targets, level)
                 : targets.Average();
             return OutputBaseline.OfMean(stored?.BaselineValue ?? fitted);
         }
@@ -171,9 +184,9 @@ internal sealed class ScoredRows
         return OutputBaseline.OfClasses(counts);
     }
 
-    private double ErrorOf(int row)
+    private double ErrorOf(double predicted, double target)
     {
-        var error = Predicted[row] - Targets[row];
+        var error = predicted - target;
         if (Context.IsClassification)
             return error == 0 ? 0 : 1;
         return Context.Quantile is { } level

@@ -9,6 +9,12 @@ internal static class WeakSlices
     /// <summary>Every model has harder and easier rows, so a slice is only a warning if its error is this many times that of the others.</summary>
     private const double WarningRatio = 2;
 
+    /// <summary>A warning also needs an error of at least this fraction of what a constant prediction has within the slice.</summary>
+    private const double ConstantRatio = 0.8;
+
+    /// <summary>A column that explains this fraction of the target's variance, but is no input, is probably derived from the outcome.</summary>
+    private const double OutcomeFraction = 0.2;
+
     private const double SmallestPValue = 1e-300;
 
     public static void Write(ScoredRows scored, SectionWriter section)
@@ -20,7 +26,12 @@ internal static class WeakSlices
             return;
         }
 
-        var search = new SliceSearch([.. Columns(scored.Context)]);
+        // Paired with an input, a column that reveals the outcome selects exactly the errors, which explains nothing.
+        var columns = Columns(scored.Context).ToList();
+        var search = new SliceSearch(columns.ConvertAll(column => column.Bins))
+        {
+            Unpaired = [.. columns.Where(column => !column.IsInput && ExplainedFraction(scored, column.Bins) >= OutcomeFraction).Select(column => column.Bins)],
+        };
         if (search.Conditions == 0)
         {
             section.Skip(
@@ -60,41 +71,57 @@ internal static class WeakSlices
             }
         );
 
-        var first =
-            slices.Find(slice => ErrorRatio(scored, slice.Rows) >= WarningRatio) ?? slices[0];
+        var severe = slices.Find(slice => IsSevere(scored, slice.Rows));
+        var first = severe ?? slices[0];
         section.AddFinding(
-            ErrorRatio(scored, first.Rows) >= WarningRatio
-                ? FindingSeverity.Warning
-                : FindingSeverity.Info,
+            severe is null ? FindingSeverity.Info : FindingSeverity.Warning,
             "weak_slice",
             $"The model is worse where {first.Condition}{(slices.Count > 1 ? $", one of {slices.Count} weak slices" : "")}.",
             Compare(scored, first.Rows),
-            "Check the labels of these rows, then add similar training rows or an input that explains them."
+            severe is null
+                ? "If these rows matter, add an input that helps to tell them apart."
+                : "Check the labels of these rows, then add similar training rows or an input that explains them."
         );
     }
-
-    /// <summary>Returns the mean error of some rows divided by that of the others.</summary>
-    private static double ErrorRatio(ScoredRows scored, int[] rows) =>
-        rows.Average(row => scored.Errors[row])
-        / scored.All.Except(rows).Average(row => scored.Errors[row]);
 
     /// <summary>States the score of some rows and that of the others.</summary>
     public static string Compare(ScoredRows scored, int[] rows) =>
         $"{scored.MainMetric} {ScoredRows.Format(scored.MainScore(rows))} on {rows.Length:N0} rows against {ScoredRows.Format(scored.MainScore(scored.All.Except(rows)))} on the others";
 
-    private static IEnumerable<BinnedColumn> Columns(ReportContext context)
+    private static bool IsSevere(ScoredRows scored, int[] rows)
+    {
+        var error = rows.Average(row => scored.Errors[row]);
+        return error >= WarningRatio * scored.All.Except(rows).Average(row => scored.Errors[row])
+            && error >= ConstantRatio * scored.ErrorOfConstant(rows);
+    }
+
+    private static IEnumerable<(BinnedColumn Bins, bool IsInput)> Columns(ReportContext context)
     {
         var rows = context.Evaluated;
-        return rows
-            .Schema.Index()
-            .Where(column =>
-                column.Index < context.Features.Count || !DescribesTarget(context, column.Item.Name)
-            )
-            .DistinctBy(column => column.Item.Name)
-            .Select(column =>
-                BinnedColumn.ForSlices(column.Item, rows.Columns[column.Index], rows.Count)
-            )
-            .OfType<BinnedColumn>();
+        foreach (var (index, column) in rows.Schema.Index().DistinctBy(column => column.Item.Name))
+        {
+            var isInput = index < context.Features.Count;
+            if (!isInput && DescribesTarget(context, column.Name))
+                continue;
+            if (BinnedColumn.ForSlices(column, rows.Columns[index], rows.Count) is { } bins)
+                yield return (bins, isInput);
+        }
+    }
+
+    /// <summary>Returns the fraction of the target's variance, or of its Gini impurity, that knowing a row's bin removes.</summary>
+    private static double ExplainedFraction(ScoredRows scored, BinnedColumn column)
+    {
+        var bins = scored.All.GroupBy(row => column.Bins[row], row => scored.Targets[row]);
+        return 1 - (bins.Sum(bin => Spread([.. bin])) / Spread(scored.Targets));
+
+        double Spread(double[] targets)
+        {
+            if (scored.Context.IsClassification)
+                return targets.Length - (targets.CountBy(target => target).Sum(label => Math.Pow(label.Value, 2)) / targets.Length);
+
+            var mean = targets.Average();
+            return targets.Sum(target => Math.Pow(target - mean, 2));
+        }
     }
 
     // Slices by the target would only repeat that rare classes and extreme values are hard.

@@ -70,8 +70,7 @@ internal sealed class PointChartSvg
     private double PlaceX(double x) =>
         _hasColumns ? _left + ((x + 0.5) * ColumnWidth) : _x.Place(x);
 
-    // The first category is the top row, as in a table.
-    private double PlaceY(double y) => _hasRows ? Top + ((y + 0.5) * RowHeight) : _y.Place(y);
+    private double PlaceY(double y) => _hasRows ? _bottom - ((y + 0.5) * RowHeight) : _y.Place(y);
 
     private void AddVerticalAxis()
     {

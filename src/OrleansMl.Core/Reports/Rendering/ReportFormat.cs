@@ -12,6 +12,10 @@ internal static class ReportFormat
     public static string Title(ModelReport report) =>
         $"{(report.IsFull ? "Full" : "Short")} report on {report.Model}";
 
+    /// <summary>Returns the sections that have something to show.</summary>
+    public static IEnumerable<ReportSection> Sections(ModelReport report) =>
+        report.Sections.Where(section => section is not { Metrics: [], Tables: [], Charts: [], Galleries: [], Notes: [], Error: null });
+
     /// <summary>Formats a number like a table cell; empty if it is not finite.</summary>
     public static string Number(double value) => ((ReportCell)value).ToString();
 

@@ -10,7 +10,7 @@ public static class ReportHtml
     public const string Policy = "default-src 'none'; style-src 'unsafe-inline'; img-src data:";
 
     /// <summary>Longer tables are collapsed.</summary>
-    private const int MaxOpenRows = 15;
+    private const int MaxOpenRows = 25;
 
     /// <summary>The styles of <see cref="RenderBody"/>. They take their colors from the page's variables.</summary>
     public static string StyleSheet { get; } = ReadResource("report.css");
@@ -50,12 +50,12 @@ public static class ReportHtml
         AddNotes(html, report.Notes);
 
         html.Add($"<nav aria-label=\"Sections of the report\">");
-        foreach (var section in report.Sections)
+        foreach (var section in ReportFormat.Sections(report))
             html.Add($"<a href=\"{address}#section-{section.Name}\">{section.Title}</a>");
         html.Add($"</nav></header>\n");
 
         AddFindings(html, report, address);
-        foreach (var section in report.Sections)
+        foreach (var section in ReportFormat.Sections(report))
             AddSection(html, section);
         return html.Add($"</div>\n").ToString();
     }
@@ -80,7 +80,7 @@ public static class ReportHtml
                 $"<p><strong>{finding.Message}</strong></p><p>{finding.Figure}</p><p class=\"muted\">{finding.Advice}"
             );
             if (
-                report.Sections.FirstOrDefault(section => section.Name == finding.Section) is
+                ReportFormat.Sections(report).FirstOrDefault(section => section.Name == finding.Section) is
                 { } source
             )
                 html.Add($" <a href=\"{address}#section-{source.Name}\">{source.Title}</a>");

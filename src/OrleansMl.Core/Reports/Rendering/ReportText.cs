@@ -28,7 +28,7 @@ public static class ReportText
             "",
             report.Findings.Count == 0 ? ReportFormat.NoFindings : "Findings",
             .. report.Findings.SelectMany(Finding),
-            .. report.Sections.SelectMany(Section),
+            .. ReportFormat.Sections(report).SelectMany(Section),
         ];
 
     private static IEnumerable<string> Finding(ReportFinding finding) =>

@@ -22,6 +22,9 @@ internal sealed class SliceSearch
     /// <summary>The number of leading candidates that are tested again with the dependence between rows.</summary>
     private const int MaxFinalists = 20;
 
+    /// <summary>A bound is left out of a condition if it adds less evidence than the best of several arbitrary bounds typically does.</summary>
+    private const double LeastEvidenceOfBound = 3;
+
     private readonly IReadOnlyList<BinnedColumn> _columns;
     private readonly BinRange[][] _ranges;
     private readonly double _singles;
@@ -37,6 +40,9 @@ internal sealed class SliceSearch
 
     /// <summary>The number of conditions that the correction accounts for.</summary>
     public double Conditions => _singles + _pairs;
+
+    /// <summary>The columns that are not combined with others.</summary>
+    public IReadOnlyCollection<BinnedColumn> Unpaired { get; init; } = [];
 
     /// <summary>Returns the weak slices, the most significant first.</summary>
     /// <param name="errors">Each row's error.</param>
@@ -63,6 +69,7 @@ internal sealed class SliceSearch
             if (best is null || LogCorrectedP(best) > Math.Log(Significance))
                 break;
 
+            best = Simplify(best, slice => test.Evidence(RowsOf(slice, remaining), dependence));
             var condition = string.Join(
                 " and ",
                 best.Terms.Select(term => _columns[term.Column].Describe(term.Range))
@@ -101,6 +108,26 @@ internal sealed class SliceSearch
             row => slice.Terms.All(term => term.Range.Contains(_columns[term.Column].Bins[row]))
         );
 
+    /// <summary>Opens the bounds of ranges that only fit noise, as long as the slice stays significant.</summary>
+    private Candidate Simplify(Candidate best, Func<Candidate, double> evidenceOf)
+    {
+        for (var index = 0; index < best.Terms.Length; index++)
+        {
+            var (column, (from, to)) = best.Terms[index];
+            var bins = _columns[column].ValueBins;
+            if (!_columns[column].IsOrdered || from == 0 || to >= bins)
+                continue;
+
+            var wider = new BinRange[] { new(0, to), new(from, bins) }
+                .Select(range => best with { Terms = [.. best.Terms.Select(term => term.Column == column ? (column, range) : term)] })
+                .Select(slice => slice with { Evidence = evidenceOf(slice) })
+                .MaxBy(slice => slice.Evidence)!;
+            if (wider.Evidence > best.Evidence - LeastEvidenceOfBound && LogCorrectedP(wider) <= Math.Log(Significance))
+                best = wider;
+        }
+        return best;
+    }
+
     /// <summary>Returns the best condition of each column and of each searched pair.</summary>
     private List<Candidate> FindCandidates(SliceTest test, int[] rows, CancellationToken stop)
     {
@@ -110,6 +137,7 @@ internal sealed class SliceSearch
             .Select(column => (Column: column, Best: FindBest(test, rows, column, second: null)))
             .ToList();
         var paired = singles
+            .Where(single => !Unpaired.Contains(_columns[single.Column]))
             .OrderByDescending(single => single.Best?.Evidence ?? 0)
             .Take(MaxPairedColumns)
             .Select(single => single.Column)
