@@ -80,10 +80,22 @@ internal static class Calibration
             "miscalibrated",
             "The predicted probabilities do not match the observed frequencies.",
             $"expected calibration error {error:0.000}; a probability of {worst.Claimed:0.0%} came true in {worst.Observed:0.0%} of {worst.Rows:N0} rows",
-            scored.Head is { ClassWeights.Count: > 0 }
-                ? "Class weights shift the probabilities; if you need real frequencies, remove the weights and set a decision threshold instead."
-                : "Use the scores for ranking only, or retrain on recent rows with early stopping on the log loss."
+            Advise(scored)
         );
+    }
+
+    private static string Advise(ScoredRows scored)
+    {
+        if (scored.Head is { ClassWeights.Count: > 0 })
+            return "Class weights shift the probabilities; if you need real frequencies, train without them.";
+
+        var confidence = scored.All.Average(row => scored.Context.Predictions.ProbabilityOf(row, (int)scored.Predicted[row]));
+        return (confidence - scored.MainScore(scored.All)) switch
+        {
+            > CertainError => "The model is overconfident: stop training earlier, add regularization, or retrain on recent rows.",
+            < -CertainError => "The model is underconfident: train longer or with less regularization.",
+            _ => "The frequencies of the classes may have changed: retrain on recent rows, or use the scores for ranking only.",
+        };
     }
 
     /// <summary>Splits the rows into bins of about equal size, so that a rare class gets a curve too. Equal probabilities stay together.</summary>
