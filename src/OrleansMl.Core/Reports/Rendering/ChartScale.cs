@@ -55,6 +55,8 @@ public sealed class ChartScale
         var isNarrow = Step < Math.Abs(rounded) / 100;
         if (isNarrow && Math.Abs(rounded) < 1e15 && digits <= 15)
             return rounded.ToString($"F{digits}", CultureInfo.InvariantCulture);
+        if (Math.Abs(rounded) is >= 1e6 and < 1e9)
+            return (rounded / 1e6).ToString("0.##", CultureInfo.InvariantCulture) + "M";
         if (rounded != 0 && (Math.Abs(rounded) >= 1e6 || Step < 1e-4))
             return rounded.ToString("0.##e+0", CultureInfo.InvariantCulture);
         if (Math.Abs(rounded) >= 10_000)

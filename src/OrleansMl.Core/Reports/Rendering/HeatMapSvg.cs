@@ -24,7 +24,12 @@ internal static class HeatMapSvg
 
         var values = chart.Series.SelectMany(series => series.Y).Where(double.IsFinite).ToList();
         var largest = values.Max(Math.Abs);
-        var textWidth = ChartSvg.WidthOf(values.Select(ReportFormat.Short), 12);
+
+        // Fractions are rounded like the largest one, so that a tiny value does not widen all cells.
+        var areCounts = values.TrueForAll(double.IsInteger);
+        var digits = areCounts ? 0 : Math.Clamp(1 - (int)Math.Floor(Math.Log10(largest)), 0, 15);
+        string Format(double value) => ReportFormat.Short(Math.Round(value, digits) + 0.0);
+        var textWidth = ChartSvg.WidthOf(values.Select(Format), 12);
         var textStyle = textWidth + 4 <= width ? "value" : "value tight";
 
         foreach (var (row, series) in chart.Series.Index())
@@ -43,8 +48,8 @@ internal static class HeatMapSvg
             {
                 // The square root keeps the small counts beside a strong diagonal visible.
                 var opacity =
-                    0.03 + (value == 0 ? 0 : MaxOpacity * Math.Sqrt(Math.Abs(value) / largest));
-                var (x, text) = (left + (column * width), ReportFormat.Short(value));
+                    0.03 + (value == 0 ? 0 : MaxOpacity * Math.Pow(Math.Abs(value) / largest, areCounts ? 0.5 : 1));
+                var (x, text) = (left + (column * width), Format(value));
                 svg.Add(
                     $"<rect class=\"{(value < 0 ? "c1" : "c0")}\" x=\"{x}\" y=\"{y}\" width=\"{width * 0.98}\" height=\"{height * 0.97}\" fill-opacity=\"{opacity}\">"
                 );
