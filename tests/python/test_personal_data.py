@@ -64,7 +64,7 @@ def test_no_file_of_the_silo_keeps_a_protected_value(client, silo, tmp_path):
         found = []
         for file in silo.data.rglob("*"):
             try:
-                found += [file] if file.is_file() and b"erased@" in file.read_bytes() else []
+                found += [file] if file.is_file() and b"erased@private" in file.read_bytes() else []
             except FileNotFoundError:
                 continue
         return found

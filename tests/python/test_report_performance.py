@@ -41,7 +41,7 @@ def report_on(client, **output):
         assert report.metrics.low[f"performance.{name}"] == pytest.approx(interval["low"], rel=1e-4), name
 
     # The site is not a model input, and its noisy value is the planted weak slice.
-    assert "site = 'c'" in report.tables["performance.weak_slices"].slice[0]
+    assert report.tables["performance.weak_slices"].slice.str.contains("site = 'c'").any()
     rows = client.export_dataset("scores.rows", "test")
     return found, report, rows, client.predict(run.model, rows[["x"]])
 

@@ -76,7 +76,12 @@ internal static class ReportPages
         var spec = new WorkSpec
         {
             Kind = ReportDocument.Kind,
-            Document = ReportRequests.Repeat(stored?.Request, id, isFull: form["length"] == "full"),
+            Document = ReportRequests.Repeat(
+                id,
+                stored,
+                dataset: null,
+                full: form["length"] == "full"
+            ),
             SubmittedBy = Caller.Name(context),
         };
         var task = await Submissions.AuthorizeAsync(

@@ -2,7 +2,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Trust;
@@ -48,7 +47,7 @@ public sealed class PromotionReports(IGrainFactory grains, IProjects projects, T
             )
                 continue;
 
-            var request = WriteRequest(
+            var request = ReportRequests.Repeat(
                 version.Id,
                 usable.FirstOrDefault(),
                 version.Lineage.Dataset is null ? dataset : null,
@@ -67,39 +66,6 @@ public sealed class PromotionReports(IGrainFactory grains, IProjects projects, T
                 break;
         }
         return stored;
-    }
-
-    /// <summary>Keeps the dataset, label and settings of the version's latest report.</summary>
-    private static string WriteRequest(
-        ModelVersionId model,
-        ReportSummary? latest,
-        string? dataset,
-        bool full
-    )
-    {
-        var limits = new DocumentLimits();
-        var request = DocumentReader.Read(
-            latest?.Request ?? "{}",
-            limits,
-            new DocumentReading(limits)
-        )!;
-        request = DocumentWriter.Put(
-            request,
-            "model",
-            new ScalarNode(1, 1, $"{model}", Quoted: true)
-        );
-        request = DocumentWriter.Put(
-            request,
-            "full",
-            new ScalarNode(1, 1, full ? "true" : "false", Quoted: false)
-        );
-        if ((latest?.Dataset?.ToString() ?? dataset) is { } rows)
-            request = DocumentWriter.Put(
-                request,
-                "dataset",
-                new ScalarNode(1, 1, rows, Quoted: true)
-            );
-        return DocumentWriter.Write((MappingNode)request);
     }
 
     private async Task<string?> ComputeAsync(

@@ -15,12 +15,22 @@ public sealed class ReportPageTests(ConsoleWorld world, Browser browser)
         foreach (var version in new[] { 1, 2 })
         {
             await world.Client.Reports.ComputeAsync(
-                new ReportRequest { Model = $"{ConsoleWorld.Model}@{version}", Dataset = ConsoleWorld.Model, Label = "side", Groups = ["y"] },
+                new ReportRequest
+                {
+                    Model = $"{ConsoleWorld.Model}@{version}",
+                    Dataset = ConsoleWorld.Model,
+                    Label = "side",
+                    Groups = ["y"],
+                },
                 cancellationToken: TestContext.Current.CancellationToken
             );
         }
 
-        await using var tab = await browser.OpenAsync(world.Silo.Url, scheme: ColorScheme.Dark, width: 390);
+        await using var tab = await browser.OpenAsync(
+            world.Silo.Url,
+            scheme: ColorScheme.Dark,
+            width: 390
+        );
         var page = tab.Page;
         await tab.SignInAsync(ConsoleWorld.Key, $"/console/models/{ConsoleWorld.Model}");
         await tab.BeLiveAsync();
@@ -28,17 +38,27 @@ public sealed class ReportPageTests(ConsoleWorld world, Browser browser)
         // Version 2 was imported, so its full report needs the short one's dataset, but no compute slot.
         await page.GetByLabel("Open the report on version 2").ClickAsync();
         await page.GetByText("Compute the full report").ClickAsync();
-        await Expect(page.GetByRole(AriaRole.Heading, new() { Name = "Full report" })).ToBeVisibleAsync(new() { Timeout = ComputeTimeout });
-        await Expect(page.GetByRole(AriaRole.Status)).ToHaveCountAsync(0, new() { Timeout = ComputeTimeout });
-        await Expect(page.GetByRole(AriaRole.Img, new() { Name = "Score by y" })).ToBeVisibleAsync();
+        await Expect(page.GetByRole(AriaRole.Heading, new() { Name = "Full report" }))
+            .ToBeVisibleAsync(new() { Timeout = ComputeTimeout });
+        await Expect(page.GetByRole(AriaRole.Status))
+            .ToHaveCountAsync(0, new() { Timeout = ComputeTimeout });
+        await Expect(page.GetByRole(AriaRole.Img, new() { Name = "Score by y" }))
+            .ToBeVisibleAsync();
 
         await page.GetByLabel("Compare with version").FillAsync("1");
         await page.GetByRole(AriaRole.Button, new() { Name = "Compare" }).ClickAsync();
-        await Expect(page.GetByRole(AriaRole.Row, new() { Name = "performance.roc_auc" })).ToBeVisibleAsync();
+        await Expect(page.GetByRole(AriaRole.Row, new() { Name = "performance.roc_auc" }))
+            .ToBeVisibleAsync();
         Assert.Empty(await AxeRun.CheckAsync(page));
-        Assert.True(await page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= document.documentElement.clientWidth"));
+        Assert.True(
+            await page.EvaluateAsync<bool>(
+                "document.documentElement.scrollWidth <= document.documentElement.clientWidth"
+            )
+        );
 
-        var download = await page.RunAndWaitForDownloadAsync(() => page.GetByText("Download as HTML").ClickAsync());
+        var download = await page.RunAndWaitForDownloadAsync(() =>
+            page.GetByText("Download as HTML").ClickAsync()
+        );
         Assert.Equal($"{ConsoleWorld.Model}-2-report.html", download.SuggestedFilename);
         Assert.Empty(tab.Sins);
     }

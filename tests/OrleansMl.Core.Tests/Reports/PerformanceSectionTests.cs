@@ -94,6 +94,33 @@ public sealed class PerformanceSectionTests
     }
 
     [Fact]
+    public void Errors_that_are_mostly_zero_do_not_make_slices_of_noise()
+    {
+        var (rows, random) = Table(seed: 6);
+        var search = new SliceSearch([
+            .. rows.Schema.Zip(
+                rows.Columns,
+                (column, values) => BinnedColumn.ForSlices(column, values, Rows)!
+            ),
+        ]);
+
+        var found = Enumerable
+            .Range(0, 100)
+            .Sum(_ =>
+            {
+                double[] errors =
+                [
+                    .. rows.RowNumbers.Select(_ => random.Next(50) == 0 ? random.NextDouble() : 0),
+                ];
+                return search
+                    .Find(errors, RowDependence.None, TestContext.Current.CancellationToken)
+                    .Count;
+            });
+
+        Assert.InRange(found, 0, 2);
+    }
+
+    [Fact]
     public void The_exact_test_is_the_hypergeometric_tail()
     {
         var errors = Enumerable.Range(0, 500).Select(row => row < 60 ? 1.0 : 0).ToArray();

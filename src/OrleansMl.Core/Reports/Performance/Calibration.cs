@@ -89,12 +89,17 @@ internal static class Calibration
         if (scored.Head is { ClassWeights.Count: > 0 })
             return "Class weights shift the probabilities; if you need real frequencies, train without them.";
 
-        var confidence = scored.All.Average(row => scored.Context.Predictions.ProbabilityOf(row, (int)scored.Predicted[row]));
+        var confidence = scored.All.Average(row =>
+            scored.Context.Predictions.ProbabilityOf(row, (int)scored.Predicted[row])
+        );
         return (confidence - scored.MainScore(scored.All)) switch
         {
-            > CertainError => "The model is overconfident: stop training earlier, add regularization, or retrain on recent rows.",
-            < -CertainError => "The model is underconfident: train longer or with less regularization.",
-            _ => "The frequencies of the classes may have changed: retrain on recent rows, or use the scores for ranking only.",
+            > CertainError =>
+                "The model is overconfident: stop training earlier, add regularization, or retrain on recent rows.",
+            < -CertainError =>
+                "The model is underconfident: train longer or with less regularization.",
+            _ =>
+                "The frequencies of the classes may have changed: retrain on recent rows, or use the scores for ranking only.",
         };
     }
 

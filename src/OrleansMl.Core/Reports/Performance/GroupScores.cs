@@ -82,12 +82,12 @@ internal static class GroupScores
             higherIsBetter
         );
         if (large.Count > 1)
-        section.AddMetric(
-            $"{metric}_gap_by_{name}",
-            $"Largest {metric} gap by {column}",
-            scores.Max() - scores.Min(),
-            higherIsBetter: false
-        );
+            section.AddMetric(
+                $"{metric}_gap_by_{name}",
+                $"Largest {metric} gap by {column}",
+                scores.Max() - scores.Min(),
+                higherIsBetter: false
+            );
         if (groups.Count > 1)
             FindWeakGroup(scored, column, large, section);
     }

@@ -26,11 +26,18 @@ internal static class WeakSlices
             return;
         }
 
-        // Paired with an input, a column that reveals the outcome selects exactly the errors, which explains nothing.
+        // A column that reveals the outcome selects the errors without explaining them, and would hide the slices that do.
         var columns = Columns(scored.Context).ToList();
         var search = new SliceSearch(columns.ConvertAll(column => column.Bins))
         {
-            Unpaired = [.. columns.Where(column => !column.IsInput && ExplainedFraction(scored, column.Bins) >= OutcomeFraction).Select(column => column.Bins)],
+            Secondary =
+            [
+                .. columns
+                    .Where(column =>
+                        !column.IsInput && ExplainedFraction(scored, column.Bins) >= OutcomeFraction
+                    )
+                    .Select(column => column.Bins),
+            ],
         };
         if (search.Conditions == 0)
         {
@@ -117,7 +124,11 @@ internal static class WeakSlices
         double Spread(double[] targets)
         {
             if (scored.Context.IsClassification)
-                return targets.Length - (targets.CountBy(target => target).Sum(label => Math.Pow(label.Value, 2)) / targets.Length);
+                return targets.Length
+                    - (
+                        targets.CountBy(target => target).Sum(label => Math.Pow(label.Value, 2))
+                        / targets.Length
+                    );
 
             var mean = targets.Average();
             return targets.Sum(target => Math.Pow(target - mean, 2));

@@ -48,7 +48,12 @@ internal static class HeatMapSvg
             {
                 // The square root keeps the small counts beside a strong diagonal visible.
                 var opacity =
-                    0.03 + (value == 0 ? 0 : MaxOpacity * Math.Pow(Math.Abs(value) / largest, areCounts ? 0.5 : 1));
+                    0.03
+                    + (
+                        value == 0
+                            ? 0
+                            : MaxOpacity * Math.Pow(Math.Abs(value) / largest, areCounts ? 0.5 : 1)
+                    );
                 var (x, text) = (left + (column * width), Format(value));
                 svg.Add(
                     $"<rect class=\"{(value < 0 ? "c1" : "c0")}\" x=\"{x}\" y=\"{y}\" width=\"{width * 0.98}\" height=\"{height * 0.97}\" fill-opacity=\"{opacity}\">"

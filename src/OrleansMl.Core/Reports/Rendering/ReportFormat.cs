@@ -14,7 +14,17 @@ internal static class ReportFormat
 
     /// <summary>Returns the sections that have something to show.</summary>
     public static IEnumerable<ReportSection> Sections(ModelReport report) =>
-        report.Sections.Where(section => section is not { Metrics: [], Tables: [], Charts: [], Galleries: [], Notes: [], Error: null });
+        report.Sections.Where(section =>
+            section
+                is not {
+                    Metrics: [],
+                    Tables: [],
+                    Charts: [],
+                    Galleries: [],
+                    Notes: [],
+                    Error: null
+                }
+        );
 
     /// <summary>Formats a number like a table cell; empty if it is not finite.</summary>
     public static string Number(double value) => ((ReportCell)value).ToString();

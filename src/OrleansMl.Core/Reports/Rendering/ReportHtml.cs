@@ -80,7 +80,9 @@ public static class ReportHtml
                 $"<p><strong>{finding.Message}</strong></p><p>{finding.Figure}</p><p class=\"muted\">{finding.Advice}"
             );
             if (
-                ReportFormat.Sections(report).FirstOrDefault(section => section.Name == finding.Section) is
+                ReportFormat
+                    .Sections(report)
+                    .FirstOrDefault(section => section.Name == finding.Section) is
                 { } source
             )
                 html.Add($" <a href=\"{address}#section-{source.Name}\">{source.Title}</a>");

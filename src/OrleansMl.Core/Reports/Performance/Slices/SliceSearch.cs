@@ -41,10 +41,10 @@ internal sealed class SliceSearch
     /// <summary>The number of conditions that the correction accounts for.</summary>
     public double Conditions => _singles + _pairs;
 
-    /// <summary>The columns that are not combined with others.</summary>
-    public IReadOnlyCollection<BinnedColumn> Unpaired { get; init; } = [];
+    /// <summary>The columns that are not combined with others, and whose slices come after those of the others.</summary>
+    public IReadOnlyCollection<BinnedColumn> Secondary { get; init; } = [];
 
-    /// <summary>Returns the weak slices, the most significant first.</summary>
+    /// <summary>Returns the weak slices in the order in which they were found.</summary>
     /// <param name="errors">Each row's error.</param>
     /// <param name="dependence">The rows' entities, if the dataset has a group column.</param>
     /// <param name="stop">Cancels the search.</param>
@@ -57,7 +57,9 @@ internal sealed class SliceSearch
         {
             var test = new SliceTest(errors, remaining);
             var best = FindCandidates(test, remaining, stop)
-                .OrderBy(LogCorrectedP)
+                .Where(IsSignificant)
+                .OrderBy(IsSecondary)
+                .ThenBy(LogCorrectedP)
                 .Take(MaxFinalists)
                 .Select(slice =>
                     slice with
@@ -65,8 +67,9 @@ internal sealed class SliceSearch
                         Evidence = test.Evidence(RowsOf(slice, remaining), dependence),
                     }
                 )
-                .MinBy(LogCorrectedP);
-            if (best is null || LogCorrectedP(best) > Math.Log(Significance))
+                .Where(IsSignificant)
+                .MinBy(slice => (IsSecondary(slice), LogCorrectedP(slice)));
+            if (best is null)
                 break;
 
             best = Simplify(best, slice => test.Evidence(RowsOf(slice, remaining), dependence));
@@ -99,6 +102,11 @@ internal sealed class SliceSearch
         ];
     }
 
+    private bool IsSignificant(Candidate slice) => LogCorrectedP(slice) <= Math.Log(Significance);
+
+    private bool IsSecondary(Candidate slice) =>
+        Secondary.Contains(_columns[slice.Terms[0].Column]);
+
     private double LogCorrectedP(Candidate slice) =>
         Math.Log(2 * (slice.Terms.Length == 1 ? _singles : _pairs)) - slice.Evidence;
 
@@ -119,10 +127,20 @@ internal sealed class SliceSearch
                 continue;
 
             var wider = new BinRange[] { new(0, to), new(from, bins) }
-                .Select(range => best with { Terms = [.. best.Terms.Select(term => term.Column == column ? (column, range) : term)] })
+                .Select(range =>
+                    best with
+                    {
+                        Terms =
+                        [
+                            .. best.Terms.Select(term =>
+                                term.Column == column ? (column, range) : term
+                            ),
+                        ],
+                    }
+                )
                 .Select(slice => slice with { Evidence = evidenceOf(slice) })
                 .MaxBy(slice => slice.Evidence)!;
-            if (wider.Evidence > best.Evidence - LeastEvidenceOfBound && LogCorrectedP(wider) <= Math.Log(Significance))
+            if (wider.Evidence > best.Evidence - LeastEvidenceOfBound && IsSignificant(wider))
                 best = wider;
         }
         return best;
@@ -137,7 +155,7 @@ internal sealed class SliceSearch
             .Select(column => (Column: column, Best: FindBest(test, rows, column, second: null)))
             .ToList();
         var paired = singles
-            .Where(single => !Unpaired.Contains(_columns[single.Column]))
+            .Where(single => !Secondary.Contains(_columns[single.Column]))
             .OrderByDescending(single => single.Best?.Evidence ?? 0)
             .Take(MaxPairedColumns)
             .Select(single => single.Column)

@@ -4,7 +4,7 @@ using OrleansMl.Updates.Numbers;
 namespace OrleansMl.Core.Reports.Performance.Slices;
 
 /// <summary>
-/// Tests whether a slice's errors are larger than those of the other rows: Fisher's exact test for errors that are 0 or 1, and otherwise the
+/// Tests whether a slice's errors are larger than those of the other rows: Fisher's exact test if most errors are equal, as a classifier's are, and otherwise the
 /// Mann-Whitney test, which a few outliers cannot sway. Evidence is the negative natural logarithm of a one-sided p-value.
 /// </summary>
 internal sealed class SliceTest
@@ -22,8 +22,14 @@ internal sealed class SliceTest
     public SliceTest(double[] errors, int[] rows)
     {
         _rows = rows;
-        var isBinary = rows.All(row => errors[row] is 0 or 1);
-        Scores = isBinary ? errors : Rank(errors, rows);
+
+        // If half of the errors are equal, their ranks are too skewed for the normal approximation.
+        var (common, ties) = rows.CountBy(row => errors[row]).MaxBy(count => count.Value);
+        var isBinary = ties * 2 >= rows.Length;
+        var largest = rows.Max(row => errors[row]);
+        Scores = isBinary
+            ? Array.ConvertAll(errors, error => error > common || error == largest ? 1.0 : 0)
+            : Rank(errors, rows);
 
         _total = rows.Sum(row => Scores[row]);
         _variance = rows.Sum(row => Math.Pow(Scores[row] - Mean, 2)) / rows.Length;
@@ -35,7 +41,7 @@ internal sealed class SliceTest
             _logFactorials[n] = _logFactorials[n - 1] + Math.Log(n);
     }
 
-    /// <summary>The value of each row that the test sums: its error or the rank of its error.</summary>
+    /// <summary>The value of each row that the test sums: 0 or 1, or the rank of its error.</summary>
     public double[] Scores { get; }
 
     private double Mean => _total / _rows.Length;
