@@ -104,7 +104,7 @@ internal sealed class BinnedColumn
         yield return new BinRange(MissingBin, Count);
     }
 
-    /// <summary>Describes a range as an SQL condition, which <c>oml model evaluate</c> accepts as a slice.</summary>
+    /// <summary>Describes a range as an SQL condition, which a comparison of versions accepts as a slice.</summary>
     public string Describe(BinRange range)
     {
         var name =
