@@ -5,6 +5,7 @@ import itertools
 import json
 import re
 import urllib.error
+import urllib.parse
 import urllib.request
 
 import pytest
@@ -12,6 +13,7 @@ import pytest
 import orleansml
 
 DATASET, MODEL, RUN = "clinic.visits", "research.risk", "research.risk-1"
+LABELING = "clinic.triage"
 ROWS = 7_351
 MARKER, LARGEST = "zq-planted-marker", "86421.75"
 CONFIG = {
@@ -26,24 +28,34 @@ COLUMNS = {"dose": {"min": 0, "max": 100}, "ward": {"values": ["north", "south"]
 CONSOLE_PAGES = [
     *("", "models/{model}", "models/{model}/versions/1", "runs/{id}", "work", "work/{name}"),
     *("lineage/data/{name}@1", "datasets/{name}/versions/1/export?format=csv"),
+    *("labelings/{labeling}", "labelings/{labeling}/label", "labelings/{labeling}/review"),
 ]
 
 # This route waits for events and never ends.
 SKIPPED = re.compile(r"/events/stream$")
 
 
-def fetch(silo, path, key):
-    request = urllib.request.Request(silo.url + path, headers={"Authorization": f"Bearer {key}"})
-    try:
-        response = urllib.request.urlopen(request, timeout=300)
-    except urllib.error.HTTPError as error:
-        response = error
-    with response:
-        return response.read().decode("latin-1")
+def sign_in(silo, key):
+    """Returns a function that reads a path of the API or the console with a key."""
+    browser = urllib.request.build_opener(urllib.request.HTTPCookieProcessor())
+
+    def read(path, form=None):
+        headers = {} if path.startswith("/console") else {"Authorization": f"Bearer {key}"}
+        try:
+            response = browser.open(urllib.request.Request(silo.url + path, form, headers), timeout=300)
+        except urllib.error.HTTPError as error:
+            response = error
+        with response:
+            return response.read().decode("latin-1")
+
+    fields = dict(re.findall(r'type="hidden" name="([^"]+)" value="([^"]*)"', read("/console/sign-in")))
+    read("/console/sign-in", urllib.parse.urlencode(fields | {"key": key}).encode())
+    return read
 
 
 def sweep(silo, key, values):
     """Requests every GET route of the API's description with every combination of values, and returns the bodies."""
+    read = sign_in(silo, key)
     described = silo.http("GET", "/openapi/v1.json")[1]["paths"]
     routes = [path for path, methods in described.items() if "get" in methods and not SKIPPED.search(path)]
     bodies = {}
@@ -51,7 +63,7 @@ def sweep(silo, key, values):
         names = re.findall(r"{(\w+)}", route)
         for chosen in itertools.product(*(values.get(name, ["1"]) for name in names)):
             path = route.format(**dict(zip(names, chosen, strict=True)))
-            bodies[path] = fetch(silo, path, key)
+            bodies[path] = read(path)
     return bodies
 
 
@@ -76,8 +88,13 @@ def clinic(silo, tmp_path_factory):
     secrets += [re.compile(rf"(?<![\w.+-]){n // 1000},?{n % 1000:03}(?![\w.-])") for n in (ROWS, train["rows"])]
     tasks = [task["key"] for task in silo.http("GET", "/api/v1/work", key=owner)[1]["items"]]
     values = {"name": [DATASET, *tasks], "kind": ["data", "model"], "id": hashes, "model": [MODEL]}
-    found = {pattern for _, pattern in find_leaks(sweep(silo, owner, values), secrets)}
-    assert found == {secret.pattern for secret in secrets}, "the sweep must find everything in a public dataset"
+    values["labeling"] = [LABELING]
+    assert silo.http("PUT", f"/api/v1/labelings/{LABELING}", {"dataset": DATASET, "classes": ["a", "b"]})[0] < 300
+
+    # The sweep must find everything while the dataset is still public.
+    found = find_leaks(sweep(silo, owner, values), secrets)
+    assert {pattern for _, pattern in found} == {secret.pattern for secret in secrets}
+    assert any(path.startswith("/console/") for path, _ in found)
 
     client.set_dataset_privacy(DATASET, 3, columns=COLUMNS)
     assert client.append_dataset(DATASET, path).raw["statistics"] == []
@@ -88,7 +105,7 @@ def clinic(silo, tmp_path_factory):
         guest,
     )
     assert status == 202
-    fetch(silo, f"/api/v1/runs/{RUN}/events", guest)
+    sign_in(silo, guest)(f"/api/v1/runs/{RUN}/events")
     return {"owner": owner, "guest": guest, "secrets": secrets, "values": values, "hashes": hashes}
 
 
@@ -139,6 +156,8 @@ def test_no_route_shows_an_administrator_a_row_or_an_exact_statistic(silo, clini
         ("POST", "work/validate", {"dataset": DATASET}),
         ("POST", "work/evaluate", {"model": MODEL}),
         ("POST", "work/search", {"dataset": DATASET, "model": MODEL, "targets": ["sick"]}),
+        ("POST", "work/screen", {"dataset": DATASET, "target": "sick"}),
+        ("POST", "work/label-analysis", {"labeling": LABELING}),
         ("PUT", "features/clinic.wards", {"dataset": DATASET, "keys": ["ward"]}),
         ("PUT", f"datasets/{DATASET}/expectations", {"min_rows": 1}),
         ("POST", f"datasets/{DATASET}/versions/1/verdict", {"isBlocked": True, "reason": "test"}),
@@ -148,3 +167,12 @@ def test_an_operation_that_reads_rows_is_denied(silo, clinic, method, path, body
     status, error = silo.http(method, f"/api/v1/{path}", body)
 
     assert (status, "is private" in json.dumps(error)) == (403, True), error
+
+
+def test_a_script_cannot_have_the_rows_as_its_input(silo, clinic, tmp_path):
+    (tmp_path / "read.py").write_text("print('started')")
+
+    done = silo.oml("script", "run", "read.py", "--dataset", DATASET, check=False, cwd=tmp_path)
+
+    assert done.returncode != 0
+    assert "is private" in done.stdout + done.stderr

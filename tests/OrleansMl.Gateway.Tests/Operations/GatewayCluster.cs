@@ -10,6 +10,7 @@ using OrleansMl.Gateway.Tests.Trust;
 using OrleansMl.Gateway.Tests.Work;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Validation;
@@ -64,6 +65,9 @@ public sealed class GatewayCluster : IAsyncLifetime
                 );
                 silo.Services.AddWork<ImportWork>(ImportWork.Kind).AddWork<SumWork>("sum");
                 silo.Services.AddSingleton(_ => new Derivations(
+                    Storage.GetRequiredService<ICatalog>()
+                ));
+                silo.Services.AddSingleton(_ => new PrivateDatasets(
                     Storage.GetRequiredService<ICatalog>()
                 ));
                 silo.Services.AddSingleton<IDatasetImporter>(World.Importer);

@@ -17,7 +17,7 @@ public sealed class PrivateMetrics(IReadOnlyList<HeadPlan> heads)
     private const double MaxEpsilon = 0.5;
 
     /// <summary>Metrics are omitted unless the noisy row count is this many times the noise's scale.</summary>
-    private const double MinSignal = 20;
+    private const double MinSignal = 50;
 
     /// <summary>Errors count up to this many times a target's scale, which is its declared range if it is standardized.</summary>
     private const double ErrorBound = 4;
