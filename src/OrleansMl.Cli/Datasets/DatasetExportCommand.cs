@@ -45,7 +45,7 @@ internal static class DatasetExportCommand
                 Split = session.Get(split),
                 SplitColumn = session.Get(splitColumn),
             };
-            RequireFolder(path);
+            OutputFile.RequireFolder(path);
 
             var datasets = session.Client.Datasets;
             var manifest = await datasets.GetVersionAsync(
@@ -84,17 +84,6 @@ internal static class DatasetExportCommand
                 $"FILE: expected a name that ends in .parquet or .csv, got '{path}'. Rename the file, or specify --format."
             ),
         };
-
-    internal static void RequireFolder(string path)
-    {
-        if (
-            Directory.Exists(path)
-            || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path)))
-        )
-            throw new InvalidInputException(
-                $"FILE: expected a file in an existing folder, got '{path}'."
-            );
-    }
 
     private static long CountRows(DatasetManifest manifest, string? split) =>
         Core.Datasets.DatasetSplits.TryParse(split, out var number)

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json;
-using OrleansMl.Cli.Datasets;
 using OrleansMl.Cli.Models;
 using OrleansMl.Client.Serving;
 using OrleansMl.Contracts;

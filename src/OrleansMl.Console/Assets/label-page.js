@@ -36,6 +36,9 @@ class LabelPage {
         document.getElementById("undo").addEventListener("click", () => this.#undo());
         this.#find?.addEventListener("input", () => this.#showClasses());
         addEventListener("keydown", (event) => this.#press(event));
+        // On a phone, the navigation would push the classes off the screen.
+        if (matchMedia("(max-width: 52rem)").matches)
+            this.#root.scrollIntoView();
         this.#load();
     }
 

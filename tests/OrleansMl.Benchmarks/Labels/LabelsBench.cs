@@ -12,6 +12,7 @@ internal static class LabelsBench
     {
         var parts = new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal);
         parts["accuracy"] = AccuracyPart.RunAsync;
+        parts["active"] = ActivePart.RunAsync;
         parts["speed"] = SpeedPart.RunAsync;
         return ReportsBench.RunPartsAsync(parts, options, cancellationToken);
     }

@@ -31,6 +31,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/guides/deployment/promotion-and-approval.md",
         "docs/guides/reports/README.md",
         "docs/guides/labeling/labeling-functions.md",
+        "docs/guides/labeling/manual-labeling.md",
         "docs/guides/reports/robustness.md",
         "docs/guides/reports/debugging.md",
         "docs/guides/reports/performance.md",

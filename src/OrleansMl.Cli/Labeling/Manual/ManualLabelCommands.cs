@@ -1,5 +1,4 @@
 using System.CommandLine;
-using OrleansMl.Cli.Datasets;
 using OrleansMl.Client.Labeling;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Labeling.Manual;
@@ -202,7 +201,7 @@ internal static class ManualLabelCommands
         return command.Runs(async session =>
         {
             var path = session.Get(file);
-            DatasetExportCommand.RequireFolder(path);
+            OutputFile.RequireFolder(path);
             var bytes = await session.Client.ManualLabels.ExportAsync(
                 session.Get(name),
                 path,

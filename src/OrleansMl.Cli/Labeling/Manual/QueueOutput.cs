@@ -1,5 +1,4 @@
 using System.Text;
-using OrleansMl.Cli.Datasets;
 using OrleansMl.Contracts.Labeling.Manual;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Labeling.Manual;
@@ -25,7 +24,7 @@ internal static class QueueOutput
         }
 
         // The byte order mark makes Excel read the file as UTF-8.
-        DatasetExportCommand.RequireFolder(path);
+        OutputFile.RequireFolder(path);
         await File.WriteAllTextAsync(path, ToCsv(queue, isReview), Encoding.UTF8, session.Stopping);
         session.Result(
             queue,

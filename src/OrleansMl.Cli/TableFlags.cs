@@ -1,7 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Contracts.Datasets;
 
-namespace OrleansMl.Cli.Datasets;
+namespace OrleansMl.Cli;
 
 /// <summary>Options that say how a table's file is to be read, for each command that reads one; none given leaves all to the reader.</summary>
 internal static class TableFlags
