@@ -1,4 +1,4 @@
-using System.Numerics.Tensors;
+using System.Runtime.CompilerServices;
 
 namespace OrleansMl.Core.Training.Diagnostics;
 
@@ -20,13 +20,13 @@ public sealed record Histogram(
     private const int MaxBinnedValues = 4_096;
 
     /// <summary>Summarizes values; null if there are none or one is not finite.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static Histogram? Of(ReadOnlySpan<float> values)
     {
-        var squares = TensorPrimitives.SumOfSquares(values);
+        var (minimum, maximum, sum, squares) = VectorSums.Summarize(values);
         if (values.IsEmpty || !float.IsFinite(squares))
             return null;
 
-        var (minimum, maximum) = (TensorPrimitives.Min(values), TensorPrimitives.Max(values));
         var scale = maximum > minimum ? Bins / ((double)maximum - minimum) : 0;
 
         // An even stride could visit the same few columns of a matrix.
@@ -38,6 +38,6 @@ public sealed record Histogram(
         var binned = (values.Length + stride - 1) / stride;
         for (var bin = 0; bin < Bins; bin++)
             counts[bin] *= (float)values.Length / binned;
-        return new Histogram(minimum, maximum, TensorPrimitives.Sum(values), squares, counts);
+        return new Histogram(minimum, maximum, sum, squares, counts);
     }
 }

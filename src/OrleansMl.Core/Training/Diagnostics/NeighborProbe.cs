@@ -1,4 +1,4 @@
-using System.Numerics.Tensors;
+using System.Runtime.CompilerServices;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Training.Diagnostics;
@@ -23,8 +23,7 @@ internal static class NeighborProbe
             var row = (int)((long)i * rows.Count / queries);
             var targets = NearestTargets(rows, row);
             truths[i] = rows.Targets[row];
-            predictions[i] =
-                rows.Classes > 2 ? Mode(targets) : TensorPrimitives.Sum(targets) / Neighbors;
+            predictions[i] = rows.Classes > 2 ? Mode(targets) : targets.Sum() / Neighbors;
         }
 
         if (rows.Classes > 2)
@@ -44,6 +43,7 @@ internal static class NeighborProbe
             : null;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static float[] NearestTargets(ProbeRows rows, int query)
     {
         var (distances, targets) = (new float[Neighbors], new float[Neighbors]);
@@ -54,7 +54,7 @@ internal static class NeighborProbe
         var features = rows.Row(query);
         for (var row = 0; row < rows.Count; row++)
         {
-            var distance = TensorPrimitives.Distance(features, rows.Row(row));
+            var distance = VectorSums.SquaredDistance(features, rows.Row(row));
             if (distance >= distances[^1] || Math.Abs(row - query) <= gap)
                 continue;
 
@@ -81,8 +81,6 @@ internal static class NeighborProbe
     {
         var mean = truths.Average();
         var total = truths.Sum(truth => Math.Pow(truth - mean, 2));
-        return total > 0
-            ? 1 - (Math.Pow(TensorPrimitives.Distance(truths, predictions), 2) / total)
-            : 0;
+        return total > 0 ? 1 - (VectorSums.SquaredDistance(truths, predictions) / total) : 0;
     }
 }

@@ -10,7 +10,7 @@ public sealed record ProbeRows(float[] Features, float[] Targets, int Classes)
     public int Count => Targets.Length;
 
     /// <summary>The number of features.</summary>
-    public int Width => Features.Length / Count;
+    public int Width { get; } = Features.Length / Targets.Length;
 
     /// <summary>Returns the features of a row.</summary>
     public ReadOnlySpan<float> Row(int row) => Features.AsSpan(row * Width, Width);

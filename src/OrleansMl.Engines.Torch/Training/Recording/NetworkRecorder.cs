@@ -1,4 +1,3 @@
-using System.Numerics.Tensors;
 using System.Runtime.InteropServices;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Diagnostics;
@@ -28,6 +27,7 @@ internal sealed class NetworkRecorder
     private readonly StepContext _context;
     private readonly Action<NetworkRecorder> _probed;
     private readonly (string Name, NetworkParameter Weights)[] _layers;
+    private readonly Dictionary<string, float[]> _copies = [];
     private readonly long _period;
     private List<(LayerSample Sample, NetworkParameter Weights, float[] Before)>? _pending;
 
@@ -71,11 +71,15 @@ internal sealed class NetworkRecorder
                 continue;
 
             var values = Floats(gradient);
-            var before = weights.ToArray();
+
+            // A new large array for each sample would cause full garbage collections.
+            if (!_copies.TryGetValue(name, out var before))
+                _copies[name] = before = new float[values.Length];
+            Floats(weights.Tensor).CopyTo(before);
             var sample = new LayerSample(
                 name,
-                Finite(TensorPrimitives.Norm(before)),
-                Finite(TensorPrimitives.Norm(values)),
+                Norm(before),
+                Norm(values),
                 0,
                 null,
                 Histogram.Of(values)
@@ -97,7 +101,7 @@ internal sealed class NetworkRecorder
             layers.Add(
                 sample with
                 {
-                    UpdateNorm = Finite(TensorPrimitives.Distance(before, after)),
+                    UpdateNorm = Finite(MathF.Sqrt(VectorSums.SquaredDistance(before, after))),
                     Weights = Histogram.Of(after),
                 }
             );
@@ -159,6 +163,9 @@ internal sealed class NetworkRecorder
     /// <summary>Returns a tensor's values, which are valid until the step's scope is disposed.</summary>
     private static ReadOnlySpan<float> Floats(torch.Tensor tensor) =>
         MemoryMarshal.Cast<byte, float>(tensor.detach().cpu().contiguous().bytes);
+
+    private static float Norm(ReadOnlySpan<float> values) =>
+        Finite(MathF.Sqrt(VectorSums.Summarize(values).SumOfSquares));
 
     // JSON has no infinity or NaN.
     private static float Finite(float value) => float.IsFinite(value) ? value : float.MaxValue;
