@@ -85,11 +85,6 @@ public sealed class RunSubmission(
     {
         ArgumentNullException.ThrowIfNull(options);
         var config = Parse(yaml, requireModel);
-        if (options.Sanity && config.Privacy is not null)
-            throw new InvalidInputException(
-                "The sanity check fits rows without noise, so it cannot be combined with 'privacy'. Run it on public data without that key."
-            );
-
         var id = runId ?? GenerateId(config);
         projects.RequireNoProjectName(id);
         projects.Require(id, config.GetUses());

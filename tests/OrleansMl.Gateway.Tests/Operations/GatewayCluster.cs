@@ -70,6 +70,8 @@ public sealed class GatewayCluster : IAsyncLifetime
                 silo.Services.AddSingleton(_ => new PrivateDatasets(
                     Storage.GetRequiredService<ICatalog>()
                 ));
+                silo.Services.AddSingleton(_ => Storage.GetRequiredService<IArtifactReferences>());
+                silo.Services.AddSingleton<ImportProtection>();
                 silo.Services.AddSingleton<IDatasetImporter>(World.Importer);
                 // Nothing is expected of this world's rows, so that none are read.
                 silo.Services.AddSingleton(new DataValidation(World.Artifacts, null!, null!));
