@@ -1,7 +1,10 @@
 using Microsoft.AspNetCore.Http;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Gateway.Reports;
 
@@ -10,12 +13,16 @@ internal static class ReportAccess
 {
     /// <summary>A report shows rows, so reading it requires the permission to read its dataset.</summary>
     /// <exception cref="Operations.RequestException">The caller may not: 403.</exception>
-    public static Task RequireReadAsync(HttpContext context, ReportSummary report)
+    public static async Task RequireReadAsync(HttpContext context, ReportSummary report)
     {
-        if (report.Dataset is { } dataset)
-            Caller.Require(context, Permission.Read, ResourceKind.Dataset, dataset.Name);
-        if (report.TrainingDataset is { } training)
-            Caller.Require(context, Permission.Read, ResourceKind.Dataset, training.Name);
-        return Task.CompletedTask;
+        foreach (var id in new[] { report.Dataset, report.TrainingDataset }.OfType<DatasetVersionId>())
+        {
+            Caller.Require(context, Permission.Read, ResourceKind.Dataset, id.Name);
+
+            // A report outlives its task, so its dataset may have become private since.
+            var dataset = await context.Grain<IDatasetGrain>(id.Name).DescribeVersionAsync(id.Version, context.RequestAborted);
+            if (dataset?.Policy is not null)
+                throw new AccessRefusedException($"The report on {report.Model} shows rows of '{id.Name}', which is now private. Compute a report on another dataset.");
+        }
     }
 }

@@ -118,9 +118,9 @@ internal sealed record ReportSubject(
 
         var training = await grains
             .GetGrain<IDatasetGrain>(id.Name)
-            .GetVersionAsync(id.Version, cancellationToken);
+            .DescribeVersionAsync(id.Version, cancellationToken);
         return
-            training is not null
+            training is { Policy: null }
             && dataset.Schema.All(column =>
                 training.Schema.Any(other => HaveSameType(column, other))
             )

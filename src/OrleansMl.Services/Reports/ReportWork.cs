@@ -55,7 +55,7 @@ internal sealed class ReportWork(
         var request = work.Document with
         {
             Model = work.MadeOf[0]["model/".Length..],
-            Dataset = work.MadeOf.ElementAtOrDefault(1)?["data/".Length..],
+            Dataset = work.MadeOf.ElementAtOrDefault(1)?["data/".Length..] ?? work.Document.Dataset,
         };
         var subject = await ReportSubject.FindAsync(grains, request, stop);
         var worker = request.Full
