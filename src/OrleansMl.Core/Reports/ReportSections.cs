@@ -6,7 +6,7 @@ public static class ReportSections
     /// <summary>Scores, curves and slices.</summary>
     public const string Performance = "performance";
 
-    /// <summary>Training diagnostics and suspicious rows.</summary>
+    /// <summary>Training diagnostics.</summary>
     public const string Debugging = "debugging";
 
     /// <summary>Feature importance and attributions.</summary>
