@@ -15,14 +15,20 @@ internal static class ReportAccess
     /// <exception cref="Operations.RequestException">The caller may not: 403.</exception>
     public static async Task RequireReadAsync(HttpContext context, ReportSummary report)
     {
-        foreach (var id in new[] { report.Dataset, report.TrainingDataset }.OfType<DatasetVersionId>())
+        foreach (
+            var id in new[] { report.Dataset, report.TrainingDataset }.OfType<DatasetVersionId>()
+        )
         {
             Caller.Require(context, Permission.Read, ResourceKind.Dataset, id.Name);
 
             // A report outlives its task, so its dataset may have become private since.
-            var dataset = await context.Grain<IDatasetGrain>(id.Name).DescribeVersionAsync(id.Version, context.RequestAborted);
+            var dataset = await context
+                .Grain<IDatasetGrain>(id.Name)
+                .DescribeVersionAsync(id.Version, context.RequestAborted);
             if (dataset?.Policy is not null)
-                throw new AccessRefusedException($"The report on {report.Model} shows rows of '{id.Name}', which is now private. Compute a report on another dataset.");
+                throw new AccessRefusedException(
+                    $"The report on {report.Model} shows rows of '{id.Name}', which is now private. Compute a report on another dataset."
+                );
         }
     }
 }
