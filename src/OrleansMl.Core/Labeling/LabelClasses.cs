@@ -40,6 +40,24 @@ public sealed class LabelClasses
     /// <summary>Returns the index for a class name or index; null if the value is neither.</summary>
     public short? Find(string value) => _indexes.TryGetValue(value, out var index) ? index : null;
 
+    /// <summary>
+    /// Returns the index for a model's class. A binary model says true and false, whichever words it was trained on. An integer is
+    /// never taken as an index, because the model may number its classes differently.
+    /// </summary>
+    public short? FindPredicted(string label)
+    {
+        if (_indexes.TryGetValue(label, out var index) && Names[index] == label)
+            return index;
+
+        string[] spellings = label switch
+        {
+            "true" => ["true", "yes", "1"],
+            "false" => ["false", "no", "0"],
+            _ => [],
+        };
+        return Names.FirstOrDefault(name => spellings.Contains(name, StringComparer.OrdinalIgnoreCase)) is { } match ? Find(match) : null;
+    }
+
     /// <summary>Converts a column of votes or labels. Missing values become <see cref="None"/>.</summary>
     /// <param name="column">The column.</param>
     /// <param name="values">A batch of its values.</param>

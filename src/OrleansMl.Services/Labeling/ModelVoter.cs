@@ -73,7 +73,7 @@ internal sealed class ModelVoter(
 
     private short VoteFor(string vote, PredictedValue prediction)
     {
-        var wanted = function.Predicts ?? vote;
+        var wanted = function.Predicts ?? ModelClassOf(vote, prediction);
         if (
             prediction.Probabilities is { Count: < PredictedValue.MaxClasses } all
             && !all.ContainsKey(wanted)
@@ -93,6 +93,11 @@ internal sealed class ModelVoter(
         return matches ? classes.Find(vote)!.Value : LabelClasses.None;
     }
 
+    private string ModelClassOf(string vote, PredictedValue prediction) =>
+        prediction.Probabilities is { } all && !all.ContainsKey(vote)
+            ? all.Keys.FirstOrDefault(name => classes.FindPredicted(name) == classes.Find(vote), vote)
+            : vote;
+
     private short VoteForPredicted(PredictedValue prediction)
     {
         if (
@@ -103,9 +108,9 @@ internal sealed class ModelVoter(
         if (prediction.Confidence < function.Threshold)
             return LabelClasses.None;
 
-        return classes.Find(label)
+        return classes.FindPredicted(label)
             ?? throw new InvalidInputException(
-                $"Model {model} predicts '{label}', which is not one of the classes {string.Join(", ", classes.Names.Take(20))}. Map one of its classes to a vote, for example 'predicts: {label}' with 'vote: {classes.Names[^1]}'."
+                $"Model {model} predicts '{label}', which is not one of the classes {string.Join(", ", classes.Names.Take(20))}. Set 'predicts' to one of the model's classes, and 'vote' to the class that it stands for."
             );
     }
 

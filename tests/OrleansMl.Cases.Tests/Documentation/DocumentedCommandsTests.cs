@@ -51,6 +51,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/operations/security.md",
         "docs/reference/cli.md",
         "docs/reference/sql-expressions.md",
+        "docs/tutorials/spam-filter.md",
     ];
 
     /// <summary>Every page with a call of curl.</summary>

@@ -67,6 +67,14 @@ public sealed class VoterTests
     }
 
     [Fact]
+    public void A_model_class_is_matched_by_name_and_never_by_position()
+    {
+        Assert.Equal((short)0, new LabelClasses(["Yes", "No"]).FindPredicted("true"));
+        Assert.Null(new LabelClasses(["ham", "spam"]).FindPredicted("true"));
+        Assert.Null(new LabelClasses(["ham", "spam"]).FindPredicted("1"));
+    }
+
+    [Fact]
     public void A_row_keeps_its_ID_when_its_key_column_changes_from_integers_to_numbers()
     {
         var column = new DatasetColumn { Name = "id", Kind = ColumnKind.Integer };
