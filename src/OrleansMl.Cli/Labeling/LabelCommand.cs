@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansMl.Cli.Work;
 using Spectre.Console;
 
 namespace OrleansMl.Cli.Labeling;

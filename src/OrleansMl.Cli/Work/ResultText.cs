@@ -1,5 +1,4 @@
 using System.Text.Json;
-using OrleansMl.Cli.Labeling;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Screening;

@@ -55,7 +55,11 @@ public sealed class LabelClasses
             "false" => ["false", "no", "0"],
             _ => [],
         };
-        return Names.FirstOrDefault(name => spellings.Contains(name, StringComparer.OrdinalIgnoreCase)) is { } match ? Find(match) : null;
+        return
+            Names.FirstOrDefault(name => spellings.Contains(name, StringComparer.OrdinalIgnoreCase))
+                is { } match
+            ? Find(match)
+            : null;
     }
 
     /// <summary>Converts a column of votes or labels. Missing values become <see cref="None"/>.</summary>

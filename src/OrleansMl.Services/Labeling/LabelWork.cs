@@ -78,24 +78,18 @@ public sealed class LabelWork(
             .. human.Notes,
         ];
 
-        // An attempt that finds newer manual labels writes other shards, so it is a different command.
-        var commandId = $"label/{Derivations.HashOf(work.Id, $"{human.Revision}")}";
         var inputs = InputsOf(resolved, human.Revision);
-        var commit = await writer.WriteAsync(commandId, resolved, labels, stop) with
+        var origin = new DatasetOrigin
         {
-            Source = $"{resolved.Dataset.Id} with {resolved.Id}",
-            Reading = model is null ? notes : [model.Explanation, .. notes],
-            Origin = new DatasetOrigin
-            {
-                Hash = Derivations.HashOf(Kind, commandId),
-                LabelingInputs = [.. inputs.Distinct()],
-            },
+            Hash = Derivations.HashOf([Kind, .. inputs]),
+            LabelingInputs = [.. inputs.Distinct()],
         };
-
-        await LabelingLineage.RecordAsync(derivations, resolved, stop);
-        var manifest = await GrainRetry.CallAsync(
-            () => Dataset(resolved.Labeling.Output).CommitAsync(commit, stop),
-            time,
+        var manifest = await StoreAsync(
+            work.Id,
+            resolved,
+            labels,
+            origin,
+            model is null ? notes : [model.Explanation, .. notes],
             stop
         );
         return Describe(resolved, manifest, labels, model) with
@@ -103,6 +97,40 @@ public sealed class LabelWork(
             Computed = VoteNotes.Computed(all),
             Notes = notes,
         };
+    }
+
+    private async Task<DatasetManifest> StoreAsync(
+        string task,
+        ResolvedLabeling resolved,
+        RowLabels labels,
+        DatasetOrigin origin,
+        IReadOnlyList<string> notes,
+        CancellationToken stop
+    )
+    {
+        // A document that spells the same inputs differently must not add a version, which would trigger another training.
+        var output = Dataset(resolved.Labeling.Output);
+        if (
+            await output.GetVersionAsync(version: null, stop) is { } latest
+            && latest.Origin?.Hash == origin.Hash
+        )
+            return latest;
+
+        // An attempt that finds newer manual labels writes other shards, so it is a different command.
+        var commit = await writer.WriteAsync(
+            $"label/{Derivations.HashOf(task, origin.Hash)}",
+            resolved,
+            labels,
+            stop
+        ) with
+        {
+            Source = $"{resolved.Dataset.Id} with {resolved.Id}",
+            Reading = notes,
+            Origin = origin,
+        };
+
+        await LabelingLineage.RecordAsync(derivations, resolved, stop);
+        return await GrainRetry.CallAsync(() => output.CommitAsync(commit, stop), time, stop);
     }
 
     private static IReadOnlyList<string> InputsOf(ResolvedLabeling resolved, long revision) =>

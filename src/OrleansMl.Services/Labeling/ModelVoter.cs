@@ -95,7 +95,10 @@ internal sealed class ModelVoter(
 
     private string ModelClassOf(string vote, PredictedValue prediction) =>
         prediction.Probabilities is { } all && !all.ContainsKey(vote)
-            ? all.Keys.FirstOrDefault(name => classes.FindPredicted(name) == classes.Find(vote), vote)
+            ? all.Keys.FirstOrDefault(
+                name => classes.FindPredicted(name) == classes.Find(vote),
+                vote
+            )
             : vote;
 
     private short VoteForPredicted(PredictedValue prediction)

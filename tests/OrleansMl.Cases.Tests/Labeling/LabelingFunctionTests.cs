@@ -129,6 +129,11 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
         Assert.Equal("call me back tomorrow", $"{rows[4].GetProperty("text")}");
         Assert.True((await _client.Labelings.ApplyAsync("out", cancellationToken: Token)).IsReused);
 
+        Assert.Equal(
+            result.Dataset,
+            (await _client.Labelings.ApplyAsync("out@1", cancellationToken: Token)).Dataset
+        );
+
         var lineage = (await Silo.Oml("lineage", "data", "out-labeled")).Done().Out;
         Assert.Contains("function/out-shared:win@1", lineage);
         Assert.Contains("function/out:elsewhere@1", lineage);

@@ -1,7 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Labeling;
 
-namespace OrleansMl.Cli.Labeling;
+namespace OrleansMl.Cli.Work;
 
 /// <summary>Prints labelings, their analyses and their results.</summary>
 internal static class LabelingText
