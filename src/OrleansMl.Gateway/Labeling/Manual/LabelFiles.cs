@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.Net.Http.Headers;
 using OrleansMl.Contracts.Labeling.Manual;
 using OrleansMl.Contracts.Trust;
@@ -15,7 +16,7 @@ internal static class LabelFiles
 {
     public static async Task<LabelReceipt> ImportAsync(
         string labeling,
-        IManualLabeling manual,
+        [FromServices] IManualLabeling manual,
         ImportSlots slots,
         Spool spool,
         HttpContext context
@@ -48,7 +49,7 @@ internal static class LabelFiles
     /// <summary>Sends the labels. A failure after the first byte aborts the connection, so the download never looks complete.</summary>
     public static async Task ExportAsync(
         string labeling,
-        IManualLabeling manual,
+        [FromServices] IManualLabeling manual,
         ExportSlots slots,
         HttpContext context
     )

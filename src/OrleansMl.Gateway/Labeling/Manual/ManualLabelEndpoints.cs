@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts.Labeling.Manual;
@@ -90,7 +91,7 @@ internal static class ManualLabelEndpoints
 
     internal static Task<LabelQueue> NextAsync(
         string labeling,
-        IManualLabeling manual,
+        [FromServices] IManualLabeling manual,
         HttpContext context
     ) =>
         manual.NextAsync(
@@ -102,7 +103,7 @@ internal static class ManualLabelEndpoints
 
     internal static Task<LabelQueue> ReviewAsync(
         string labeling,
-        IManualLabeling manual,
+        [FromServices] IManualLabeling manual,
         HttpContext context
     ) =>
         manual.ReviewAsync(
@@ -114,13 +115,13 @@ internal static class ManualLabelEndpoints
 
     private static Task<LabelProgress> GetProgressAsync(
         string labeling,
-        IManualLabeling manual,
+        [FromServices] IManualLabeling manual,
         HttpContext context
     ) => manual.GetProgressAsync(CallOf(labeling, context), context.RequestAborted);
 
     private static Task<LabelAgreement> GetAgreementAsync(
         string labeling,
-        IManualLabeling manual,
+        [FromServices] IManualLabeling manual,
         HttpContext context
     ) => manual.GetAgreementAsync(CallOf(labeling, context), context.RequestAborted);
 
@@ -150,7 +151,7 @@ internal static class ManualLabelEndpoints
 
     private static async Task<LabelReceipt> SetAsync(
         string labeling,
-        IManualLabeling manual,
+        [FromServices] IManualLabeling manual,
         HttpContext context
     ) =>
         await StoreAsync(

@@ -49,7 +49,13 @@ internal sealed class ReviewQueue(LabelingWorkspaces workspaces, WorkspaceRows r
     // Parts are equal ranges of the index, so that a row stays in its part when others are labeled.
     private static (int[] Entries, int Parts) SelectPart(EntryLabels labels, int part, int limit)
     {
-        int[] labeled = [.. labels.Entries.Where(entry => labels.ClassOf(entry) >= 0)];
+        // Correcting only the test labels that a classifier contradicts would inflate the test metrics.
+        int[] labeled =
+        [
+            .. labels.Entries.Where(entry =>
+                labels.ClassOf(entry) >= 0 && !labels.Index.IsTest(entry)
+            ),
+        ];
         var parts = Math.Max(1, (labeled.Length + limit - 1) / limit);
         if (part < 1 || part > parts)
             throw new InvalidInputException(
@@ -157,7 +163,7 @@ internal sealed class ReviewQueue(LabelingWorkspaces workspaces, WorkspaceRows r
     private static IEnumerable<string> Notes(int checkedRows, int part, int parts)
     {
         if (checkedRows == 0)
-            yield return $"Only ties and disputes are listed: a classifier checks the labels once there are {ActiveSelection.MinLabels}.";
+            yield return $"Only ties and disputes are listed: a classifier checks the labels once there are {ActiveSelection.MinLabels} outside the test split.";
         else if (parts > 1)
             yield return $"A classifier checked {checkedRows} labeled rows, which are part {part} of {parts}. Request the other parts to check the rest.";
     }
