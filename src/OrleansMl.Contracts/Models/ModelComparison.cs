@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Models;
 
 /// <summary>A comparison of two model versions on the same rows.</summary>
@@ -29,6 +31,10 @@ public sealed record ModelComparison
 
     /// <summary>Says which labels the scores use, if labeling functions labeled some rows; otherwise null.</summary>
     public string? LabelNote { get; init; }
+
+    /// <summary>Whether the scores include rows that labeling functions labeled.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasFunctionLabels { get; init; }
 
     /// <summary>The scores of each output: first on all rows, then on each slice.</summary>
     public required IReadOnlyList<SliceScore> Slices { get; init; }

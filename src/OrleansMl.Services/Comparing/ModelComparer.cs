@@ -142,6 +142,7 @@ public sealed class ModelComparer(
                 Dataset = dataset.Id,
                 Unanswered = unanswered,
                 Slices = scores,
+                HasFunctionLabels = weakLabels.Any(labels => document.Split == "test" ? !labels.TestsOnHumanLabels : labels.HasFunctionRows),
                 LabelNote = ProbabilisticLabels.Describe(weakLabels, document.Split),
             };
     }

@@ -45,6 +45,10 @@ public static class LeakageChecks
         var ownLabels = OwnLabelCheck
             .Run(data)
             .Where(warning => leaks.All(leak => leak.Column != warning.Column));
+
+        // A gap between the functions' labels in training and people's labels in the test shows poor functions, not overfitting.
+        var isWeak = ProbabilisticLabels.FindAll(job.Dataset, plan.Model.Heads.Select(head => head.Column)).Any(labels => labels.HasFunctionRows);
+        var comparable = evaluations.Where(evaluation => !isWeak || evaluation.Split != "test").ToList();
         return
         [
             .. leaks,
@@ -55,7 +59,7 @@ public static class LeakageChecks
                 job.Dataset,
                 columns => data.Read(columns.Select(data.Column))
             ),
-            .. OverfittingCheck.Run(plan.Model, evaluations),
+            .. OverfittingCheck.Run(plan.Model, comparable),
         ];
     }
 }
