@@ -27,7 +27,9 @@ public static class Promotions
                 $"{comparison.Model} returned no prediction for {comparison.Unanswered} rows that {other} can predict"
             );
         var failed = Failed(comparison.Slices, demand);
-        var basis = comparison.HasFunctionLabels ? " on labels from labeling functions, not from people" : "";
+        var basis = comparison.HasFunctionLabels
+            ? " on labels from labeling functions, not from people"
+            : "";
         return failed.Count == 0
             ? (true, $"it beats {other}{basis}: {Describe(comparison.Slices)}")
             : (false, $"{comparison.Model} does not beat {other}{basis}: {Describe(failed)}");

@@ -142,7 +142,9 @@ public sealed class ModelComparer(
                 Dataset = dataset.Id,
                 Unanswered = unanswered,
                 Slices = scores,
-                HasFunctionLabels = weakLabels.Any(labels => document.Split == "test" ? !labels.TestsOnHumanLabels : labels.HasFunctionRows),
+                HasFunctionLabels = weakLabels.Any(labels =>
+                    document.Split == "test" ? !labels.TestsOnHumanLabels : labels.HasFunctionRows
+                ),
                 LabelNote = ProbabilisticLabels.Describe(weakLabels, document.Split),
             };
     }

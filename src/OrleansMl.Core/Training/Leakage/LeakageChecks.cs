@@ -47,8 +47,12 @@ public static class LeakageChecks
             .Where(warning => leaks.All(leak => leak.Column != warning.Column));
 
         // A gap between the functions' labels in training and people's labels in the test shows poor functions, not overfitting.
-        var isWeak = ProbabilisticLabels.FindAll(job.Dataset, plan.Model.Heads.Select(head => head.Column)).Any(labels => labels.HasFunctionRows);
-        var comparable = evaluations.Where(evaluation => !isWeak || evaluation.Split != "test").ToList();
+        var isWeak = ProbabilisticLabels
+            .FindAll(job.Dataset, plan.Model.Heads.Select(head => head.Column))
+            .Any(labels => labels.HasFunctionRows);
+        var comparable = evaluations
+            .Where(evaluation => !isWeak || evaluation.Split != "test")
+            .ToList();
         return
         [
             .. leaks,
