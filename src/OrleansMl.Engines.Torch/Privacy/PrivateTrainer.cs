@@ -21,6 +21,9 @@ namespace OrleansMl.Engines.Torch.Privacy;
 /// </remarks>
 internal sealed class PrivateTrainer : TrainingAttempt
 {
+    // The accountant takes far longer than an epoch of a small table, so it runs only about this many times.
+    private const int EpsilonReports = 20;
+
     private readonly TrainingPlan _plan;
     private readonly PrivacyPlan _privacy;
     private readonly bool _isDatasetPrivate;
@@ -144,13 +147,20 @@ internal sealed class PrivateTrainer : TrainingAttempt
                 $"The weights at step {_step} are not finite: training has diverged. Lower trainer.optimizer.learning_rate."
             );
 
+        var epochsPerReport = Math.Max(1, Length.TotalSteps / Length.StepsPerEpoch / EpsilonReports);
+        if (_step == Length.TotalSteps || _step / Length.StepsPerEpoch % epochsPerReport == 0)
+            ReportEpsilon();
+        if (!_isDatasetPrivate && Tables.Validation.Rows > 0)
+            Report("validation", Clock.Pause(() => Evaluate(Tables.Validation)).Compute());
+    }
+
+    private void ReportEpsilon()
+    {
         var guarantee = _privacy.Guarantee;
         var spent = PldAccountant
             .Empty.Add(guarantee.NoiseMultiplier, guarantee.SamplingRate, _step)
             .Epsilon(guarantee.Delta);
         Report("train", new Dictionary<string, double> { ["epsilon"] = spent });
-        if (!_isDatasetPrivate && Tables.Validation.Rows > 0)
-            Report("validation", Clock.Pause(() => Evaluate(Tables.Validation)).Compute());
     }
 
     private void Report(string series, IReadOnlyDictionary<string, double> values) =>
