@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using OrleansMl.Benchmarks.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Adversarial;
@@ -16,6 +17,8 @@ namespace OrleansMl.Benchmarks.Reports;
 internal static class AttacksPart
 {
     private const int PgdSteps = 20;
+    private const int TrimThreshold = -1;
+    private const int MmapThreshold = -3;
 
     // At the smaller ε about half of the rows survive every step, which is the harder case for both agreement and time.
     private static readonly double[] Strengths = [0.03, 0.1];
@@ -26,6 +29,10 @@ internal static class AttacksPart
         CancellationToken cancellationToken
     )
     {
+        // Attacks run in workers, which the silo starts with these allocator settings (see WorkerLauncher).
+        if (SetAllocator(MmapThreshold, 32 << 20) == 0 || SetAllocator(TrimThreshold, 1_000_000_000) == 0)
+            throw new InvalidOperationException("The C library rejected the workers' allocator settings.");
+
         var data = new FashionMnist(options.Data, 20_000, validate: true);
         return
         [
@@ -172,6 +179,10 @@ internal static class AttacksPart
             }
         );
     }
+
+    [DllImport("libc", EntryPoint = "mallopt")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int SetAllocator(int parameter, int value);
 
     private static string Text(double value) => value.ToString("G9", CultureInfo.InvariantCulture);
 }
