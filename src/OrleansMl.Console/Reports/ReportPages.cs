@@ -42,7 +42,8 @@ internal static class ReportPages
             .MapGet(
                 "/models/{model}/versions/{reference}/report.html",
                 // ASP.NET Core's route analyzer crashes on a method group from another assembly.
-                (string model, string reference, ModelReports reports, HttpContext context) => ReportEndpoints.DownloadAsync(model, reference, reports, context)
+                (string model, string reference, ModelReports reports, HttpContext context) =>
+                    ReportEndpoints.DownloadAsync(model, reference, reports, context)
             )
             .Needs(Permission.Read, ModelScope.Route);
         pages

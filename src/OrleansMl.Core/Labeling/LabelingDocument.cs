@@ -73,7 +73,7 @@ public sealed record LabelingDocument
 
     /// <summary>The treatment of rows without a label.</summary>
     [Key(
-        "What happens to rows with neither a vote nor a label from people: drop leaves them out, keep leaves their label empty, and prior gives them the label model's probabilities for a row without votes."
+        "What happens to rows with neither a vote nor a label from people: drop leaves them out, keep leaves their label empty, and prior gives them the label model's probabilities for a row without votes. With 30 or more known labels auto means prior, and otherwise drop."
     )]
     public UnlabeledRows Unlabeled { get; init; }
 

@@ -147,7 +147,10 @@ internal sealed class PrivateTrainer : TrainingAttempt
                 $"The weights at step {_step} are not finite: training has diverged. Lower trainer.optimizer.learning_rate."
             );
 
-        var epochsPerReport = Math.Max(1, Length.TotalSteps / Length.StepsPerEpoch / EpsilonReports);
+        var epochsPerReport = Math.Max(
+            1,
+            Length.TotalSteps / Length.StepsPerEpoch / EpsilonReports
+        );
         if (_step == Length.TotalSteps || _step / Length.StepsPerEpoch % epochsPerReport == 0)
             ReportEpsilon();
         if (!_isDatasetPrivate && Tables.Validation.Rows > 0)

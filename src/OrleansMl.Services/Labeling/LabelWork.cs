@@ -162,7 +162,7 @@ public sealed class LabelWork(
         if (!hasVotes)
         {
             var unlabeled =
-                document.Unlabeled is UnlabeledRows.Prior ? UnlabeledRows.Drop : document.Unlabeled;
+                document.Unlabeled is UnlabeledRows.Keep ? UnlabeledRows.Keep : UnlabeledRows.Drop;
             return (null, new RowLabels(document.Classes, human.Labels, columns, [], unlabeled));
         }
 
@@ -180,15 +180,14 @@ public sealed class LabelWork(
             new LabelModelOptions(LabelModelText.Parse(document.LabelModel)),
             stop
         );
+
+        // Dropping the rows without votes distorts the class frequencies, but only known labels show what those rows are.
+        var uncovered = document.Unlabeled;
+        if (uncovered is UnlabeledRows.Auto)
+            uncovered = model.Scores.Count > 0 ? UnlabeledRows.Prior : UnlabeledRows.Drop;
         return (
             model,
-            new RowLabels(
-                document.Classes,
-                human.Labels,
-                columns,
-                model.Probabilities,
-                document.Unlabeled
-            )
+            new RowLabels(document.Classes, human.Labels, columns, model.Probabilities, uncovered)
         );
     }
 

@@ -30,8 +30,13 @@ internal static class AttacksPart
     )
     {
         // Attacks run in workers, which the silo starts with these allocator settings (see WorkerLauncher).
-        if (SetAllocator(MmapThreshold, 32 << 20) == 0 || SetAllocator(TrimThreshold, 1_000_000_000) == 0)
-            throw new InvalidOperationException("The C library rejected the workers' allocator settings.");
+        if (
+            SetAllocator(MmapThreshold, 32 << 20) == 0
+            || SetAllocator(TrimThreshold, 1_000_000_000) == 0
+        )
+            throw new InvalidOperationException(
+                "The C library rejected the workers' allocator settings."
+            );
 
         var data = new FashionMnist(options.Data, 20_000, validate: true);
         return

@@ -50,7 +50,11 @@ public static class LabelModelSelection
                 ? []
                 :
                 [
-                    Score(LabelModelKind.MajorityVote, labeled, _ => majority),
+                    Score(
+                        LabelModelKind.MajorityVote,
+                        labeled,
+                        rows => MajorityVote.WithLabels(majority, rows)
+                    ),
                     Score(LabelModelKind.Generative, labeled, _ => generative.Weights),
                     Score(LabelModelKind.WeightedVote, labeled, FitWeighted),
                 ];
@@ -58,7 +62,7 @@ public static class LabelModelSelection
         var (chosen, reason) = Choose(options.Kind, scores, generative.Objection, labeled.Count);
         var model = chosen switch
         {
-            LabelModelKind.MajorityVote => majority,
+            LabelModelKind.MajorityVote => MajorityVote.WithLabels(majority, labeled),
             LabelModelKind.Generative => generative.Weights,
             _ => FitWeighted(labeled),
         };

@@ -6,6 +6,9 @@ internal static class MajorityVote
     // A single vote gives its class 90%.
     private const double SingleVoteOdds = 9;
 
+    // The class frequencies of the rows with votes count as this many labeled rows without votes.
+    private const double PriorRows = 5;
+
     // Small enough that they only break ties, and large enough to survive in 32-bit probabilities.
     private const double SpecificityWeight = 2e-3;
     private const double FrequencyWeight = 2e-5;
@@ -31,6 +34,18 @@ internal static class MajorityVote
         {
             Unvoted = frequencies,
         };
+    }
+
+    /// <summary>Updates the probabilities of rows without votes with the known labels of such rows.</summary>
+    public static VoteWeights WithLabels(
+        VoteWeights majority,
+        IReadOnlyList<(int[] Votes, short Label)> rows
+    )
+    {
+        var counts = Array.ConvertAll(majority.Unvoted!, score => PriorRows * Math.Exp(score));
+        foreach (var (_, label) in rows.Where(row => row.Votes.Length == 0))
+            counts[label]++;
+        return majority with { Unvoted = Array.ConvertAll(counts, count => Math.Log(count)) };
     }
 
     private static double[] Frequencies(VoteFeatures features, int[][] sample)
