@@ -98,13 +98,13 @@ def clinic(silo, tmp_path_factory):
 
     client.set_dataset_privacy(DATASET, 3, columns=COLUMNS)
     assert client.append_dataset(DATASET, path).raw["statistics"] == []
-    status, _ = silo.http(
+    status, run = silo.http(
         "POST",
         "/api/v1/runs",
         {"runId": RUN, "config": json.dumps(CONFIG | {"dataset": f"{DATASET}@1", "privacy": {"epsilon": 2}})},
         guest,
     )
-    assert status == 202
+    assert status == 202, run
     sign_in(silo, guest)(f"/api/v1/runs/{RUN}/events")
     return {"owner": owner, "guest": guest, "secrets": secrets, "values": values, "hashes": hashes}
 

@@ -68,10 +68,8 @@ public sealed class ConsoleRouteTests(ConsoleWorld world)
                 endpoint.RoutePattern.Parameters.Any(parameter => parameter.Name == "model")
             ),
             endpoint =>
-                Assert.Equal(
-                    ModelScope.Route,
-                    endpoint.Metadata.GetMetadata<AccessRequirement>()!.Scope
-                )
+                // Submitting a task needs access to all models, which is stricter.
+                Assert.Contains(endpoint.Metadata.GetMetadata<AccessRequirement>()!.Scope, new[] { ModelScope.Route, ModelScope.All })
         );
 
     [Fact]
