@@ -69,7 +69,10 @@ public sealed class ConsoleRouteTests(ConsoleWorld world)
             ),
             endpoint =>
                 // Submitting a task needs access to all models, which is stricter.
-                Assert.Contains(endpoint.Metadata.GetMetadata<AccessRequirement>()!.Scope, new[] { ModelScope.Route, ModelScope.All })
+                Assert.Contains(
+                    endpoint.Metadata.GetMetadata<AccessRequirement>()!.Scope,
+                    new[] { ModelScope.Route, ModelScope.All }
+                )
         );
 
     [Fact]

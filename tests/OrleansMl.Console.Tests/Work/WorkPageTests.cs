@@ -65,9 +65,12 @@ public sealed class WorkPageTests(ConsoleWorld world, Browser browser)
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync(ConsoleWorld.Key, "/console/work?phase=succeeded");
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "import" }).First.ClickAsync();
-        
+
         // Other tests import into the same silo, so the newest import varies.
-        await Expect(tab.Page.Locator(".bar")).ToContainTextAsync(new Regex(@"\(100%\), [\d,]+ rows", RegexOptions.None, TimeSpan.FromSeconds(1)));
+        await Expect(tab.Page.Locator(".bar"))
+            .ToContainTextAsync(
+                new Regex(@"\(100%\), [\d,]+ rows", RegexOptions.None, TimeSpan.FromSeconds(1))
+            );
 
         var (_, secret) = await world.CreateKeyAsync(AccessRole.Reader, ConsoleWorld.Model);
         await using var limited = await browser.OpenAsync(world.Silo.Url);

@@ -114,6 +114,13 @@ public sealed class TrainingPlannerPropertyTests
                                 .Order.Select(l => (l, 300L)),
                         ]
                     ),
+                    _ when config.Privacy?.Columns.GetValueOrDefault(f.Column)
+                            is { Min: not null } => Manifests.Values(
+                        f.Column,
+                        ColumnKind.Integer,
+                        ("0", 500),
+                        ("1", 500)
+                    ),
                     _ => Manifests.Values(
                         f.Column,
                         ColumnKind.Text,
