@@ -16,7 +16,7 @@ PROTECTED = {"email": "drop", "member": "pseudonymize"}
 
 @pytest.fixture(scope="module")
 def client(url, project_key):
-    return orleansml.Client(url, project_key("gym"))
+    return orleansml.Client(url, project_key("pharmacy"))
 
 
 def pseudonyms(client, name, data):
@@ -25,9 +25,9 @@ def pseudonyms(client, name, data):
 
 def test_an_import_warns_until_the_column_has_an_action(client):
     with pytest.warns(orleansml.DataWarning, match=r"'email' \(email addresses\)"):
-        flagged = client.import_dataset("gym.flagged", PEOPLE.assign(email=["a@example.com", "b@example.com"]))
+        flagged = client.import_dataset("pharmacy.flagged", PEOPLE.assign(email=["a@example.com", "b@example.com"]))
     with pytest.warns(orleansml.DataWarning, match="earlier versions still contain the original values of 'email'"):
-        client.import_dataset("gym.flagged", PEOPLE, personal_data="drop")
+        client.import_dataset("pharmacy.flagged", PEOPLE, personal_data="drop")
 
     assert flagged.personal_data.kinds["email"] == ["email"]
 
@@ -35,20 +35,20 @@ def test_an_import_warns_until_the_column_has_an_action(client):
 def test_pseudonyms_join_across_formats_and_datasets_but_not_across_projects(client, url, project_key, tmp_path):
     PEOPLE.to_csv(tmp_path / "people.csv", index=False)
 
-    members = pseudonyms(client, "gym.members", PEOPLE)
+    members = pseudonyms(client, "pharmacy.members", PEOPLE)
 
-    assert pseudonyms(client, "gym.visits", tmp_path / "people.csv") == members
-    assert pseudonyms(client, "gym.floats", PEOPLE.astype({"member": float})) == members
+    assert pseudonyms(client, "pharmacy.visits", tmp_path / "people.csv") == members
+    assert pseudonyms(client, "pharmacy.floats", PEOPLE.astype({"member": float})) == members
     assert not set(pseudonyms(orleansml.Client(url, project_key("gym")), "gym.members", PEOPLE)) & set(members)
 
 
 def test_later_appends_and_imports_are_protected_without_any_option(client):
-    members = pseudonyms(client, "gym.later", PEOPLE)
+    members = pseudonyms(client, "pharmacy.later", PEOPLE)
 
     with warnings.catch_warnings():
         warnings.simplefilter("error")
-        appended = client.append_dataset("gym.later", PEOPLE).to_pandas()
-        replaced = client.import_dataset("gym.later", PEOPLE).to_pandas()
+        appended = client.append_dataset("pharmacy.later", PEOPLE).to_pandas()
+        replaced = client.import_dataset("pharmacy.later", PEOPLE).to_pandas()
 
     assert list(appended.columns) == list(replaced.columns) == ["member", "age"]
     assert list(appended.member) == members * 2
@@ -69,7 +69,7 @@ def test_no_file_of_the_silo_keeps_a_protected_value(client, silo, tmp_path):
                 continue
         return found
 
-    client.import_dataset("gym.erased", tmp_path / "secret.csv", personal_data="pseudonymize")
+    client.import_dataset("pharmacy.erased", tmp_path / "secret.csv", personal_data="pseudonymize")
 
     # The upload is deleted just after its task has ended.
     deadline = time.monotonic() + 60
