@@ -23,7 +23,7 @@ internal sealed class ReportQueueGrain(
     private const int MaxPerModel = 3;
     private const int MaxPromotions = 1_000;
 
-    // A report that ends its silo, for example by exhausting the memory, must not do so again and again.
+    // A report that crashes its silo, for example by exhausting memory, must not be retried indefinitely.
     private const int MaxAttempts = 2;
     private static readonly TimeSpan Lease = TimeSpan.FromMinutes(2);
 

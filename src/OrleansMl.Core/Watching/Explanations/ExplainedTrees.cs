@@ -38,8 +38,8 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
         );
         var (ours, other) = (TreeRow.Of(plan, row), TreeRow.Of(plan, baseline));
         head = SourceOf(head, ours);
-        var learnt = trees[head.Name];
-        var (score, begin) = (Scores(learnt, ours), Scores(learnt, other));
+        var fitted = trees[head.Name];
+        var (score, begin) = (Scores(fitted, ours), Scores(fitted, other));
         // Of two classes the trees tell the second from the first.
         var isOfTwo = head.Type is FeatureType.Category && score.Length == 1;
         var width = isOfTwo ? 2 : score.Length;
@@ -65,8 +65,8 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
         var shapley = new TreeShapley([Widen(other)], PlayersOf(playerOf), players);
         double[][] rows = [Widen(ours)];
         double[][] contributions = [new double[players]];
-        for (var i = place; i < learnt.Trees.Count; i += score.Length)
-            shapley.Add(learnt.Trees[i], scale, rows, contributions);
+        for (var i = place; i < fitted.Trees.Count; i += score.Length)
+            shapley.Add(fitted.Trees[i], scale, rows, contributions);
         return (
             new AttributionResult(
                 (score[place] * scale) + shift,
