@@ -181,7 +181,7 @@ public sealed record FeatureViewPlan
         return FeatureColumns.Holds(column.Kind)
             ? new RowExpression(feature.Name, column.Name, column.Kind)
             : throw new InvalidInputException(
-                $"Column '{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}. A view can serve only scalars and vectors, and a vector requires the aggregation 'last'. Remove the feature or its aggregation."
+                $"Column '{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}. A feature view can serve only scalars and vectors. Vectors support only the aggregation 'last'. Remove the feature or its aggregation."
             );
     }
 

@@ -175,7 +175,7 @@ public sealed class FlowRunScheduler
         var count = list.GetArrayLength();
         if (count + Size > FlowPlan.MostSteps)
             throw new InvalidInputException(
-                $"for_each: a run can have at most {FlowPlan.MostSteps} steps, and one step for each of this list's {count} items would bring the total above that."
+                $"for_each: the list has too many items ({count}). Each item adds a step, and a flow run can have at most {FlowPlan.MostSteps} steps."
             );
 
         _itemCounts[step.Name] = count;

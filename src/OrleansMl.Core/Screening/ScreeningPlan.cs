@@ -112,11 +112,11 @@ public sealed record ScreeningPlan(
             .Sum(column => column.Count);
         if (labeled < MinRows || labeled < 5L * classes || classes > MaxClasses)
             throw new InvalidInputException(
-                $"Screening needs at least {MinRows} labeled rows, 5 per class on average, and at most {MaxClasses:N0} classes, but '{target}' of {dataset.Id} has {labeled:N0} labels in {classes:N0} classes."
+                $"Screening needs at least {MinRows} labeled rows and an average of 5 rows per class. It supports at most {MaxClasses:N0} classes. Column '{target}' of {dataset.Id} has {labeled:N0} labels in {classes:N0} classes."
             );
         if (dataset.Rows * classes > MaxPredictions)
             throw new InvalidInputException(
-                $"Screening supports at most {MaxPredictions:N0} rows × classes, but {dataset.Id} has {dataset.Rows:N0} rows and {classes:N0} classes. Screen it in parts."
+                $"Screening supports at most {MaxPredictions:N0} rows × classes, but {dataset.Id} has {dataset.Rows:N0} rows and {classes:N0} classes. Split the dataset and screen each part."
             );
     }
 

@@ -29,7 +29,7 @@ public static class SearchSubject
             return ask.Dataset is null && ask.Targets.Count == 0
                 ? ConfigOf(space).Dataset.ToString()
                 : throw new InvalidInputException(
-                    "search: 'dataset' and 'targets' cannot be combined with 'training', which already defines the dataset and outputs; remove either those two keys or 'training'."
+                    "search: 'dataset' and 'targets' cannot be combined with 'training', which already defines the dataset and outputs. Remove 'training', or remove both 'dataset' and 'targets'."
                 );
         return ask is { Dataset: { } dataset, Targets.Count: > 0 }
             ? dataset

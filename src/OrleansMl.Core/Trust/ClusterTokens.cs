@@ -124,7 +124,7 @@ public sealed class ClusterTokens(
 
     private static UnavailableException Unknown(VerifiedToken token, string id) =>
         new(
-            $"This silo has not refreshed the cluster's API keys recently, so it cannot verify that the token's API key '{token.Claims.Subject}' ({id}) is still valid; retry, or use another silo."
+            $"This silo cannot verify the token's API key '{token.Claims.Subject}' ({id}), because the silo's list of keys is out of date; retry, or use another silo."
         );
 
     private ClusterTokenClaims Check(string token, string cluster)

@@ -56,11 +56,11 @@ internal sealed class TablePlacement(
 
         if (plan.CrossValidation is not null)
             throw new InvalidInputException(
-                $"{size}, which is too large for cross-validation (also used by hyperparameter searches). Cross-validation keeps all rows in memory and can use at most {100 * budget.DatasetShare:0.#}% of {budget}. Train without 'cross_validation' to stream the rows from disk and score on the validation split. Alternatively, use fewer rows or columns, or raise the limit."
+                $"{size}, which is too large for cross-validation (also used by hyperparameter searches). Cross-validation keeps all rows in memory and can use at most {100 * budget.DatasetShare:0.#}% of {budget}. Train without 'cross_validation': training then streams the rows from disk and evaluates on the validation split. Alternatively, use fewer rows or columns, or raise the memory limit."
             );
         if (plan.Continuation?.Replay > 0 && rows * ReplayBytesPerRow > budget.AvailableBytes)
             throw new InvalidInputException(
-                $"The 'replay' setting needs an in-memory index of all {rows:N0} rows. The index takes {ByteSize.Format(rows * ReplayBytesPerRow)}, which does not fit within {budget}. Train on all rows instead of 'rows: new', or raise the limit."
+                $"The 'replay' setting needs an in-memory index of all {rows:N0} rows. The index takes {ByteSize.Format(rows * ReplayBytesPerRow)}, which does not fit within {budget}. Train on all rows instead of 'rows: new', or raise the memory limit."
             );
 
         _notes.Add(

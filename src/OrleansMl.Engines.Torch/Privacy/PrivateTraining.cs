@@ -77,7 +77,7 @@ internal sealed class PrivateTraining(
         {
 #pragma warning disable MA0054 // The original error may quote a row.
             throw new InvalidInputException(
-                $"The rows of {manifest.Id} could not be loaded. The reason is withheld because the dataset is private. Ask its owner to import it again."
+                $"The rows of {manifest.Id} could not be loaded. The reason is withheld because the dataset is private. Ask the dataset's owner to import it again."
             );
 #pragma warning restore MA0054
         }

@@ -126,7 +126,9 @@ internal sealed class AnalysisContext : IDisposable
     {
         using var onnx = File.OpenRead(_job.Analysis!.OnnxPath);
         return PlanFile.Find(onnx)
-            ?? throw new InvalidInputException("The model's file describes no single network.");
+            ?? throw new InvalidInputException(
+                "This analysis needs a model that consists of a single neural network."
+            );
     }
 
     private Network LoadNetwork()

@@ -41,7 +41,7 @@ internal static class UnseenRows
 
             if (document.Dataset is not null)
                 throw new InvalidInputException(
-                    $"dataset: {model.Id} was trained on test rows of {rows.Id}, because the time-based split on '{time}' moved when later rows were added. Compare on {trained.Dataset.Id} or a later version, or omit dataset."
+                    $"dataset: {model.Id} was trained on test rows of {rows.Id}. Adding later rows moved the boundary of the time-based split on '{time}'. Compare on {trained.Dataset.Id} or a later version, or omit 'dataset'."
                 );
             rows = trained.Dataset;
         }

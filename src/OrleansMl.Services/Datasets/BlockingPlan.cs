@@ -87,7 +87,7 @@ internal sealed class BlockingPlan(
             .SetEquals(_shards.Select(part => part.Import));
         if (NeedsVersion && _shards.Count == 0)
             throw new ConflictException(
-                $"{newest!.Id} still contains the blocked rows. Removing them would leave the dataset empty. Delete {newest.Id} first."
+                $"{newest!.Id} still contains the blocked rows. Removing the blocked rows would leave the dataset empty. Delete {newest.Id} first."
             );
     }
 

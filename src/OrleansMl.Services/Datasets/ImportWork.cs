@@ -368,7 +368,7 @@ public sealed class ImportWork(
                 catch (ArtifactNotFoundException error)
                 {
                     throw new UnavailableException(
-                        $"The uploaded file '{file.Name}' cannot be read: {error.Message} If the silo that stores it stays offline, upload the file again.",
+                        $"The uploaded file '{file.Name}' cannot be read: {error.Message} If the silo that stores the file stays offline, upload the file again.",
                         error
                     );
                 }

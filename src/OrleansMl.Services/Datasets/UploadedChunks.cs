@@ -101,7 +101,7 @@ public sealed class UploadedChunks(string dataset, IArtifactStore store, TimePro
                 catch (ArtifactNotFoundException error)
                 {
                     throw new UnavailableException(
-                        $"An uploaded chunk cannot be read: {error.Message} If the silo that stores it stays offline, upload the file again.",
+                        $"An uploaded chunk cannot be read: {error.Message} If the silo that stores the chunk stays offline, upload the file again.",
                         error
                     );
                 }

@@ -111,7 +111,7 @@ public sealed class TopicTables(
             : TopicSchema.Widen(latest, parsed.Rows, view);
         if (schema.All(column => column.Name != FeatureColumns.Published) && view.Known is null)
             throw new InvalidInputException(
-                $"{latest!.Id} has no column '{FeatureColumns.Published}'. That column must give the time at which each row became available. Import the dataset with that column, or specify another column in available_at."
+                $"{latest!.Id} has no column '{FeatureColumns.Published}'. The feature view needs the time at which each row became available. Add the missing column to the dataset, or specify another column in available_at."
             );
         var widened = latest?.Schema.Except(schema).ToList() ?? [];
         var toText = widened.FindAll(was =>

@@ -43,7 +43,7 @@ public sealed class FunctionBinder(
         };
         if (rule.Vote is { } name && !classes.Names.Contains(name))
             throw new InvalidInputException(
-                $"It votes for '{name}', which is not one of the classes{NearestName.Hint(name, classes.Names)}"
+                $"The function votes for '{name}', which is not one of the classes{NearestName.Hint(name, classes.Names)}"
             );
 
         var vote = rule.Vote is null ? null : classes.Find(rule.Vote);

@@ -87,7 +87,7 @@ public sealed class LabelingCompiler(
     {
         if (!labeling.Key.SequenceEqual(previous.Key))
             throw new ConflictException(
-                $"Labeling '{labeling.Name}' has manual labels for rows that are identified by {string.Join(", ", previous.Key.Take(20))}, so its key cannot change. Keep the key, or save the document under a new name."
+                $"Labeling '{labeling.Name}' has manual labels that identify their rows by {string.Join(", ", previous.Key.Take(20))}, so its key cannot change. Keep the key columns, or save the document under a new name."
             );
         if (labels.Values.Except(labeling.Classes).FirstOrDefault() is { } removed)
             throw new ConflictException(

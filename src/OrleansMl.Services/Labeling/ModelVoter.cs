@@ -113,7 +113,7 @@ internal sealed class ModelVoter(
 
         return classes.FindPredicted(label)
             ?? throw new InvalidInputException(
-                $"Model {model} predicts '{label}', which is not one of the classes {string.Join(", ", classes.Names.Take(20))}. Set 'predicts' to one of the model's classes, and 'vote' to the class that it stands for."
+                $"Model {model} predicts '{label}', which is not one of the classes {string.Join(", ", classes.Names.Take(20))}. Set 'predicts' to one of the model's classes. Set 'vote' to the label that such predictions should get."
             );
     }
 

@@ -96,7 +96,7 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
             && data.Evaluated.Targets.All(target => target >= reader.ModelClassCount)
         )
             throw new InvalidInputException(
-                $"None of the labels in '{column}' ({Quote(reader.Classes.Skip(reader.ModelClassCount))}) is a class of {context.Version.Id} ({Quote(reader.Classes.Take(reader.ModelClassCount))}). Name another column (--label), or import the model with --labels."
+                $"None of the labels in '{column}' ({Quote(reader.Classes.Skip(reader.ModelClassCount))}) is a class of {context.Version.Id} ({Quote(reader.Classes.Take(reader.ModelClassCount))}). Choose another column (--label), or import the model with --labels."
             );
     }
 

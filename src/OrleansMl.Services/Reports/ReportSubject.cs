@@ -57,7 +57,7 @@ internal sealed record ReportSubject(
                 .GetGrain<IDatasetGrain>(reference.Name)
                 .DescribeVersionAsync(reference.Version, cancellationToken)
             ?? throw new NotFoundException(
-                $"Dataset version {reference} was not found. Name another dataset (--data)."
+                $"Dataset version {reference} was not found. Choose another dataset (--data)."
             );
 
         if (dataset.Policy is not null)

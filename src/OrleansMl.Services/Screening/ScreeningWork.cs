@@ -47,7 +47,7 @@ public sealed class ScreeningWork(
             .GetAsync(cancellationToken);
         if (pool.Slots.Count == 0)
             throw new ConflictException(
-                "Screening trains models, but no silo in the cluster has a training slot. Install the package orleansml-training on a silo that should train."
+                "Screening trains models, but no silo in the cluster has a training slot. Install the package orleansml-training on at least one silo."
             );
         return [LineageNodeIds.Of(dataset.Id)];
     }

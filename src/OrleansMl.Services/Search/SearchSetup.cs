@@ -42,7 +42,7 @@ public sealed class SearchSetup(
         var slots = pool.Slots.Count;
         if (slots == 0)
             throw new InvalidInputException(
-                "No silo in the cluster has a training slot. Install the package orleansml-training on a silo that should train, and try again."
+                "No silo in the cluster has a training slot. Install the package orleansml-training on at least one silo, and try again."
             );
         var source = await FindDataAsync(
             // There may be a newer version since it was submitted.

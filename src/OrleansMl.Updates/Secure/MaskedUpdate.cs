@@ -37,7 +37,7 @@ public sealed class MaskedUpdate : IDisposable
         var metadata = source.Header.Metadata;
         if (metadata.Keys.FirstOrDefault(static key => key != StepsKey) is { } said)
             throw new InvalidDataException(
-                $"The update has the metadata key '{said}', but only '{StepsKey}' is allowed. Secure aggregation must reveal only sums to the server."
+                $"The update has the metadata key '{said}', but only '{StepsKey}' is allowed. With secure aggregation, the server must not see an individual device's metadata."
             );
         Steps =
             !metadata.TryGetValue(StepsKey, out var text) ? 0

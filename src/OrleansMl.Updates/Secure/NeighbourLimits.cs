@@ -102,7 +102,7 @@ public readonly record struct NeighbourLimits(int Degree, int Threshold)
             throw new ArgumentOutOfRangeException(
                 nameof(adversaries),
                 adversaries + dropouts,
-                "expected the fractions of colluding and dropped-out devices to be at least 0 each and at most 0.9 in total"
+                "the fractions of colluding and dropped-out devices must each be at least 0, and their sum must be at most 0.9"
             );
     }
 }

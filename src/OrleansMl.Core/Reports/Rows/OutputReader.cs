@@ -39,7 +39,7 @@ internal sealed class OutputReader
         IsClassification = _label is not null || ModelClassCount > 0;
         if (!IsClassification && _truth.Kind is ColumnKind.Text)
             throw new InvalidInputException(
-                $"{version.Id} predicts numbers, but the column '{_truth.Name}' holds strings. Name another column (--label), or import a classifier with its classes (oml model import --labels)."
+                $"{version.Id} predicts numbers, but the column '{_truth.Name}' holds strings. Choose another column with --label. If the model is a classifier, import it with its class names (oml model import --labels)."
             );
 
         var threshold = _signature

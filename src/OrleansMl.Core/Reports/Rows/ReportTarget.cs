@@ -66,13 +66,13 @@ internal sealed record ReportTarget(
 
         if (label is null)
             throw new InvalidInputException(
-                $"label: {dataset.Id} has no column that is named like an output of {version.Id}. Name the column with the ground truth (--label COLUMN)."
+                $"label: {dataset.Id} has no column with the same name as an output of {version.Id}. Specify the ground truth column with --label COLUMN."
             );
 
         var column = RequireColumn(dataset, "label", label);
         if (ConfigOf(version)?.Outputs is { Count: > 1 } targets)
             throw new InvalidInputException(
-                $"label: {version.Id} has several targets, so expected one of {string.Join(", ", targets.Select(target => $"'{target.Name}'"))}, got '{label}'."
+                $"label: {version.Id} has several targets; expected one of {string.Join(", ", targets.Select(target => $"'{target.Name}'"))}, got '{label}'."
             );
 
         var first = Serving.Rows.TrainedColumns.SignatureOf(version).Outputs[0];

@@ -33,7 +33,7 @@ public static class MeasuredSignature
             && oneRow.Outputs is [{ Shape: [> 1 and var targets, 1] } flat]
         )
             throw new InvalidInputException(
-                $"the model returns {targets} rows of '{flat.Name}' for one input row, because its converter assumed a single target. Convert it with the number of targets: to_onnx(model, X[:1], final_types=[(\"variable\", FloatTensorType([None, {targets}]))])"
+                $"the model returns {targets} rows of '{flat.Name}' for one input row, because the ONNX converter assumed a single target. Convert the model again and specify the number of targets: to_onnx(model, X[:1], final_types=[(\"variable\", FloatTensorType([None, {targets}]))])"
             );
 
         var rows = HasBatchOfOne(signature) ? 1 : TestRows;

@@ -78,7 +78,7 @@ public static class FeedbackRules
             );
         if (policy.Outcome == OutcomeKind.Binary && value is not (0 or 1))
             throw new InvalidInputException(
-                $"{place}.value: expected 0 or 1, because the model's outcomes are binary, got {value}; for numbers set the policy's traffic.outcome to 'number'."
+                $"{place}.value: expected 0 or 1, because the model's outcomes are binary, got {value}. To report other numbers, set the serving policy's traffic.outcome to 'number'."
             );
         CheckText(outcome.Id, MaxIdLength, $"{place}.id");
         if (outcome.Prediction is { IsNone: false } prediction)
@@ -133,7 +133,7 @@ public static class FeedbackRules
             return null;
         if (outcome.Prediction is not { IsNone: false } prediction)
             throw new InvalidInputException(
-                $"{place}: 'label' and 'actual' require the prediction ID (X-Prediction-Id) so that they can be joined to the prediction."
+                $"{place}: 'label' and 'actual' require the prediction ID (X-Prediction-Id), which links the ground truth to its prediction."
             );
         if (outcome is { Label: not null, Actual: not null })
             throw new InvalidInputException(

@@ -44,7 +44,7 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
 
     public Exception Stray(string column, CellPlace cell, long others, long values, string kind) =>
         Ask(
-            $"{cell.File}, line {cell.Line}, column '{column}': found '{cell.Text}'{(others > 1 ? $" and {others - 1} more invalid {(others == 2 ? "value" : "values")}" : "")} among {values} {kind}. Set missing='{cell.Text}' to treat it as missing, or use the option 'column {column}=text' to read the column as text."
+            $"{cell.File}, line {cell.Line}, column '{column}': found '{cell.Text}'{(others > 1 ? $" and {others - 1} more invalid {(others == 2 ? "value" : "values")}" : "")} among {values} {kind}. Set missing='{cell.Text}' to treat that value as missing. Alternatively, use the option 'column {column}=text' to read the column as text."
         );
 
     /// <summary>Has the whole file looked at, where more of it may tell more.</summary>

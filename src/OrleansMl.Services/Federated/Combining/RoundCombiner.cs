@@ -86,7 +86,7 @@ public static class RoundCombiner
         foreach (var sum in input.Sums)
             if (sum.Elements != elements || sum.Sets != strategy.Sums)
                 throw new ArgumentException(
-                    $"A leaf aggregator has {sum.Sets} sums of {sum.Elements} elements, but {strategy.Name} expects {strategy.Sums} sums of {elements} elements.",
+                    $"A partial aggregate of the round has {sum.Sets} sums of {sum.Elements} elements, but {strategy.Name} expects {strategy.Sums} sums of {elements} elements.",
                     nameof(input)
                 );
     }

@@ -63,7 +63,7 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
         );
         if (!same)
             throw new InvalidDataException(
-                $"The values in the model file of {version.Id} differ from its stored weights, so new weights cannot be written into the model file."
+                $"New weights cannot be written into the model file of {version.Id}, because the file does not match that version's stored weights."
             );
     }
 

@@ -25,7 +25,7 @@ internal sealed class LabelWriter(ILabelLog log, LabelLedgers ledgers, ITableRea
         var id = CommandId(request.CommandId);
         if (request.Changes is not { Count: >= 1 and <= MaxChanges })
             throw new InvalidInputException(
-                $"changes: expected 1 to {MaxChanges} changes, got {request.Changes?.Count ?? 0}. Import larger numbers of labels as a file."
+                $"changes: expected 1 to {MaxChanges} changes, got {request.Changes?.Count ?? 0}. To change more labels, import them from a file."
             );
 
         var edits = await ledgers.UseAsync(
@@ -108,7 +108,7 @@ internal sealed class LabelWriter(ILabelLog log, LabelLedgers ledgers, ITableRea
         var other = changes.Find(edit => edit.Annotator != options.Caller).Annotator;
         if (other is not null && !options.MayImpersonate)
             throw new AccessRefusedException(
-                $"{options.File} changes labels of '{other}', but you are '{options.Caller}'. Importing labels under other people's names needs the role operator. Remove the column '{LabelColumns.Annotator}' to import them as your own."
+                $"{options.File} changes labels of '{other}', but you are '{options.Caller}'. Importing labels under other people's names needs the role operator. Remove the column '{LabelColumns.Annotator}' to import the labels under your own name."
             );
 
         if (changes.Count < edits.Count)

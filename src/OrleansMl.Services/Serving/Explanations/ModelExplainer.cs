@@ -194,7 +194,7 @@ public sealed class ModelExplainer(
             );
         if (players > limits.MaxPlayers)
             throw new InvalidInputException(
-                $"explain: expected at most {limits.MaxPlayers} features per row, counting each tensor element or image patch as a feature ({ExplanationOptions.Section}:{nameof(limits.MaxPlayers)}), got {players}; use a larger patch."
+                $"explain: expected at most {limits.MaxPlayers} features per row ({ExplanationOptions.Section}:{nameof(limits.MaxPlayers)}), got {players}. Each tensor element or image patch counts as a feature; use a larger patch."
             );
         var each =
             explain.Method == ExplanationMethod.Occlusion ? players + 2L

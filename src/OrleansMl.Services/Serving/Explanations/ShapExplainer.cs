@@ -67,7 +67,7 @@ public sealed class ShapExplainer(
         {
             if (Interlocked.Increment(ref _requests) > options.Value.MaxShapRequests)
                 throw new OverloadedException(
-                    $"This silo already holds {options.Value.MaxShapRequests} requests for SHAP values ({ExplanationOptions.Section}:{nameof(ExplanationOptions.MaxShapRequests)}). Retry later."
+                    $"This silo is already handling {options.Value.MaxShapRequests} requests for SHAP values ({ExplanationOptions.Section}:{nameof(ExplanationOptions.MaxShapRequests)}). Retry later."
                 );
             return await ComputeAsync(
                 new Job(version, signature, table, count, output, request, cancellationToken)
@@ -162,7 +162,7 @@ public sealed class ShapExplainer(
         );
         return values?.Values.Count < job.Count
             ? throw new InvalidInputException(
-                $"instances: this model and background allow about {values.Values.Count:N0} rows per request, got {job.Count:N0}. Send fewer rows at a time, or use a smaller background."
+                $"instances: with this model and background data, the limit is about {values.Values.Count:N0} rows per request, got {job.Count:N0}. Send fewer rows at a time, or use fewer background rows."
             )
             : values;
     }
@@ -177,7 +177,7 @@ public sealed class ShapExplainer(
         var limit = options.Value.MaxShapEvaluations;
         if (perRow * job.Count > limit)
             throw new InvalidInputException(
-                $"instances: this model needs sampling, which takes {perRow:N0} predictions per row. The limit of {limit:N0} ({CostOption}) allows {limit / perRow:N0} rows per request, got {job.Count:N0}. Send fewer rows at a time, or use a smaller background or fewer samples."
+                $"instances: estimating this model's SHAP values takes {perRow:N0} predictions per row. The limit of {limit:N0} ({CostOption}) allows {limit / perRow:N0} rows per request, got {job.Count:N0}. Send fewer rows at a time, or use fewer background rows or samples."
             );
         return new SampledShap(problem, inputs => Predict(job, inputs), batchRows).Compute(
             job.Request.Samples,
@@ -200,7 +200,7 @@ public sealed class ShapExplainer(
             return rows.All(row => row.All(double.IsFinite))
                 ? rows
                 : throw new InvalidInputException(
-                    $"{job.Version} returned NaN or infinity in '{job.Output}', which cannot be explained. Check the rows and the background for missing values."
+                    $"{job.Version} returned NaN or infinity in '{job.Output}', which cannot be explained. Check the input rows and the background rows for missing values."
                 );
         }
         finally
