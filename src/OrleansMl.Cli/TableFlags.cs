@@ -23,7 +23,7 @@ internal static class TableFlags
         );
         var dateOrder = command.Option<string?>(
             "--date-order dmy|mdy",
-            "Order of dates such as 03/04/2025: dmy is day first, mdy month first. Default: detected."
+            "How to read dates such as 03/04/2025: dmy (day first) or mdy (month first). Default: detected."
         );
         var header = command.Option<bool?>(
             "--header true|false",

@@ -184,7 +184,7 @@ internal sealed class GatewayTransport : IDisposable
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Timeout,
-                $"{state.Call} timed out after {Retries.Count(state.Tries)}: {state.LastFailure}. The request may have been executed. To avoid applying a change twice, repeat it with the same id.",
+                $"{state.Call} timed out after {Retries.Count(state.Tries)}: {state.LastFailure}. The request may have been executed. Retry with the same id, so that the change is not applied twice.",
                 innerException: e
             );
         }

@@ -15,15 +15,15 @@ internal sealed class CodeRunArguments(Command command)
     );
     private readonly Option<string[]> _datasets = command.Option<string[]>(
         "--dataset DATASET",
-        "A dataset version that the code gets as NAME.parquet in $OML_DATA_DIR: orders, orders@3 or NAME=orders@3; repeatable."
+        "A dataset to pass to the code, such as orders, orders@3 or NAME=orders@3; repeatable. The code reads it from $OML_DATA_DIR/NAME.parquet."
     );
     private readonly Option<string?> _splitColumn = command.Option<string?>(
         "--split-column NAME",
-        "Add a column with each row's split to the datasets."
+        "In each dataset passed to the code, add a column that names the row's split."
     );
     private readonly Option<string?> _environment = command.Option<string?>(
         "--environment NAME",
-        "One of the environments that the operator has configured. Default: default."
+        "The environment to run the code in, as configured by the cluster's operator. Default: default."
     );
     private readonly Option<string?> _accelerator = command.Option<string?>(
         "--accelerator KIND",
@@ -31,7 +31,7 @@ internal sealed class CodeRunArguments(Command command)
     );
     private readonly Option<string[]> _labels = command.Option<string[]>(
         "--label NAME=VALUE",
-        "A label that the silo must have; repeatable."
+        "Run only on a silo that has this label; repeatable."
     );
     private readonly Option<string?> _timeout = command.Option<string?>(
         "--timeout DURATION",
@@ -43,11 +43,11 @@ internal sealed class CodeRunArguments(Command command)
     );
     private readonly Option<int> _retries = command.Option<int>(
         "--retries",
-        "How often to run the code again after it fails."
+        "Number of retries if the code fails."
     );
     private readonly Option<string?> _id = command.Option<string?>(
         "--work-id ID",
-        "The ID of the task. A project's prefix, as in shop.report-1, selects the project. Default: a new ID."
+        "The task's ID. To run in a project, prefix the ID with the project's name, as in shop.report-1. Default: a new ID."
     );
     private readonly Option<int> _priority = command.Option<int>(
         "--priority",

@@ -11,7 +11,7 @@ internal static class LogsCommand
         var id = command.Argument<string>("WORK", "The task's ID.");
         var follow = command.Option<bool>(
             "--follow",
-            "Stream the output until the task ends, and exit with the code's exit code."
+            "Stream the output until the task ends, then exit with the task's exit code."
         );
         command.Examples("oml work logs WORK --follow");
         return command.Runs(async session =>

@@ -20,13 +20,13 @@ internal sealed class NotebookArguments
         // The parser also collects the VALUE of each "-p NAME VALUE" here.
         _words = command.Argument<string[]>(
             "PATH",
-            "A notebook, or a folder with the notebook that --entry names."
+            "A notebook file, or a folder. For a folder, name the notebook with --entry."
         );
         _words.Arity = ArgumentArity.OneOrMore;
         _inferred = Add(
             "-p",
             "--parameter NAME=VALUE",
-            "A parameter. True, False, None and numbers keep their type; repeatable."
+            "A notebook parameter; repeatable. True, False, None and numbers are not treated as strings."
         );
         _strings = Add(
             "-r",
@@ -70,7 +70,7 @@ internal sealed class NotebookArguments
         return words is [var path]
             ? (path.Value, parameters.ToJson())
             : throw new InvalidInputException(
-                $"Expected one notebook, got {(words.Count == 0 ? "none" : string.Join(", ", words.Select(word => $"'{word.Value}'")))}. Name the executed notebook with --output."
+                $"Expected one notebook, got {(words.Count == 0 ? "none" : string.Join(", ", words.Select(word => $"'{word.Value}'")))}. To choose the output file, use --output."
             );
     }
 

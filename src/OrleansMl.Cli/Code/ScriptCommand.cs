@@ -27,7 +27,7 @@ internal static class ScriptCommand
         arguments.Arity = ArgumentArity.ZeroOrMore;
         var workers = command.Option<int?>(
             "--workers",
-            "Start this many processes together, each on its own slot and with torchrun's variables."
+            "Number of parallel processes. Each process gets its own compute slot and torchrun's environment variables."
         );
         var outputs = command.Option<string?>(
             "--output-dir FOLDER",

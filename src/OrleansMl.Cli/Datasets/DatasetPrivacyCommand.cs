@@ -28,23 +28,23 @@ internal static class DatasetPrivacyCommand
         );
         var file = command.Option<string?>(
             "--set FILE",
-            "Set the budget and the public ranges and values of columns from this file. '-' reads standard input."
+            "A file that sets the privacy budget and declares each column's public range or values. '-' reads standard input."
         );
         var epsilon = command.Option<double?>(
             "--epsilon",
-            "The epsilon that all runs together may spend."
+            "The total epsilon budget for all training runs on the dataset."
         );
         var delta = command.Option<double?>(
             "--delta",
-            "The delta that all runs together may spend; 0.0001 at first."
+            "The total delta budget for all training runs on the dataset. Initial default: 0.0001."
         );
         var rows = command.Option<long?>(
             "--rows",
-            "The approximate number of training rows, which is public; at first their number, rounded to one digit."
+            "The approximate number of training rows, treated as public. Initial default: the true count, rounded to one significant digit."
         );
         var lift = command.Option<bool>(
             "--lift",
-            "Make the rows readable again. The ledger is kept."
+            "Make the dataset's rows readable again. The record of spent privacy budget is kept."
         );
         return command.Runs(async session =>
         {
@@ -122,7 +122,9 @@ internal static class DatasetPrivacyCommand
         {
             Epsilon =
                 changes.Epsilon
-                ?? throw new InvalidInputException("The dataset has no budget yet; add --epsilon."),
+                ?? throw new InvalidInputException(
+                    "The dataset has no privacy budget yet; add --epsilon."
+                ),
         };
         policy = policy with
         {

@@ -29,7 +29,7 @@ internal static class ScreenCommand
         );
         var minScore = command.Option<double?>(
             "--min-score SCORE",
-            "Flag the rows with at least this score, above 0 and at most 1. Default: as many rows as possible, of which an estimated two thirds or more are mislabeled."
+            "Flag rows that score at least this value (above 0, at most 1). By default, the threshold is set so that an estimated two thirds of the flagged rows are mislabeled."
         );
         var output = command.Option<string?>(
             "--output FILE",
@@ -37,7 +37,7 @@ internal static class ScreenCommand
         );
         var saveAs = command.Option<string?>(
             "--save-as DATASET",
-            "Save the data under this name, without poisoned rows and without the flagged rows of the training split."
+            "Save a cleaned dataset under this name. The cleaned dataset omits poisoned rows and flagged training rows."
         );
         return command.Runs(async session =>
         {

@@ -67,7 +67,7 @@ internal static class ValidationCommands
         var dataset = DatasetCommand.Dataset(command);
         var against = command.Option<string?>(
             "--against DATASET",
-            "The reference rows. Default: the last earlier version that is not blocked."
+            "The dataset version to compare with. Default: the most recent earlier version that is not blocked."
         );
         var mark = command.Option<bool>(
             "--mark",
@@ -104,13 +104,16 @@ internal static class ValidationCommands
         SetsVerdict(
             new Command(
                 "block",
-                "Block a version and remove its rows from the latest version."
+                "Block a dataset version, so that the latest version no longer includes its rows."
             ).Examples("oml dataset block parcels@2 --reason 'the scale was broken'"),
             isBlocked: true
         );
 
     public static Command Unblock() =>
-        Unblock("unblock", "Unblock a version and add its rows to the latest version.");
+        Unblock(
+            "unblock",
+            "Unblock a dataset version, so that the latest version includes its rows."
+        );
 
     public static Command Bless() => Unblock("bless", "The earlier name of unblock.");
 
@@ -127,7 +130,7 @@ internal static class ValidationCommands
         var dataset = DatasetCommand.Dataset(command);
         var reason = command.Option<string>(
             "--reason WHY",
-            "The reason, which is stored with the verdict."
+            "Why you block or unblock the version. The reason is recorded."
         );
         reason.Required = true;
         return command.Runs(async session =>

@@ -58,7 +58,7 @@ internal static class TopicCommand
         );
         var backlog = command.Option(
             "--max-backlog",
-            "Maximum lag of a consumer group, in events, before publishers must wait.",
+            "Publishers must wait when a consumer group falls this many events behind.",
             otherwise: TopicSpec.Default.MaxBacklog
         );
         var hours = command.Option(

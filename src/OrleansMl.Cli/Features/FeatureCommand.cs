@@ -86,7 +86,7 @@ internal static class FeatureCommand
     {
         var command = new Command(
             "read",
-            "Read a key's features as they are served for predictions."
+            "Look up the feature values that are served for an entity key."
         );
         var feature = command.Argument<string>(
             "FEATURE",

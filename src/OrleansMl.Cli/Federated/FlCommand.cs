@@ -11,7 +11,7 @@ internal static class FlCommand
     private static readonly SingleResourceCommands One = new("oml fl", Job, "fashion-phones");
 
     public static Command Build() =>
-        new Command("fl", "Federated jobs: training on devices.")
+        new Command("fl", "Manage federated learning jobs, which train on devices.")
         {
             FlSubmitCommand.Build(),
             SimulateCommand.Build(),
@@ -31,7 +31,7 @@ internal static class FlCommand
             Rounds(),
             One.Shows(
                 "pause",
-                "Pause a job after its open round ends.",
+                "Pause a job after its current round ends.",
                 (session, job) => session.Client.Federated.PauseAsync(job, session.Stopping),
                 Told
             ),
@@ -43,7 +43,7 @@ internal static class FlCommand
             ),
             One.Shows(
                 "cancel",
-                "Cancel a job and discard its open round. The job's latest weights are registered as a version.",
+                "Cancel a job and discard its current round. The job's latest weights are registered as a version.",
                 async (session, job) =>
                 {
                     var told = await session.Client.Federated.CancelAsync(job, session.Stopping);

@@ -198,7 +198,7 @@ internal static class FlowCommand
         values.Aliases.Add("--value");
         var from = command.Option<string?>(
             "--from STEP",
-            "Start at this step, reusing an earlier run's results for the preceding steps."
+            "Start at this step. The preceding steps reuse the results of an earlier run."
         );
         var of = command.Option<string?>(
             "--of RUN",
@@ -260,11 +260,11 @@ internal static class FlowCommand
         );
         var from = command.Option<DateTimeOffset?>(
             "--from TIME",
-            "Start of the range of schedule times."
+            "Backfill the scheduled runs from this time on."
         );
         var until = command.Option<DateTimeOffset?>(
             "--until TIME",
-            "End of the range of schedule times. Default: now."
+            "Backfill the scheduled runs up to this time. Default: now."
         );
         var parallel = command.Option(
             "--parallel",

@@ -41,7 +41,7 @@ internal static class LabelCommand
     {
         var command = new Command(
             "save",
-            "Create or update a labeling: a dataset's classes and labeling functions."
+            "Create or update a labeling, which defines the classes and labeling functions for a dataset."
         );
         var name = Name(command);
         var file = command.Argument<string>(
@@ -142,7 +142,7 @@ internal static class LabelCommand
     {
         var command = new Command(
             "apply",
-            "Combine the votes with a label model, and write a dataset version with probabilistic labels."
+            "Combine the labeling functions' votes into probabilistic labels, and save them as a dataset version."
         );
         var name = Name(command);
         var dataset = Dataset(command);

@@ -10,7 +10,7 @@ internal static class LineageCommand
     {
         var command = new Command(
             "lineage",
-            "Show a version's sources, or what was derived from it."
+            "Show the lineage of a model or dataset version: its sources, or what was derived from it."
         );
         var thing = command.Argument<string[]>(
             "THING",

@@ -17,7 +17,7 @@ internal static class ModelFileCommands
         );
         var columns = command.Option<string?>(
             "--columns A,B,…|FILE",
-            "The table columns that the model was trained on, in that order, comma-separated or in a file with one per line. Files, datasets and JSON rows are then matched by name."
+            "The model's input columns, in training order. Give a comma-separated list, or a file with one name per line. Input data is then matched to the model by column name."
         );
         var target = command.Option<string?>(
             "--target COLUMN",
@@ -29,11 +29,11 @@ internal static class ModelFileCommands
         );
         var labels = command.Option<string?>(
             "--labels A,B,…|FILE",
-            "Class labels in index order, comma-separated or in a file. The file contains either one label per line or a JSON list. Default: the classes in the graph."
+            "Class labels in index order, comma-separated or in a file. The file contains either one label per line or a JSON list. Default: the classes in the ONNX graph."
         );
         var missing = command.Option<string?>(
             "--missing INPUT,…",
-            "Comma-separated inputs that accept missing values (NaN, or null in JSON); 'all' selects every input whose type can represent them. Detected automatically for tree models."
+            "The inputs that accept missing values (NaN, or null in JSON), comma-separated. 'all' selects every input whose type supports missing values. For tree models, these inputs are detected automatically."
         );
         var sample = command.Option<string?>(
             "--sample FILE",
@@ -41,7 +41,7 @@ internal static class ModelFileCommands
         );
         var task = command.Option<string?>(
             "--task",
-            "The model's task. Default: classification if there are labels, else what the graph shows."
+            "The model's task. Default: classification if class labels are known; otherwise inferred from the ONNX graph."
         );
         task.AcceptOnlyFromAmong("classification", "binary", "regression", "unknown");
         var source = command.Option<string?>(
@@ -116,7 +116,7 @@ internal static class ModelFileCommands
         );
         var model = command.Argument<string>(
             "MODEL",
-            "name (the newest version) or name@reference."
+            "The model, as name or name@reference. A name alone selects the newest version."
         );
         var file = command.Argument<string>("FILE", "The output file.");
         var weights = command.Option<bool>(

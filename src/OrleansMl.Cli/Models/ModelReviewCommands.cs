@@ -7,7 +7,7 @@ namespace OrleansMl.Cli.Models;
 /// <summary><c>oml model review</c>, <c>propose</c>, <c>approve</c> and <c>decline</c>.</summary>
 internal static class ModelReviewCommands
 {
-    private const string Reason = "The reason, which is recorded.";
+    private const string Reason = "The reason to record with this action.";
 
     public static Command Review()
     {
@@ -19,7 +19,7 @@ internal static class ModelReviewCommands
         var off = command.Option<bool>("--off", "Don't require approval.");
         var owner = command.Option<string?>(
             "--owner NAME",
-            "Restrict who may approve or decline a version. Default: anyone with permission to change the served version, except the proposer."
+            "Restrict who may approve or decline a version. By default, anyone who may change the served version can decide, but nobody can approve their own proposal."
         );
         command.Examples("oml model review churn --owner ann", "oml model review churn --off");
         return command.Runs(async session =>

@@ -11,7 +11,7 @@ internal static class TrafficCommand
     public static Command Build() =>
         new Command(
             "traffic",
-            "Show, change and compare the versions that serve a model's traffic; advance, promote or roll back a canary."
+            "Split a model's traffic between versions and compare them. Advance, promote or roll back a canary."
         )
         {
             Show(),
@@ -20,7 +20,7 @@ internal static class TrafficCommand
             Move("advance", "Advance the canary to its next step.", CanaryAction.Advance),
             Move(
                 "promote",
-                "Route all traffic to the canary and move the alias.",
+                "Route all traffic to the canary version and point the alias at that version.",
                 CanaryAction.Promote
             ),
             Move(
@@ -51,7 +51,7 @@ internal static class TrafficCommand
     {
         var command = new Command(
             "set",
-            "Replace the policy's traffic section and keep the other sections. Versions are loaded on all serving silos first."
+            "Replace only the traffic section of the model's serving policy. The versions are loaded on all serving silos before the change applies."
         );
         var model = Model(command);
         var split = command.Option<string[]>(

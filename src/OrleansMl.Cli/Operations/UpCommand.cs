@@ -16,7 +16,7 @@ internal static class UpCommand
     {
         var command = new Command(
             "up",
-            "Start a silo: one process with every role and an embedded database. --url sets the listen address; port 0 picks a free port."
+            "Start a silo: a single server process that runs all services with an embedded database. --url sets the listen address; port 0 picks a free port."
         );
         var data = command.Option<string>(
             "--data DIR",

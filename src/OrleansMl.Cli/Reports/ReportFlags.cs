@@ -13,7 +13,7 @@ internal static class ReportFlags
     {
         var full = command.Option<bool>(
             "--full",
-            "Use more rows, and add the analyses that need a compute slot: gradient attacks, integrated gradients and shadow models."
+            "Analyze more rows, and add the analyses that need a compute slot: gradient attacks, integrated gradients and shadow models."
         );
         var data = command.Option<string?>(
             "--data DATASET",
@@ -34,7 +34,7 @@ internal static class ReportFlags
         );
         var settings = command.Option<string[]>(
             "--set KEY=VALUE",
-            "Set another key of the report task, such as seed=7; repeatable."
+            "Set an advanced report option, such as seed=7; repeatable."
         );
 
         return (session, model) =>

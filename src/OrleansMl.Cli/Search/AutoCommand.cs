@@ -61,11 +61,11 @@ internal static class AutoCommand
         var group = SplitOptions.AddGroup(command);
         var except = command.Option<string[]>(
             "--except COLUMN",
-            "A column that is not an input; repeatable or comma-separated."
+            "A column to exclude from the model's inputs; repeatable or comma-separated."
         );
         var features = command.Option<string[]>(
             "--features VIEW",
-            "A feature view to join to the rows point-in-time; repeatable or comma-separated."
+            "A feature view whose features are added by a point-in-time join; repeatable or comma-separated."
         );
         var threshold = ThresholdOption.AddTo(command);
         var positive = command.Option<string?>(

@@ -107,7 +107,7 @@ internal sealed class AutoImport(
             when (keepsColumns && error.Code == OrleansMlErrorCodes.InvalidInput)
         {
             throw new InvalidInputException(
-                $"The dataset '{dataset}' exists, and {Path.GetFileName(file)} cannot be imported with that dataset's columns: {error.Message} Pass --name with another name to create a separate dataset. To replace the existing dataset, pass --name {dataset}.",
+                $"The dataset '{dataset}' exists, and {Path.GetFileName(file)} cannot be imported with that dataset's columns: {error.Message} To create a separate dataset, pass a different --name. To replace the existing dataset, pass --name {dataset}.",
                 error
             );
         }

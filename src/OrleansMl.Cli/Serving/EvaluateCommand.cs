@@ -13,7 +13,7 @@ internal static class EvaluateCommand
     {
         var command = new Command(
             "evaluate",
-            "Evaluate a served model by sending it HTTP requests. Its scores are compared with a baseline's scores and with those reported by training."
+            "Evaluate a served model by sending it HTTP requests. The model's scores are compared with a baseline and with the scores from training."
         );
         var model = command.Argument<string>(
             "MODEL",
@@ -36,7 +36,7 @@ internal static class EvaluateCommand
         split.AcceptOnlyFromAmong("train", "validation", "test");
         var target = command.Option<string?>(
             "--target COLUMN",
-            "The name of either the ground-truth column or the model output to evaluate. Default: the model's first output."
+            "The ground-truth column, or the model output to evaluate. Default: the model's first output."
         );
         var images = command.Option<string?>(
             "--images IDX",
@@ -64,7 +64,10 @@ internal static class EvaluateCommand
             "--check",
             "Exit with code 1 if the scores differ from those reported by training. The accuracy must match exactly."
         );
-        var minimum = command.Option<double?>("--min-accuracy 0…1", "Exit 1 below this accuracy.");
+        var minimum = command.Option<double?>(
+            "--min-accuracy 0…1",
+            "Exit with code 1 if the accuracy is below this value."
+        );
         var table = TableFlags.AddTo(command);
         command.Examples(
             "oml evaluate churn --dataset churn --split test",

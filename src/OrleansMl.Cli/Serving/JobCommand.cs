@@ -57,7 +57,7 @@ internal static class JobCommand
     private static Command Submit()
     {
         var command = new Command("submit", "Run a prediction request in the background.");
-        var model = command.Argument<string>("MODEL", "name or name@reference.");
+        var model = command.Argument<string>("MODEL", "The model, as name or name@reference.");
         var file = command.Argument<string>(
             "FILE",
             "An Open Inference Protocol request in JSON format."

@@ -26,7 +26,7 @@ internal static class PredictCommand
         row.AllowMultipleArgumentsPerToken = true;
         var file = command.Option<string?>(
             "--file FILE",
-            "A table or JSON file; - is standard input. A table in any importable format (CSV, Excel, Parquet, …) is returned as CSV with predictions added. JSON must be a list of objects or {\"instances\": […]}."
+            "A table or JSON file; - is standard input. For a table (CSV, Excel, Parquet, …), the output is the same table as CSV, with predictions added. JSON must be a list of objects or {\"instances\": […]}."
         );
         var output = command.Option<string?>(
             "--output CSV",
@@ -53,7 +53,7 @@ internal static class PredictCommand
         );
         var baseline = command.Option(
             "--baseline",
-            "The value that replaces a removed feature: the training mean, or zero.",
+            "The reference value that --explain substitutes for a feature: the training mean, or zero.",
             otherwise: "mean"
         );
         baseline.AcceptOnlyFromAmong("mean", "zero");

@@ -18,7 +18,7 @@ internal static class ScheduleCommand
             List(),
             One.Shows(
                 "show",
-                "Show a schedule and its firings.",
+                "Show a schedule and its recent runs.",
                 (session, name) => session.Client.Schedules.GetAsync(name, session.Stopping),
                 ScheduleText.Show
             ),
@@ -31,7 +31,7 @@ internal static class ScheduleCommand
             ),
             One.Shows(
                 "resume",
-                "Resume a paused schedule; firings missed while it was paused are skipped.",
+                "Resume a paused schedule; runs missed while it was paused are skipped.",
                 (session, name) => session.Client.Schedules.ResumeAsync(name, session.Stopping),
                 ScheduleText.Show
             ),
@@ -100,7 +100,7 @@ internal static class ScheduleCommand
 
     private static Command Next()
     {
-        var command = new Command("next", "Show a schedule's next firing times.");
+        var command = new Command("next", "Show the next times a schedule will run.");
         var name = Name(command);
         var count = Count(command);
         command.Examples($"oml schedule next {Example} --count 20");
@@ -157,5 +157,5 @@ internal static class ScheduleCommand
         command.Argument<string>("FILE", "The schedule, YAML or JSON; '-' reads standard input.");
 
     private static Option<int> Count(Command command) =>
-        command.Option("--count", "Number of firings to show, 1 to 100.", otherwise: 10);
+        command.Option("--count", "Number of upcoming run times to show, 1 to 100.", otherwise: 10);
 }

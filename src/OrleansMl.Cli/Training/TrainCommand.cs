@@ -40,7 +40,7 @@ internal static class TrainCommand
         );
         var sanity = command.Option<bool>(
             "--sanity",
-            "Fit a handful of rows first, and fail the run if the configuration cannot. This tells a configuration error from a data problem. Implies --follow."
+            "Before training, check that the model can overfit a few rows, and fail the run if it cannot. The check helps distinguish configuration errors from data problems. Implies --follow."
         );
         var template = command.Option<string?>(
             "--template DATASET",

@@ -25,8 +25,11 @@ internal static class AuditCommand
             "--from TIME",
             "Only actions at or after this time, for example 2026-01-31T12:00:00Z."
         );
-        var to = command.Option<DateTimeOffset?>("--to TIME", "Not after this time.");
-        var before = command.Option<long?>("--before ID", "Records older than this one.");
+        var to = command.Option<DateTimeOffset?>("--to TIME", "Only actions before this time.");
+        var before = command.Option<long?>(
+            "--before ID",
+            "Only records older than the record with this ID."
+        );
         var limit = command.Option(
             "--limit",
             "Maximum number of records, 1 to 500.",

@@ -33,7 +33,7 @@ internal static class ProjectCommand
     {
         var command = new Command(
             "create",
-            "Create a project; it owns all resources named 'NAME.…'."
+            "Create a project. The project owns every resource whose name starts with 'NAME.'."
         );
         var name = Name(command);
         var description = command.Option<string?>("--description TEXT", "What the project is for.");
@@ -77,7 +77,7 @@ internal static class ProjectCommand
 
     private static Command Show()
     {
-        var command = new Command("show", "Show a project's quotas, usage and shares.");
+        var command = new Command("show", "Show a project's quotas, usage and shared resources.");
         var name = Name(command);
         command.Examples("oml project show shop");
         return command.Shows(
@@ -88,7 +88,10 @@ internal static class ProjectCommand
 
     private static Command Quota()
     {
-        var command = new Command("quota", "Change a project's quotas; omitted ones are kept.");
+        var command = new Command(
+            "quota",
+            "Change a project's quotas. Quotas that you omit stay unchanged."
+        );
         var name = Name(command);
         var quotas = new QuotaOptions(command);
         command.Examples("oml project quota shop --queued-tasks 100 --storage unlimited");

@@ -18,12 +18,20 @@ internal sealed partial class QuotaOptions
 
     public QuotaOptions(Command command)
     {
-        _cpu = Add("--cpu-slots N", "CPU slots in use at once, or 'unlimited'.", isSize: false);
-        _cuda = Add("--cuda-slots N", "GPU slots in use at once, or 'unlimited'.", isSize: false);
+        _cpu = Add(
+            "--cpu-slots N",
+            "Maximum CPU slots in use at once, or 'unlimited'.",
+            isSize: false
+        );
+        _cuda = Add(
+            "--cuda-slots N",
+            "Maximum GPU slots in use at once, or 'unlimited'.",
+            isSize: false
+        );
         _queued = Add("--queued-tasks N", "Maximum queued tasks, or 'unlimited'.", isSize: false);
         _storage = Add(
             "--storage SIZE",
-            "Stored bytes, such as 500MB or 20GiB, or 'unlimited'.",
+            "Maximum storage, such as 500MB or 20GiB, or 'unlimited'.",
             isSize: true
         );
 

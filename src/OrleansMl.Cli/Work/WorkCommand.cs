@@ -87,7 +87,7 @@ internal static class WorkCommand
     {
         var command = new Command(
             "submit",
-            "Submit a task of a custom kind that your silos provide."
+            "Submit a custom task. The task's kind must be registered on your silos."
         );
         var kind = command.Argument<string>("KIND", "The kind of task.");
         var file = command.Argument<string>(

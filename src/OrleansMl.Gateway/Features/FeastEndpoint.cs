@@ -191,7 +191,7 @@ internal static class FeastEndpoint
             await context.Grain<IFeatureViewGrain>(name).GetAsync(null, context.RequestAborted)
                 is null
             ? throw new NotFoundException(
-                $"feature_service: expected the name of a model that was trained with feature views, or of a feature view, got '{service}'."
+                $"feature_service: expected a feature view, or a model trained with feature views, got '{service}'."
             )
             : [service];
     }

@@ -93,7 +93,7 @@ internal static class ImportedSignature
         {
             if (!CanMiss(found))
                 throw new InvalidInputException(
-                    $"missing: the input '{name}' is {found.Datatype}, which cannot represent missing values. Only FP16, BF16, FP32 and FP64 inputs (as NaN) and BYTES inputs (as an empty string) can."
+                    $"missing: the input '{name}' is {found.Datatype}, which cannot represent missing values. Missing values require FP16, BF16, FP32 or FP64 (sent as NaN), or BYTES (sent as an empty string)."
                 );
         }
         else if (name != All)

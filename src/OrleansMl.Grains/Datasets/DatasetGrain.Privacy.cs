@@ -107,7 +107,7 @@ internal sealed partial class DatasetGrain
         var state = _state.Current;
         if (state.Expectations is not null)
             throw new ConflictException(
-                $"Dataset '{Name}' has expectations, whose reports quote its rows. Remove them with 'oml dataset expect {Name} --nothing', and try again."
+                $"Dataset '{Name}' has expectations, and validation reports would reveal its rows. Remove the expectations with 'oml dataset expect {Name} --nothing', and try again."
             );
 
         HashSet<string> charged = [.. (state.Privacy?.Charges ?? []).Select(c => $"run/{c.Run}")];

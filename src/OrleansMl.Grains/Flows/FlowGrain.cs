@@ -438,7 +438,7 @@ internal sealed class FlowGrain(
         if (Timetable is not { } timetable || backfill.From is not { } from)
             throw new InvalidInputException(
                 Timetable is null
-                    ? $"backfill: flow '{Name}' has no schedule; specify a dataset to run the flow for its versions."
+                    ? $"backfill: flow '{Name}' has no schedule; specify a dataset whose versions to backfill."
                     : "from: specify the start time of the backfill."
             );
 

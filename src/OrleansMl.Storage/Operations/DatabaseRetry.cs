@@ -84,7 +84,7 @@ internal sealed partial class DatabaseRetry
         catch (DbException e) when (IsDiskFull(e))
         {
             throw new UnavailableException(
-                $"The database {location} could not {what}: its disk is full. Free space there and try again; nothing was written.",
+                $"The database {location} could not {what}: its disk is full. Free up disk space and try again; nothing was written.",
                 DiskSpace.Full(e)
             );
         }

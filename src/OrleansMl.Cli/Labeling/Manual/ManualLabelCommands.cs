@@ -49,7 +49,7 @@ internal static class ManualLabelCommands
     {
         var command = new Command(
             "set",
-            "Label a row under your API key's name, or skip it, or remove your label."
+            "Label a row, skip it, or remove your label. Labels are recorded under your API key's name."
         ).Examples("oml label set spam 17 ham", "oml label set spam 17 spam --decide");
         var name = Name(command);
         var row = command.Argument<string>(
@@ -59,7 +59,7 @@ internal static class ManualLabelCommands
         var label = command.Argument<string?>("CLASS", "The label.", ArgumentArity.ZeroOrOne);
         var decide = command.Option<bool>(
             "--decide",
-            "Set the row's review decision, which overrides everyone's labels."
+            "Make this label the final review decision, which overrides all other labels of the row."
         );
         var skip = command.Option<bool>("--skip", "Do not offer this row to you again.");
         var remove = command.Option<bool>(
@@ -107,7 +107,7 @@ internal static class ManualLabelCommands
         var count = command.Option("--count N", CountText, otherwise: 10);
         var part = command.Option(
             "--part N",
-            "Which 20,000 labeled rows a classifier checks.",
+            "Which batch of labeled rows to check for wrong labels. Each batch has about 20,000 rows.",
             otherwise: 1
         );
         var output = command.Option<string?>("--output FILE", OutputText);
@@ -151,13 +151,14 @@ internal static class ManualLabelCommands
 
     private static Command Import()
     {
-        var command = new Command("import", "Import labels from a file, all or none.").Examples(
-            "oml label import spam labels.csv"
-        );
+        var command = new Command(
+            "import",
+            "Import labels from a file. If any line is invalid, nothing is imported."
+        ).Examples("oml label import spam labels.csv");
         var name = Name(command);
         var file = command.Argument<string>(
             "FILE",
-            "A CSV, Excel, JSON or Parquet file with the labels, and with row_id or the labeling's key columns."
+            "A CSV, Excel, JSON or Parquet file of labels. The file must identify rows by row_id or by the labeling's key columns."
         );
         var column = command.Option<string?>(
             "--column NAME",
@@ -165,7 +166,7 @@ internal static class ManualLabelCommands
         );
         var skipUnknown = command.Option<bool>(
             "--skip-unknown-rows",
-            "Leave out lines for rows that the dataset does not have, instead of failing."
+            "Skip labels whose row is not in the dataset, instead of failing."
         );
         var table = TableFlags.AddTo(command);
 
@@ -195,7 +196,7 @@ internal static class ManualLabelCommands
         var file = command.Argument<string>("FILE", "The file to write.");
         var resolved = command.Option<bool>(
             "--resolved",
-            "Write each row's final label instead of each person's. Ties are left out."
+            "Write one final label per row instead of every person's label. Rows with tied labels are omitted."
         );
 
         return command.Runs(async session =>

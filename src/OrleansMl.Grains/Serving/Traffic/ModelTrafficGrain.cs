@@ -126,7 +126,7 @@ internal sealed partial class ModelTrafficGrain(
         var state = _state.Current;
         if (state.Policy is not { } policy)
             throw new ConflictException(
-                $"Cannot record outcomes: the serving policy of model '{Model}' has no traffic section. Add one first; it may be empty."
+                $"Cannot record outcomes: the serving policy of model '{Model}' has no traffic section. Add a traffic section first; an empty one is enough."
             );
 
         var model = await FindModelAsync(cancellationToken);

@@ -55,7 +55,7 @@ internal static class Results
         return double.IsInteger(value)
             ? checked((long)value)
             : throw new SqlExpressionException(
-                $"expected an integer, got {SqlValueText.Format(value)}; declare the type number, or use round()"
+                $"expected an integer, got {SqlValueText.Format(value)}; declare the type as 'number', or use round()"
             );
     }
 

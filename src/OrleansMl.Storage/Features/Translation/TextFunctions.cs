@@ -93,7 +93,7 @@ internal static class TextFunctions
     public static TypedSql Glob(TypedSql text, TypedSql pattern) =>
         pattern.Value is string constant && constant.Contains("[!", StringComparison.Ordinal)
             ? throw new SqlExpressionException(
-                "GLOB negates a character class with [^…] here, not with [!…]"
+                "to negate a character class in GLOB, write [^…] instead of [!…]"
             )
             : OnTexts(SqlType.Boolean, "glob", [pattern, text]);
 
