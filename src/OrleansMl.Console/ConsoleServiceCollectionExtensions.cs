@@ -44,6 +44,7 @@ public static class ConsoleServiceCollectionExtensions
         AddTrust(services);
         AddSignIn(services);
         services.AddSingleton<ConsoleAssets>();
+        services.AddSingleton<SiteMap>();
         services.AddSingleton<LiveViewSlots>();
         services.AddSingleton<OverviewReader>();
         services.AddSingleton<RunReader>();

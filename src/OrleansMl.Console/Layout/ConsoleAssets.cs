@@ -10,28 +10,26 @@ using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Console.Layout;
 
-/// <summary>The console's style, script and icon: a part of the program, held in memory, named by their content so that browsers keep them.</summary>
+/// <summary>
+/// Serves the files of <c>Assets</c> from memory, at addresses that change with their content so that browsers can cache them. All
+/// stylesheets are served as one, <c>console.css</c>.
+/// </summary>
 internal sealed class ConsoleAssets
 {
-    private readonly Dictionary<string, Asset> _assets = new[]
+    private const string Bundle = "console.css";
+
+    private static readonly Dictionary<string, string> ContentTypes = new()
     {
-        ("console.css", "text/css; charset=utf-8"),
-        ("mark.svg", "image/svg+xml"),
-        ("console.js", "text/javascript; charset=utf-8"),
-        ("label-outbox.js", "text/javascript; charset=utf-8"),
-        ("label-row.js", "text/javascript; charset=utf-8"),
-        ("label-page.js", "text/javascript; charset=utf-8"),
-        ("blazor.web.js", "text/javascript; charset=utf-8"),
-    }
-        .Select(file => (Name: file.Item1, Type: file.Item2, Content: ReadResource(file.Item1)))
-        .Append(
-            (
-                Name: "report.css",
-                Type: "text/css; charset=utf-8",
-                Content: Encoding.UTF8.GetBytes(ReportHtml.StyleSheet)
-            )
-        )
-        .ToDictionary(file => file.Name, file => Prepare(file.Type, file.Content));
+        [".css"] = "text/css; charset=utf-8",
+        [".js"] = "text/javascript; charset=utf-8",
+        [".svg"] = "image/svg+xml",
+    };
+
+    private readonly Dictionary<string, Asset> _assets = ReadFiles()
+        .ToDictionary(
+            file => file.Name,
+            file => Prepare(ContentTypes[Path.GetExtension(file.Name)], file.Content)
+        );
 
     /// <summary>The address of a file from the pages' base, which changes with its content.</summary>
     public string this[string name] => $"assets/{name}?v={_assets[name].Hash}";
@@ -66,6 +64,21 @@ internal sealed class ConsoleAssets
         var body = isZipped ? asset.Zipped : asset.Plain;
         response.ContentLength = body.Length;
         return response.Body.WriteAsync(body, context.RequestAborted).AsTask();
+    }
+
+    private static IEnumerable<(string Name, byte[] Content)> ReadFiles()
+    {
+        var files = typeof(ConsoleAssets)
+            .Assembly.GetManifestResourceNames()
+            .Order(StringComparer.Ordinal)
+            .ToLookup(Path.GetExtension);
+        foreach (var name in files[".js"].Concat(files[".svg"]))
+            yield return (name, ReadResource(name));
+
+        // The shared rules come first, so that an area's rules override them.
+        var sheets = files[".css"].OrderBy(name => name != Bundle);
+        yield return (Bundle, [.. sheets.SelectMany(ReadResource)]);
+        yield return ("report.css", Encoding.UTF8.GetBytes(ReportHtml.StyleSheet));
     }
 
     private static byte[] ReadResource(string name)
