@@ -24,7 +24,7 @@ def run(page, folder, environment):
             stdin=subprocess.DEVNULL,
             stdout=output,
             stderr=output,
-            timeout=1200,
+            timeout=400,
             check=False,
         )
     return done.returncode, log.read_text(errors="replace")

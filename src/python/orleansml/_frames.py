@@ -91,7 +91,9 @@ def to_parquet(table: Any) -> bytes:
 
 def from_parquet(content: bytes) -> pd.DataFrame:
     """Integers and booleans with missing values get nullable dtypes, instead of becoming floats and objects."""
-    table = pq.read_table(pa.BufferReader(content))
+    # With read_table, one of Arrow's threads may release `content` after the call has returned. If the interpreter is
+    # exiting by then, the process hangs (https://github.com/apache/arrow/issues/33975).
+    table = pq.ParquetFile(pa.BufferReader(content), pre_buffer=False).read(use_threads=False)
     return pd.DataFrame(
         {
             name: column.to_pandas(types_mapper=_NULLABLE.get if column.null_count else None)
