@@ -23,7 +23,7 @@ internal static class BenchCommand
         if (Parse(args, benches.Keys) is not var (names, options))
         {
             await Console.Error.WriteLineAsync(
-                $"Usage: scripts/bench {string.Join('|', benches.Keys)}|{All} [--rounds N (at least 1, {BenchOptions.LeastRounds} to count)] [--data DIR] [--reference FILE] [--more YAML] [--scale FRACTION] [--only PART] [--python PATH]"
+                $"Usage: scripts/bench {string.Join('|', benches.Keys)}|{All} [--rounds N (at least 1, {BenchOptions.LeastRounds} to count)] [--data DIR] [--reference FILE] [--more YAML] [--scale FRACTION] [--only PART] [--python PATH] [--keep DIR]"
             );
             return 2;
         }
@@ -76,6 +76,8 @@ internal static class BenchCommand
                 options = options with { Only = value };
             else if (key == "--python")
                 options = options with { Python = value };
+            else if (key == "--keep")
+                options = options with { Keep = Path.GetFullPath(value) };
             else
                 return null;
         }

@@ -17,6 +17,9 @@ internal sealed record BenchOptions(int Rounds, string Data)
     /// <summary>The one part to run, of a benchmark that has several; null: all of them.</summary>
     public string? Only { get; init; }
 
+    /// <summary>A new folder in which the console benchmark leaves its silo's data and its screenshots; null keeps nothing.</summary>
+    public string? Keep { get; init; }
+
     /// <summary>The Python that has the peers' packages. Default: <c>OML_PYTHON</c>, or else <c>python3</c>.</summary>
     public string Python { get; init; } =
         Environment.GetEnvironmentVariable("OML_PYTHON") is { Length: > 0 } path ? path : "python3";

@@ -11,6 +11,7 @@ using OrleansMl.Benchmarks.Reports;
 using OrleansMl.Benchmarks.Serving;
 using OrleansMl.Benchmarks.Tracking;
 using OrleansMl.Benchmarks.Training;
+using OrleansMl.Benchmarks.WebConsole;
 
 return await BenchCommand.RunAsync(
     args,
@@ -31,6 +32,7 @@ return await BenchCommand.RunAsync(
         ["run"] = RunBench.RunAsync,
         ["control"] = ControlBench.RunAsync,
         ["tracking"] = TrackingBench.RunAsync,
+        ["console"] = ConsoleBench.RunAsync,
         ["flows"] = FlowsBench.RunAsync,
         ["notebooks"] = NotebooksBench.RunAsync,
         ["models"] = ModelsBench.RunAsync,

@@ -16,6 +16,8 @@ internal sealed class BenchSilo : IAsyncDisposable
         Url = url;
     }
 
+    private bool KeepsFolder { get; init; }
+
     /// <summary>Its data folder.</summary>
     public string Folder { get; }
 
@@ -50,13 +52,29 @@ internal sealed class BenchSilo : IAsyncDisposable
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <param name="arguments">More of its command line.</param>
     /// <exception cref="InvalidOperationException">It ended; the message holds its last lines.</exception>
-    public static async Task<BenchSilo> StartAsync(
+    public static Task<BenchSilo> StartAsync(
         IReadOnlyList<string> roles,
         CancellationToken cancellationToken,
         params IReadOnlyList<string> arguments
+    ) => StartInAsync(keptFolder: null, roles, arguments, cancellationToken);
+
+    /// <summary>Starts one in a new data folder that outlasts the benchmark, or in a temporary one if the folder is null.</summary>
+    /// <exception cref="InvalidOperationException">The folder exists, or the silo exited.</exception>
+    public static async Task<BenchSilo> StartInAsync(
+        string? keptFolder,
+        IReadOnlyList<string> roles,
+        IReadOnlyList<string> arguments,
+        CancellationToken cancellationToken
     )
     {
-        var folder = Directory.CreateTempSubdirectory("oml-bench-").FullName;
+        if (Path.Exists(keptFolder))
+            throw new InvalidOperationException($"{keptFolder} exists. Name a new folder.");
+
+        var folder = (
+            keptFolder is null
+                ? Directory.CreateTempSubdirectory("oml-bench-")
+                : Directory.CreateDirectory(keptFolder)
+        ).FullName;
         var log = Path.Combine(folder, "silo.log");
         var start = new ProcessStartInfo(
             "/bin/sh",
@@ -97,7 +115,10 @@ internal sealed class BenchSilo : IAsyncDisposable
             process,
             folder,
             new Uri(written.RootElement.GetProperty("url").GetString()!)
-        );
+        )
+        {
+            KeepsFolder = keptFolder is not null,
+        };
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
         );
@@ -136,7 +157,8 @@ internal sealed class BenchSilo : IAsyncDisposable
         _process.Kill();
         await _process.WaitForExitAsync();
         _process.Dispose();
-        Directory.Delete(Folder, recursive: true);
+        if (!KeepsFolder)
+            Directory.Delete(Folder, recursive: true);
     }
 
     private static string Output(string project, string file) =>

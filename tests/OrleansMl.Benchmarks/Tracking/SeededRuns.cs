@@ -7,10 +7,14 @@ using OrleansMl.Storage;
 
 namespace OrleansMl.Benchmarks.Tracking;
 
-/// <summary>Writes the same finished runs, with 10 parameters, 5 metrics and 2 tags, directly into either server's default experiment.</summary>
+/// <summary>Writes the same finished runs directly into either server's default experiment.</summary>
 internal static class SeededRuns
 {
-    public static async Task WriteToSiloAsync(string dataFolder, int count, CancellationToken token)
+    public static async Task WriteToSiloAsync(
+        string dataFolder,
+        IEnumerable<(TrackedRunInfo Info, RunBatch Batch)> runs,
+        CancellationToken token
+    )
     {
         var options = new StorageOptions();
         options.Database.ConnectionString = $"Data Source={Path.Combine(dataFolder, "oml.db")}";
@@ -21,28 +25,40 @@ internal static class SeededRuns
             .BuildServiceProvider();
 
         var store = services.GetRequiredService<ITrackingStore>();
-        foreach (var chunk in Generate(count).Chunk(2000))
+        foreach (var chunk in runs.Chunk(2000))
             await Task.WhenAll(
                 chunk.Select(run => store.CreateRunAsync(run.Info, run.Batch, token))
             );
     }
 
-    public static async Task WriteToMlflowAsync(string database, int count, CancellationToken token)
+    public static async Task WriteToMlflowAsync(
+        string database,
+        IEnumerable<(TrackedRunInfo Info, RunBatch Batch)> runs,
+        CancellationToken token
+    )
     {
         await using var connection = new SqliteConnection($"Data Source={database};Pooling=false");
         await connection.OpenAsync(token);
-        await using var transaction = await connection.BeginTransactionAsync(token);
+        await using (var tuning = connection.CreateCommand())
+        {
+            tuning.CommandText = "PRAGMA cache_size = -400000";
+            await tuning.ExecuteNonQueryAsync(token);
+        }
 
-        foreach (var (run, batch) in Generate(count))
+        // The connection disposes its commands.
+        Dictionary<string, SqliteCommand> commands = [];
+        await using var transaction = await connection.BeginTransactionAsync(token);
+        foreach (var (run, batch) in runs)
         {
             await InsertAsync(
-                "runs (run_uuid, name, source_type, user_id, status, start_time, lifecycle_stage, artifact_uri, experiment_id)",
+                "runs (run_uuid, name, source_type, user_id, status, start_time, end_time, lifecycle_stage, artifact_uri, experiment_id)",
                 run.Id,
                 run.Name,
                 "UNKNOWN",
                 "",
                 "FINISHED",
                 run.StartTime,
+                (object?)run.EndTime ?? DBNull.Value,
                 "active",
                 run.ArtifactUri,
                 0
@@ -52,51 +68,61 @@ internal static class SeededRuns
             foreach (var (key, value) in batch.Tags)
                 await InsertAsync("tags (run_uuid, key, value)", run.Id, key, value);
             foreach (var metric in batch.Metrics)
-            {
-                foreach (var table in (string[])["metrics", "latest_metrics"])
-                    await InsertAsync(
-                        $"{table} (run_uuid, key, value, timestamp, step, is_nan)",
-                        run.Id,
-                        metric.Key,
-                        metric.Value,
-                        metric.Timestamp,
-                        metric.Step,
-                        0
-                    );
-            }
+                await InsertMetricAsync("metrics", run.Id, metric);
+            foreach (var points in batch.Metrics.GroupBy(metric => metric.Key))
+                await InsertMetricAsync(
+                    "latest_metrics",
+                    run.Id,
+                    points.MaxBy(point => point.Step)!
+                );
         }
         await transaction.CommitAsync(token);
 
-        async Task InsertAsync(string target, params object[] values)
-        {
-            await using var command = connection.CreateCommand();
-#pragma warning disable CA2100 // The text is this class's own; values go through parameters.
-            command.CommandText =
-                $"INSERT INTO {target} VALUES ({string.Join(", ", values.Select((_, i) => $"@v{i}"))})";
-#pragma warning restore CA2100
-            command.Parameters.AddRange(
-                values.Select((value, i) => new SqliteParameter($"@v{i}", value))
+        Task InsertMetricAsync(string table, string run, TrackedMetric metric) =>
+            InsertAsync(
+                $"{table} (run_uuid, key, value, timestamp, step, is_nan)",
+                run,
+                metric.Key,
+                metric.Value,
+                metric.Timestamp,
+                metric.Step,
+                0
             );
-            await command.ExecuteNonQueryAsync(token);
+
+        Task InsertAsync(string target, params object[] values)
+        {
+            if (!commands.TryGetValue(target, out var command))
+                commands[target] = command = PrepareInsert(connection, target, values.Length);
+
+            foreach (var (i, value) in values.Index())
+                command.Parameters[i].Value = value;
+            return command.ExecuteNonQueryAsync(token);
         }
     }
 
-    private static IEnumerable<(TrackedRunInfo Info, RunBatch Batch)> Generate(int count)
+    /// <summary>Returns the attributes of the run with a number.</summary>
+    public static TrackedRunInfo InfoOf(int number, string name)
+    {
+        var id = Convert.ToHexStringLower(SHA256.HashData(BitConverter.GetBytes(number)))[..32];
+        return new TrackedRunInfo
+        {
+            Id = id,
+            ExperimentId = 0,
+            Project = ProjectSnapshot.DefaultName,
+            Name = name,
+            ArtifactUri = $"mlflow-artifacts:/0/{id}/artifacts",
+            Status = TrackedRunStatus.Finished,
+            StartTime = 1_700_000_000_000 + (1000L * number),
+        };
+    }
+
+    /// <summary>Generates runs with 10 parameters, 5 metrics and 2 tags.</summary>
+    public static IEnumerable<(TrackedRunInfo Info, RunBatch Batch)> Generate(int count)
     {
         var random = new Random(1);
         for (var i = 0; i < count; i++)
         {
-            var id = Convert.ToHexStringLower(SHA256.HashData(BitConverter.GetBytes(i)))[..32];
-            var info = new TrackedRunInfo
-            {
-                Id = id,
-                ExperimentId = 0,
-                Project = ProjectSnapshot.DefaultName,
-                Name = $"run {i}",
-                ArtifactUri = $"mlflow-artifacts:/0/{id}/artifacts",
-                Status = TrackedRunStatus.Finished,
-                StartTime = 1_700_000_000_000 + (1000L * i),
-            };
+            var info = InfoOf(i, $"run {i}");
             var batch = new RunBatch
             {
                 Params =
@@ -120,5 +146,20 @@ internal static class SeededRuns
             };
             yield return (info, batch);
         }
+    }
+
+    private static SqliteCommand PrepareInsert(
+        SqliteConnection connection,
+        string target,
+        int columns
+    )
+    {
+        var names = Enumerable.Range(0, columns).Select(i => $"@v{i}").ToList();
+        var command = connection.CreateCommand();
+#pragma warning disable CA2100 // The text is this class's own; values go through parameters.
+        command.CommandText = $"INSERT INTO {target} VALUES ({string.Join(", ", names)})";
+#pragma warning restore CA2100
+        command.Parameters.AddRange(names.Select(name => new SqliteParameter(name, value: null)));
+        return command;
     }
 }

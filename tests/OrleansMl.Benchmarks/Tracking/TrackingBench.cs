@@ -38,9 +38,17 @@ internal static class TrackingBench
         using var large = new TrackingLoad(largeSilo.Url, cancellationToken);
         using var peer = new TrackingLoad(peerServer.Url, cancellationToken);
 
-        await SeededRuns.WriteToMlflowAsync(peerServer.Database, few, cancellationToken);
-        await SeededRuns.WriteToSiloAsync(silo.Folder, few, cancellationToken);
-        await SeededRuns.WriteToSiloAsync(largeSilo.Folder, many, cancellationToken);
+        await SeededRuns.WriteToMlflowAsync(
+            peerServer.Database,
+            SeededRuns.Generate(few),
+            cancellationToken
+        );
+        await SeededRuns.WriteToSiloAsync(silo.Folder, SeededRuns.Generate(few), cancellationToken);
+        await SeededRuns.WriteToSiloAsync(
+            largeSilo.Folder,
+            SeededRuns.Generate(many),
+            cancellationToken
+        );
 
         List<BenchRow> rows = [];
         var brief = TimeSpan.FromSeconds(0.4 * Math.Sqrt(options.Scale));
