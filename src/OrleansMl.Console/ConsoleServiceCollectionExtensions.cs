@@ -46,6 +46,7 @@ public static class ConsoleServiceCollectionExtensions
         services.AddSingleton<ConsoleAssets>();
         services.AddSingleton<SiteMap>();
         services.AddSingleton<LiveViewSlots>();
+        services.AddSingleton<LiveClock>();
         services.AddSingleton<OverviewReader>();
         services.AddSingleton<RunReader>();
         services.AddSingleton<ModelReader>();

@@ -12,3 +12,11 @@ document.getElementById("components-reconnect-modal").addEventListener("componen
     if (event.detail.state === "rejected")
         location.reload();
 });
+
+// The silo does not refresh a page that nobody can see.
+window.reportVisibility = (view) => {
+    const report = () => view.invokeMethodAsync("SetHidden", document.hidden).catch(() => {});
+    document.addEventListener("visibilitychange", report);
+    if (document.hidden)
+        report();
+};

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Microsoft.JSInterop;
 using OrleansMl.Console.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
@@ -9,13 +10,19 @@ using OrleansMl.Gateway.Trust;
 namespace OrleansMl.Console.Operations;
 
 /// <summary>
-/// A part of a page that is rendered with it and then, where the browser runs the script, kept true over a connection. Its viewer is
-/// looked up anew each time it reads: a revoked key closes it.
+/// A part of a page that is rendered with the page and then, if the browser runs scripts, refreshed over a connection while its tab
+/// is visible. Every refresh looks up the viewer again, so a revoked key closes the view.
 /// </summary>
 public abstract partial class LiveView : ComponentBase, IDisposable
 {
+    // Relative times such as "2 min ago" age even if the data does not change.
+    private static readonly TimeSpan MaxTimeWithoutRendering = TimeSpan.FromSeconds(30);
+
     private readonly CancellationTokenSource _stop = new();
+    private readonly TabVisibility _tab = new();
+    private LiveTick? _tick;
     private CancellationTokenRegistration _stopping;
+    private bool _hasStarted;
     private bool _hasSlot;
 
     /// <summary>The viewer's session as the browser keeps it; null: none is needed. It reaches the connection encrypted, as all parameters do.</summary>
@@ -40,6 +47,12 @@ public abstract partial class LiveView : ComponentBase, IDisposable
 
     [Inject]
     private LiveViewSlots Slots { get; set; } = null!;
+
+    [Inject]
+    private LiveClock Clock { get; set; } = null!;
+
+    [Inject]
+    private IJSRuntime Script { get; set; } = null!;
 
     [Inject]
     private IOptions<ConsoleOptions> Options { get; set; } = null!;
@@ -68,24 +81,20 @@ public abstract partial class LiveView : ComponentBase, IDisposable
         _stopping.Dispose();
         _stop.Cancel();
         _stop.Dispose();
+        _tab.Dispose();
         if (_hasSlot)
             Slots.GiveBack();
         _hasSlot = false;
     }
 
     /// <inheritdoc/>
-    protected override async Task OnInitializedAsync()
+    public override async Task SetParametersAsync(ParameterView parameters)
     {
-        // A silo keeps pages whose connection is lost for a while, and would go on reading for them with what it has let go of.
-        _stopping = Lifetime.ApplicationStopping.UnsafeRegister(
-            static stop => ((CancellationTokenSource)stop!).Cancel(),
-            _stop
-        );
-        if (RendererInfo.IsInteractive)
-            await TryReadAsync(_stop.Token);
-        else
-            // What goes wrong here is the whole page's error.
-            await LookAsync(_stop.Token);
+        // Reading before the first render keeps the prerendered content on the screen until its replacement is complete.
+        parameters.SetParameterProperties(this);
+        if (!_hasStarted)
+            await StartAsync();
+        await base.SetParametersAsync(ParameterView.Empty);
     }
 
     /// <inheritdoc/>
@@ -103,9 +112,13 @@ public abstract partial class LiveView : ComponentBase, IDisposable
         }
         try
         {
+            await _tab.WatchAsync(Script, stop);
             await FollowAsync(stop);
         }
-        catch (Exception error) when (stop.IsCancellationRequested)
+        catch (Exception error)
+            when (stop.IsCancellationRequested
+                || Lifetime.ApplicationStopping.IsCancellationRequested
+            )
         {
             // Nobody looks any more: what was being read when the silo stopped may fail in any way.
             LogLeft(Logger, error, GetType().Name);
@@ -118,17 +131,38 @@ public abstract partial class LiveView : ComponentBase, IDisposable
     /// <summary>Whether what it shows will never change.</summary>
     private protected virtual bool HasEnded => false;
 
-    /// <summary>Keeps it true until it is over: by reading again and again, unless there is a better way.</summary>
+    /// <summary>A value that changes whenever the content does. While it stays equal, the view is not rendered again; null renders every refresh.</summary>
+    private protected virtual object? Revision => null;
+
+    /// <summary>
+    /// Reads once per refresh for all views that use the same key. The caller must check its viewer's access, and the reading must not
+    /// depend on anything that the key leaves out. A page that has just been opened reads alone, so it shows the viewer's own changes.
+    /// </summary>
+    private protected Task<T> ShareAsync<T>(
+        string key,
+        Func<CancellationToken, Task<T>> read,
+        CancellationToken cancellationToken
+    ) => _tick?.ShareAsync(key, read).WaitAsync(cancellationToken) ?? read(cancellationToken);
+
+    /// <summary>Refreshes the view until it has ended or is closed.</summary>
     private protected virtual async Task FollowAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(Refresh, Time);
+        var (rendered, renderedAt) = ((State, Problem, Revision), Time.GetTimestamp());
         while (State != LiveState.Closed && !HasEnded)
         {
-            if (!await timer.WaitForNextTickAsync(cancellationToken))
-                return;
+            await WaitForRefreshAsync(cancellationToken);
             await TryReadAsync(cancellationToken);
+            _tick = null;
+
+            var current = (State, Problem, Revision);
+            var isUnchanged = current.Revision is not null && current.Equals(rendered);
+            if (isUnchanged && Time.GetElapsedTime(renderedAt) < MaxTimeWithoutRendering)
+                continue;
+
+            (rendered, renderedAt) = (current, Time.GetTimestamp());
             StateHasChanged();
         }
+
         if (State == LiveState.Closed)
             return;
         Become(LiveState.Over, problem: null);
@@ -171,6 +205,29 @@ public abstract partial class LiveView : ComponentBase, IDisposable
 
     /// <summary>What it shows is as of now.</summary>
     protected void MarkRead() => ReadAt = Time.GetUtcNow();
+
+    private Task StartAsync()
+    {
+        _hasStarted = true;
+
+        // A silo retains disconnected pages for a while, and must not read for them with services that it has disposed.
+        _stopping = Lifetime.ApplicationStopping.UnsafeRegister(
+            static stop => ((CancellationTokenSource)stop!).Cancel(),
+            _stop
+        );
+
+        // An error during prerendering is the whole page's error.
+        return RendererInfo.IsInteractive ? TryReadAsync(_stop.Token) : LookAsync(_stop.Token);
+    }
+
+    private async Task WaitForRefreshAsync(CancellationToken cancellationToken)
+    {
+        var tick = await Clock.NextAsync(cancellationToken);
+        if (_tab.Shown is { } shown)
+            await shown.WaitAsync(cancellationToken);
+        else
+            _tick = tick;
+    }
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {
