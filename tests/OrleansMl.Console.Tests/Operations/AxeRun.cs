@@ -12,16 +12,24 @@ internal static class AxeRun
     public static async Task<IReadOnlyList<string>> CheckAsync(IPage page)
     {
         await page.EvaluateAsync(Script);
+        return await RecheckAsync(page);
+    }
+
+    /// <summary>Checks a page again, which <see cref="CheckAsync"/> has checked: with the given rules, or with all.</summary>
+    public static async Task<IReadOnlyList<string>> RecheckAsync(IPage page, params string[] rules)
+    {
         return await page.EvaluateAsync<string[]>(
             """
-            async () => {
+            async rules => {
                 // Of what passes, one place a rule is enough.
-                const found = await axe.run(document, { resultTypes: ['violations'] });
+                const options = { resultTypes: ['violations'], ...(rules.length > 0 && { runOnly: rules }) };
+                const found = await axe.run(document, options);
                 if (found.passes.length === 0) throw new Error('axe looked at nothing');
                 return found.violations.map(broken =>
                     `${broken.id} (${broken.impact}): ${broken.help} at ${broken.nodes.slice(0, 5).map(node => node.html).join(', ')}`);
             }
-            """
+            """,
+            rules
         );
     }
 }
