@@ -14,6 +14,7 @@ using OrleansMl.Client.Serving.Typed;
 using OrleansMl.Client.Training;
 using OrleansMl.Client.Trust;
 using OrleansMl.Client.Work;
+using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Operations;
 
@@ -95,6 +96,14 @@ public interface IOrleansMlClient
 
     /// <inheritdoc cref="OrleansMlClient.StatusAsync"/>
     Task<ClusterStatus> StatusAsync(CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="OrleansMlClient.HistoryAsync"/>
+    Task<IReadOnlyList<MetricHistory>> HistoryAsync(
+        HistoryScope scope,
+        string? name = null,
+        HistoryRange range = HistoryRange.Hour,
+        CancellationToken cancellationToken = default
+    );
 
     /// <inheritdoc cref="OrleansMlClient.LineageAsync"/>
     Task<LineageSnapshot> LineageAsync(

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
 using OrleansMl.Client.Code;
 using OrleansMl.Client.Datasets;
 using OrleansMl.Client.Experiments;
@@ -15,6 +16,7 @@ using OrleansMl.Client.Training;
 using OrleansMl.Client.Trust;
 using OrleansMl.Client.Work;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Operations;
 
@@ -161,6 +163,37 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public Task<ClusterStatus> StatusAsync(CancellationToken cancellationToken = default) =>
         _transport.At("api/v1/status").GetAsync<ClusterStatus>(cancellationToken);
+
+    /// <summary>Gets metrics over time, such as a model's requests, errors and latency.</summary>
+    /// <param name="scope">The kind of subject.</param>
+    /// <param name="name">The model, silo or project; null for all that the caller may read and that have values in the range.</param>
+    /// <param name="range">How far back the history reaches.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">The model or project was not found, or the cluster did not respond.</exception>
+    public async Task<IReadOnlyList<MetricHistory>> HistoryAsync(
+        HistoryScope scope,
+        string? name = null,
+        HistoryRange range = HistoryRange.Hour,
+        CancellationToken cancellationToken = default
+    )
+    {
+        const int PageSize = 100;
+        List<MetricHistory> histories = [];
+        while (true)
+        {
+            var page = await _transport
+                .At("api/v1/history")
+                .With("scope", JsonNamingPolicy.CamelCase.ConvertName(scope.ToString()))
+                .With("name", name)
+                .With("range", JsonNamingPolicy.CamelCase.ConvertName(range.ToString()))
+                .With("offset", histories.Count)
+                .With("limit", PageSize)
+                .GetAsync<IReadOnlyList<MetricHistory>>(cancellationToken);
+            histories.AddRange(page);
+            if (page.Count < PageSize)
+                return histories;
+        }
+    }
 
     /// <summary>Gets the upstream or downstream lineage of a resource.</summary>
     /// <param name="kind"><c>data</c>, <c>feature</c>, <c>model</c>, <c>work</c> or <c>file</c>.</param>

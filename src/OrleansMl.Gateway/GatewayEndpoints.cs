@@ -7,6 +7,7 @@ using OrleansMl.Gateway.Features;
 using OrleansMl.Gateway.Federated;
 using OrleansMl.Gateway.Federated.Grpc;
 using OrleansMl.Gateway.Flows;
+using OrleansMl.Gateway.History;
 using OrleansMl.Gateway.Labeling;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Lineage;
@@ -44,6 +45,7 @@ public static class GatewayEndpoints
     {
         app.UseOrleansMlTrust();
         OperationsEndpoints.Map(app);
+        HistoryEndpoints.Map(app);
         DatasetEndpoints.Map(app);
         FeatureEndpoints.Map(app);
         LabelingEndpoints.Map(app);

@@ -7,6 +7,7 @@ using Orleans.Placement;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.History;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
@@ -125,6 +126,7 @@ public static class GrainsSiloBuilderExtensions
 
         services.AddCheckedOptions<PredictorOptions>(PredictorOptions.Section);
         services.AddCheckedOptions<WatchOptions>(WatchOptions.Section);
+        services.AddCheckedOptions<HistoryOptions>(HistoryOptions.Section);
         services.AddPlacementFilter<OnSlotSiloFilterStrategy, OnSlotSiloFilterDirector>(
             ServiceLifetime.Transient
         );
@@ -152,7 +154,8 @@ public static class GrainsSiloBuilderExtensions
             provider.GetRequiredService<PipelinePlans>(),
             new Lazy<ModelPredictor>(provider.GetRequiredService<ModelPredictor>),
             provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<IProjects>()
+            provider.GetRequiredService<IProjects>(),
+            provider.GetRequiredService<ServingCounters>()
         ));
         services.AddSingleton<IVersionPredictor>(provider =>
             provider.GetRequiredService<PipelinePredictor>()

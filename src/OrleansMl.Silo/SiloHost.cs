@@ -29,6 +29,7 @@ using OrleansMl.Services.Work;
 using OrleansMl.Silo.Artifacts;
 using OrleansMl.Silo.Code;
 using OrleansMl.Silo.Federated;
+using OrleansMl.Silo.History;
 using OrleansMl.Silo.Lineage;
 using OrleansMl.Silo.Operations;
 using OrleansMl.Silo.Training;
@@ -112,6 +113,7 @@ internal static class SiloHost
             services.AddHostedService<MembershipHeartbeat>();
         services.AddWorkerSupervision(configuration, data);
         services.AddOrleansMlCode(configuration, data);
+        services.AddHistorySampling(identity.Name, data.Path);
         services.AddOrleansMlEvents();
         var nats = new NatsOptions();
         configuration.Fill(NatsOptions.Section, nats);

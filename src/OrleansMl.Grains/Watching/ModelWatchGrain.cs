@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Watching;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.History;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Watching;
@@ -31,7 +32,8 @@ internal sealed partial class ModelWatchGrain(
     IOptions<WatchOptions> options,
     TimeProvider time,
     IGrainContext context,
-    ILogger<ModelWatchGrain> logger
+    ILogger<ModelWatchGrain> logger,
+    HistoryRecorder? history = null
 ) : Grain, IModelWatchGrain
 {
     // Keeps the catalogue row small.
@@ -215,7 +217,7 @@ internal sealed partial class ModelWatchGrain(
             _hasPendingOutcomes = false;
             if (route.Serving.Policy.Watch is { } watch)
             {
-                await CloseAsync(watch);
+                await CloseAsync(watch, route.Model);
                 if (watch.Quality is not null)
                     await EvaluateQualityAsync(watch, route.Model.Aliases, cancellationToken);
             }
@@ -240,7 +242,7 @@ internal sealed partial class ModelWatchGrain(
         }
     }
 
-    private async Task CloseAsync(WatchPolicy watch)
+    private async Task CloseAsync(WatchPolicy watch, ModelSnapshot model)
     {
         var now = time.GetUtcNow();
         var next = _state.Current;
@@ -269,7 +271,12 @@ internal sealed partial class ModelWatchGrain(
 
         await _state.CommitAsync(next);
         foreach (var (open, through) in done)
+        {
+            // The last window of a deleted model can close after a successor has taken its name.
+            if (model.IsServable(open.Profile.Version.Version))
+                history?.Add(open.Profile, open.Through(through));
             open.DropThrough(through);
+        }
     }
 
     /// <summary>Evaluates the quality alerts for the outcome windows that have closed.</summary>

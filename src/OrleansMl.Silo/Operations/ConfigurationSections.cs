@@ -1,6 +1,7 @@
 using OrleansMl.Bridges.Events;
 using OrleansMl.Console;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.History;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Serving.Routing;
@@ -70,6 +71,7 @@ internal static class ConfigurationSections
         (FederatedOptions.Section, () => new FederatedOptions()),
         (PredictorOptions.Section, () => new PredictorOptions()),
         (WatchOptions.Section, () => new WatchOptions()),
+        (HistoryOptions.Section, () => new HistoryOptions()),
         (ExplanationOptions.Section, () => new ExplanationOptions()),
         (NatsOptions.Section, () => new NatsOptions()),
         (EventConsumerOptions.Section, () => new EventConsumerOptions()),

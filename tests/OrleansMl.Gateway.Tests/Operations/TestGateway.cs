@@ -18,6 +18,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Core.History;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
@@ -145,6 +146,7 @@ public sealed class TestGateway : IAsyncDisposable
         services.AddSingleton(cluster.Storage.GetRequiredService<ILoggedModelStore>());
         services.AddSingleton(cluster.Storage.GetRequiredService<IEvaluationDatasetStore>());
         services.AddSingleton(cluster.Storage.GetRequiredService<IScorerStore>());
+        services.AddSingleton(cluster.Storage.GetRequiredService<IHistoryStore>());
         services.AddSingleton(cluster.Storage.GetRequiredService<ITrackedFiles>());
         services.AddSingleton(cluster.Storage.GetRequiredService<ITrackingRetention>());
         services.AddSingleton<FaultPlan>();

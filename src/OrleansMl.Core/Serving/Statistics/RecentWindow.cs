@@ -13,13 +13,14 @@ internal sealed class RecentWindow(long ticksPerSecond)
     /// <summary>A call was answered.</summary>
     /// <param name="now">The clock's timestamp.</param>
     /// <param name="total">What it took.</param>
-    public void Answered(long now, long total)
+    /// <param name="bucket">The latency bucket of that time.</param>
+    public void Answered(long now, long total, int bucket)
     {
         ref var minute = ref At(now);
         minute.Answered++;
         minute.Ticks += total;
         minute.Times ??= new int[LatencyHistogram.Buckets];
-        minute.Times[LatencyHistogram.Bucket(total / (double)ticksPerSecond)]++;
+        minute.Times[bucket]++;
     }
 
     /// <summary>A call failed.</summary>

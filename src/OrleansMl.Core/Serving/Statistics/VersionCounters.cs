@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Batching;
+using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Serving.Statistics;
 
@@ -25,6 +26,8 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
     private long _usedAt;
     private RunSums[] _runs = [];
     private long[] _closed = [];
+    private long[]? _uncollectedLatencies;
+    private long _uncollectedFailures;
 
     /// <summary>Which version.</summary>
     public ModelVersionId Version { get; } = version;
@@ -83,6 +86,7 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
             _fail.Add(1, total);
             _usedAt = time.GetTimestamp();
             _recent.Failed(_usedAt);
+            _uncollectedFailures++;
         }
     }
 
@@ -124,6 +128,21 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
                     .Select((run, at) => (BatchSizes.LargestOf(at), run.Count))
                     .Where(sized => sized.Count > 0),
             ];
+    }
+
+    /// <summary>Returns the requests since the previous call, or null if there were none. Only the history's sampler may call this.</summary>
+    public RequestCounts? Collect()
+    {
+        lock (_gate)
+        {
+            if (_uncollectedLatencies is null && _uncollectedFailures == 0)
+                return null;
+
+            var lastAt = time.GetUtcNow() - time.GetElapsedTime(_usedAt);
+            var counts = new RequestCounts(_uncollectedLatencies ?? [], _uncollectedFailures, lastAt);
+            (_uncollectedLatencies, _uncollectedFailures) = (null, 0);
+            return counts;
+        }
     }
 
     /// <summary>All sums now.</summary>
@@ -172,7 +191,10 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
     {
         _success.Add(1, total);
         _usedAt = time.GetTimestamp();
-        _recent.Answered(_usedAt, total);
+
+        var bucket = LatencyHistogram.Bucket(total / (double)time.TimestampFrequency);
+        _recent.Answered(_usedAt, total, bucket);
+        (_uncollectedLatencies ??= new long[LatencyHistogram.Buckets])[bucket]++;
     }
 
     private DurationStatistics Of(Sum sum) => Of(sum.Count, sum.Ticks);

@@ -1,7 +1,9 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Serving.Prediction;
 
@@ -17,7 +19,8 @@ public sealed class PipelinePredictor(
     PipelinePlans plans,
     Lazy<ModelPredictor> inner,
     TimeProvider time,
-    IProjects projects
+    IProjects projects,
+    ServingCounters? counters = null
 ) : IVersionPredictor
 {
     /// <inheritdoc/>
@@ -46,7 +49,7 @@ public sealed class PipelinePredictor(
 
         var inputs = TensorValidation.Check(version, plan.Signature, request);
         var run = new PipelineRun(plan, inner.Value, time, request, (int)inputs[0].Shape[0]);
-        var outputs = await run.RunAsync(inputs, cancellationToken);
+        var outputs = await RunCountedAsync(version, run, inputs, cancellationToken);
         // An output may be an input as it came, or a part of one.
         request.Memory?.Hold();
         return new InferenceResponse
@@ -74,6 +77,28 @@ public sealed class PipelinePredictor(
                 cancellationToken
             );
             await models.LoadAsync(route.Version, cancellationToken);
+        }
+    }
+
+    // A pipeline has no batcher, which counts the requests of other models.
+    private async ValueTask<IReadOnlyList<InferenceTensor>> RunCountedAsync(
+        ModelVersionId version,
+        PipelineRun run,
+        IReadOnlyList<InferenceTensor> inputs,
+        CancellationToken cancellationToken
+    )
+    {
+        var started = time.GetTimestamp();
+        try
+        {
+            var outputs = await run.RunAsync(inputs, cancellationToken);
+            counters?.Of(version).Answered(0, time.GetTimestamp() - started);
+            return outputs;
+        }
+        catch (Exception error) when (error is not (InvalidInputException or OperationCanceledException))
+        {
+            counters?.Of(version).Failed(time.GetTimestamp() - started);
+            throw;
         }
     }
 }

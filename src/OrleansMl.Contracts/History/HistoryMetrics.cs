@@ -1,0 +1,77 @@
+namespace OrleansMl.Contracts.History;
+
+/// <summary>The names of the metrics in a <see cref="MetricHistory"/>.</summary>
+public static class HistoryMetrics
+{
+    /// <summary>The number of prediction requests, including failed ones.</summary>
+    public const string Requests = "requests";
+
+    /// <summary>The number of requests that failed in the cluster. Invalid requests are not counted.</summary>
+    public const string Errors = "errors";
+
+    /// <summary>Requests per second.</summary>
+    public const string RequestRate = "request_rate";
+
+    /// <summary>Failed requests per second.</summary>
+    public const string ErrorRate = "error_rate";
+
+    /// <summary>The fraction of requests that failed.</summary>
+    public const string ErrorFraction = "error_fraction";
+
+    /// <summary>The median latency of successful requests, within 10%.</summary>
+    public const string LatencyP50 = "latency_p50";
+
+    /// <summary>The 95th percentile of the latency, within 10%.</summary>
+    public const string LatencyP95 = "latency_p95";
+
+    /// <summary>The 99th percentile of the latency, within 10%.</summary>
+    public const string LatencyP99 = "latency_p99";
+
+    /// <summary>The population stability index (PSI) of the input that the label names.</summary>
+    public const string Drift = "drift";
+
+    /// <summary>The population stability index (PSI) of the output that the label names.</summary>
+    public const string OutputDrift = "output_drift";
+
+    /// <summary>The fraction of missing values of the input that the label names.</summary>
+    public const string Missing = "missing";
+
+    /// <summary>The number of monitored rows.</summary>
+    public const string Rows = "rows";
+
+    /// <summary>The CPU utilization of the silo's machine or container, including workers.</summary>
+    public const string Cpu = "cpu";
+
+    /// <summary>The fraction of the machine's or container's memory that is in use.</summary>
+    public const string Memory = "memory";
+
+    /// <summary>The memory in use on the silo's machine or container.</summary>
+    public const string MemoryBytes = "memory_bytes";
+
+    /// <summary>The memory of the silo's machine, or the container's limit.</summary>
+    public const string MemoryTotalBytes = "memory_total_bytes";
+
+    /// <summary>The used fraction of the disk that holds the silo's data directory.</summary>
+    public const string Disk = "disk";
+
+    /// <summary>The free space on that disk.</summary>
+    public const string DiskFreeBytes = "disk_free_bytes";
+
+    /// <summary>The utilization of the GPU that the label names.</summary>
+    public const string Gpu = "gpu";
+
+    /// <summary>The used fraction of the memory of the GPU that the label names.</summary>
+    public const string GpuMemory = "gpu_memory";
+
+    /// <summary>The mean number of tasks that wait for a slot.</summary>
+    public const string QueuedTasks = "queued_tasks";
+
+    /// <summary>The mean number of compute slots in use, for the accelerator that the label names.</summary>
+    public const string Slots = "slots";
+
+    /// <summary>The slot-hours used, for the accelerator that the label names.</summary>
+    public const string SlotHours = "slot_hours";
+
+    /// <summary>The size of the stored artifacts.</summary>
+    public const string StoredBytes = "stored_bytes";
+}
