@@ -15,7 +15,10 @@ internal sealed class TimeAxes
         _history = history;
 
         // Ticks are round in the unit that their labels use.
-        var factor = unit == HistoryUnit.Bytes && highest >= 1 ? Math.Pow(1024, Math.Floor(Math.Log(highest, 1024))) : 1;
+        var factor =
+            unit == HistoryUnit.Bytes && highest >= 1
+                ? Math.Pow(1024, Math.Floor(Math.Log(highest, 1024)))
+                : 1;
         var scale = new ChartScale([0, highest > 0 ? highest / factor : 1], 0, 1, 4);
         Values = [.. scale.Marks.Select(mark => mark * factor)];
     }
@@ -39,16 +42,24 @@ internal sealed class TimeAxes
         };
 
         var start = _history.From.ToUnixTimeSeconds();
-        for (var second = (start + interval - 1) / interval * interval; second < start + Seconds; second += interval)
+        for (
+            var second = (start + interval - 1) / interval * interval;
+            second < start + Seconds;
+            second += interval
+        )
         {
             var at = DateTimeOffset.FromUnixTimeSeconds(second);
             var isMidnight = at.TimeOfDay == TimeSpan.Zero;
-            yield return (at, at.ToString(isMidnight ? "MMM d" : format, CultureInfo.InvariantCulture));
+            yield return (
+                at,
+                at.ToString(isMidnight ? "MMM d" : format, CultureInfo.InvariantCulture)
+            );
         }
     }
 
     /// <summary>Returns the position of a time, from 0 to 1.</summary>
-    public double Fraction(DateTimeOffset at) => Math.Clamp((at - _history.From).TotalSeconds / Seconds, 0, 1);
+    public double Fraction(DateTimeOffset at) =>
+        Math.Clamp((at - _history.From).TotalSeconds / Seconds, 0, 1);
 
     /// <summary>Returns the x coordinate of a time.</summary>
     public string X(DateTimeOffset at) => Percent(Fraction(at));
@@ -56,5 +67,6 @@ internal sealed class TimeAxes
     /// <summary>Returns the y coordinate of a value.</summary>
     public string Y(double value) => Percent(1 - (value / Top));
 
-    private static string Percent(double fraction) => fraction.ToString("0.##%", CultureInfo.InvariantCulture);
+    private static string Percent(double fraction) =>
+        fraction.ToString("0.##%", CultureInfo.InvariantCulture);
 }

@@ -36,11 +36,17 @@ internal sealed record TimeLine(string Name, HistorySeries Series)
 
             // A section covers its first and last step entirely, so a single value is a dash.
             if (before is null)
-                path.Append(CultureInfo.InvariantCulture, $"M{2 * step} {(isArea ? $"{Height}V{y}" : y)}");
+                path.Append(
+                    CultureInfo.InvariantCulture,
+                    $"M{2 * step} {(isArea ? $"{Height}V{y}" : y)}"
+                );
             if (before != value || after != value)
                 path.Append(CultureInfo.InvariantCulture, $"L{(2 * step) + 1} {y}");
             if (after is null)
-                path.Append(CultureInfo.InvariantCulture, $"H{(2 * step) + 2}{(isArea ? $"V{Height}Z" : "")}");
+                path.Append(
+                    CultureInfo.InvariantCulture,
+                    $"H{(2 * step) + 2}{(isArea ? $"V{Height}Z" : "")}"
+                );
         }
         return path.ToString();
     }

@@ -26,5 +26,6 @@ public sealed record HistoryResolution(HistoryRange Range, int StepSeconds, int 
     public long FirstStep(DateTimeOffset now) => StepOf(now) - Steps + 1;
 
     /// <summary>Returns the start of a step.</summary>
-    public DateTimeOffset StartOf(long step) => DateTimeOffset.FromUnixTimeSeconds(step * StepSeconds);
+    public DateTimeOffset StartOf(long step) =>
+        DateTimeOffset.FromUnixTimeSeconds(step * StepSeconds);
 }

@@ -7,29 +7,31 @@ namespace OrleansMl.Core.History;
 /// <summary>Derives the series of the range that ends at a time from stored rows.</summary>
 public sealed class HistoryTimeline
 {
-    private static readonly Dictionary<HistoryField, (string Metric, HistoryUnit Unit)> Means = new()
-    {
-        [HistoryField.Drift] = (HistoryMetrics.Drift, HistoryUnit.Number),
-        [HistoryField.OutputDrift] = (HistoryMetrics.OutputDrift, HistoryUnit.Number),
-        [HistoryField.Missing] = (HistoryMetrics.Missing, HistoryUnit.Fraction),
-        [HistoryField.Cpu] = (HistoryMetrics.Cpu, HistoryUnit.Fraction),
-        [HistoryField.Memory] = (HistoryMetrics.Memory, HistoryUnit.Fraction),
-        [HistoryField.MemoryBytes] = (HistoryMetrics.MemoryBytes, HistoryUnit.Bytes),
-        [HistoryField.MemoryTotalBytes] = (HistoryMetrics.MemoryTotalBytes, HistoryUnit.Bytes),
-        [HistoryField.Disk] = (HistoryMetrics.Disk, HistoryUnit.Fraction),
-        [HistoryField.DiskFreeBytes] = (HistoryMetrics.DiskFreeBytes, HistoryUnit.Bytes),
-        [HistoryField.Gpu] = (HistoryMetrics.Gpu, HistoryUnit.Fraction),
-        [HistoryField.GpuMemory] = (HistoryMetrics.GpuMemory, HistoryUnit.Fraction),
-        [HistoryField.QueuedTasks] = (HistoryMetrics.QueuedTasks, HistoryUnit.Number),
-        [HistoryField.Slots] = (HistoryMetrics.Slots, HistoryUnit.Number),
-        [HistoryField.StoredBytes] = (HistoryMetrics.StoredBytes, HistoryUnit.Bytes),
-    };
+    private static readonly Dictionary<HistoryField, (string Metric, HistoryUnit Unit)> Means =
+        new()
+        {
+            [HistoryField.Drift] = (HistoryMetrics.Drift, HistoryUnit.Number),
+            [HistoryField.OutputDrift] = (HistoryMetrics.OutputDrift, HistoryUnit.Number),
+            [HistoryField.Missing] = (HistoryMetrics.Missing, HistoryUnit.Fraction),
+            [HistoryField.Cpu] = (HistoryMetrics.Cpu, HistoryUnit.Fraction),
+            [HistoryField.Memory] = (HistoryMetrics.Memory, HistoryUnit.Fraction),
+            [HistoryField.MemoryBytes] = (HistoryMetrics.MemoryBytes, HistoryUnit.Bytes),
+            [HistoryField.MemoryTotalBytes] = (HistoryMetrics.MemoryTotalBytes, HistoryUnit.Bytes),
+            [HistoryField.Disk] = (HistoryMetrics.Disk, HistoryUnit.Fraction),
+            [HistoryField.DiskFreeBytes] = (HistoryMetrics.DiskFreeBytes, HistoryUnit.Bytes),
+            [HistoryField.Gpu] = (HistoryMetrics.Gpu, HistoryUnit.Fraction),
+            [HistoryField.GpuMemory] = (HistoryMetrics.GpuMemory, HistoryUnit.Fraction),
+            [HistoryField.QueuedTasks] = (HistoryMetrics.QueuedTasks, HistoryUnit.Number),
+            [HistoryField.Slots] = (HistoryMetrics.Slots, HistoryUnit.Number),
+            [HistoryField.StoredBytes] = (HistoryMetrics.StoredBytes, HistoryUnit.Bytes),
+        };
 
-    private static readonly Dictionary<HistoryField, (string Metric, HistoryUnit Unit)> Totals = new()
-    {
-        [HistoryField.Rows] = (HistoryMetrics.Rows, HistoryUnit.Count),
-        [HistoryField.SlotHours] = (HistoryMetrics.SlotHours, HistoryUnit.Number),
-    };
+    private static readonly Dictionary<HistoryField, (string Metric, HistoryUnit Unit)> Totals =
+        new()
+        {
+            [HistoryField.Rows] = (HistoryMetrics.Rows, HistoryUnit.Count),
+            [HistoryField.SlotHours] = (HistoryMetrics.SlotHours, HistoryUnit.Number),
+        };
 
     private static readonly (string Metric, double Quantile)[] Percentiles =
     [
@@ -121,9 +123,14 @@ public sealed class HistoryTimeline
     private bool IsInRange(HistoryRow row) =>
         row.Step >= _first && row.Step < _first + _resolution.Steps;
 
-    private static IEnumerable<HistorySeries> Measurements(HistoryValues?[] steps, HistoryValues overall)
+    private static IEnumerable<HistorySeries> Measurements(
+        HistoryValues?[] steps,
+        HistoryValues overall
+    )
     {
-        var keys = overall.Keys.OrderBy(key => key.Field).ThenBy(key => key.Label, StringComparer.Ordinal);
+        var keys = overall
+            .Keys.OrderBy(key => key.Field)
+            .ThenBy(key => key.Label, StringComparer.Ordinal);
         foreach (var (field, label) in keys)
         {
             if (Means.TryGetValue(field, out var mean))
@@ -172,7 +179,13 @@ public sealed class HistoryTimeline
             {
                 Metric = metric,
                 Unit = HistoryUnit.Count,
-                Values = [.. steps.Zip(_seconds, (values, seconds) => values?.Total(field) ?? 0 * seconds)],
+                Values =
+                [
+                    .. steps.Zip(
+                        _seconds,
+                        (values, seconds) => values?.Total(field) ?? 0 * seconds
+                    ),
+                ],
                 Overall = overall.Total(field) ?? 0,
             };
     }
@@ -188,14 +201,22 @@ public sealed class HistoryTimeline
 
     private static double? Ratio(double? part, double? whole) => whole > 0 ? part / whole : null;
 
-    private static IEnumerable<HistorySeries> Latencies(HistoryValues?[] steps, HistoryValues overall)
+    private static IEnumerable<HistorySeries> Latencies(
+        HistoryValues?[] steps,
+        HistoryValues overall
+    )
     {
         var histograms = steps.Select(Histogram).ToList();
         return Percentiles.Select(percentile => new HistorySeries
         {
             Metric = percentile.Metric,
             Unit = HistoryUnit.Seconds,
-            Values = [.. histograms.Select(counts => LatencyHistogram.Percentile(counts, percentile.Quantile))],
+            Values =
+            [
+                .. histograms.Select(counts =>
+                    LatencyHistogram.Percentile(counts, percentile.Quantile)
+                ),
+            ],
             Overall = LatencyHistogram.Percentile(Histogram(overall), percentile.Quantile),
         });
     }
@@ -207,7 +228,9 @@ public sealed class HistoryTimeline
 
         var counts = new long[LatencyHistogram.Buckets];
         foreach (var (field, label) in values.Keys.Where(key => key.Field == HistoryField.Latency))
-            counts[int.Parse(label, CultureInfo.InvariantCulture)] = (long)(values.Total(field, label) ?? 0);
+            counts[int.Parse(label, CultureInfo.InvariantCulture)] = (long)(
+                values.Total(field, label) ?? 0
+            );
         return counts;
     }
 }

@@ -9,7 +9,10 @@ namespace OrleansMl.Core.History;
 public sealed class HistoryValues
 {
     private const double LargestExactInteger = 1L << 53;
-    private readonly Dictionary<(HistoryField Field, string Label), (double Sum, double Weight)> _cells = [];
+    private readonly Dictionary<
+        (HistoryField Field, string Label),
+        (double Sum, double Weight)
+    > _cells = [];
 
     /// <summary>The quantities that have a value.</summary>
     public IEnumerable<(HistoryField Field, string Label)> Keys => _cells.Keys;
@@ -19,8 +22,12 @@ public sealed class HistoryValues
         Add(field, label, count, 0);
 
     /// <summary>Adds a measurement to a weighted mean.</summary>
-    public HistoryValues Measure(HistoryField field, double value, string label = "", double weight = 1) =>
-        Add(field, label, value * weight, weight);
+    public HistoryValues Measure(
+        HistoryField field,
+        double value,
+        string label = "",
+        double weight = 1
+    ) => Add(field, label, value * weight, weight);
 
     /// <summary>Adds other measurements, or a fraction of them.</summary>
     public void Add(HistoryValues other, double fraction = 1)

@@ -3,7 +3,10 @@ namespace OrleansMl.Gateway.History;
 /// <summary>Shares a read among all callers who ask for the same key while it runs or is fresh. Thread-safe.</summary>
 /// <param name="time">The clock.</param>
 /// <param name="isFresh">Checks whether a value of some age can still be used.</param>
-internal sealed class HistoryCache<TKey, TValue>(TimeProvider time, Func<TValue, TimeSpan, bool> isFresh)
+internal sealed class HistoryCache<TKey, TValue>(
+    TimeProvider time,
+    Func<TValue, TimeSpan, bool> isFresh
+)
     where TKey : notnull
 {
     private const int MaxEntries = 256;
@@ -11,7 +14,11 @@ internal sealed class HistoryCache<TKey, TValue>(TimeProvider time, Func<TValue,
     private readonly Dictionary<TKey, (Task<TValue> Read, long StartedAt)> _entries = [];
 
     /// <summary>Returns the cached value, or reads it. The read is not canceled, since other callers may wait for it.</summary>
-    public Task<TValue> GetAsync(TKey key, Func<Task<TValue>> read, CancellationToken cancellationToken)
+    public Task<TValue> GetAsync(
+        TKey key,
+        Func<Task<TValue>> read,
+        CancellationToken cancellationToken
+    )
     {
         lock (_gate)
         {
@@ -31,5 +38,8 @@ internal sealed class HistoryCache<TKey, TValue>(TimeProvider time, Func<TValue,
 
     private bool IsUsable((Task<TValue> Read, long StartedAt) entry) =>
         !entry.Read.IsCompleted
-        || (entry.Read.IsCompletedSuccessfully && isFresh(entry.Read.Result, time.GetElapsedTime(entry.StartedAt)));
+        || (
+            entry.Read.IsCompletedSuccessfully
+            && isFresh(entry.Read.Result, time.GetElapsedTime(entry.StartedAt))
+        );
 }

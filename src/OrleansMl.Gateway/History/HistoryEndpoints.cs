@@ -18,25 +18,43 @@ internal static class HistoryEndpoints
             .Needs(Permission.Read)
             .FiltersByProject()
             .InArea("Cluster")
-            .WithSummary("Show metrics over time: requests, latency, drift, silo resources and project usage")
-            .TakesQuery("scope", "One of cluster, silo, project, model and inputs; default cluster.")
-            .TakesQuery("name", "The silo, project or model; default: all that have values in the range.")
+            .WithSummary(
+                "Show metrics over time: requests, latency, drift, silo resources and project usage"
+            )
+            .TakesQuery(
+                "scope",
+                "One of cluster, silo, project, model and inputs; default cluster."
+            )
+            .TakesQuery(
+                "name",
+                "The silo, project or model; default: all that have values in the range."
+            )
             .TakesQuery("range", "One of hour, day and month; default hour.")
             .TakesPage();
 
     /// <summary>Reads the query parameter <c>range</c>.</summary>
     /// <exception cref="RequestException">The parameter is invalid: 400.</exception>
-    public static HistoryRange ReadRange(HttpRequest request, HistoryRange defaultRange = HistoryRange.Hour) =>
-        ReadChoice(request, "range", defaultRange);
+    public static HistoryRange ReadRange(
+        HttpRequest request,
+        HistoryRange defaultRange = HistoryRange.Hour
+    ) => ReadChoice(request, "range", defaultRange);
 
-    private static async Task<IReadOnlyList<MetricHistory>> ListAsync(HistoryReader reader, HttpContext context)
+    private static async Task<IReadOnlyList<MetricHistory>> ListAsync(
+        HistoryReader reader,
+        HttpContext context
+    )
     {
         var scope = ReadChoice(context.Request, "scope", HistoryScope.Cluster);
         var range = ReadRange(context.Request);
         var (offset, limit) = QueryReading.Page(context.Request);
         var viewer = Caller.Of(context);
         if (QueryReading.Text(context.Request, "name") is not { } name)
-            return [.. (await reader.ListAsync(viewer, scope, range, context.RequestAborted)).Skip(offset).Take(limit)];
+            return
+            [
+                .. (await reader.ListAsync(viewer, scope, range, context.RequestAborted))
+                    .Skip(offset)
+                    .Take(limit),
+            ];
 
         if (scope == HistoryScope.Cluster)
             throw RequestException.Invalid(
@@ -57,6 +75,8 @@ internal static class HistoryEndpoints
             .ToDictionary(value => JsonNamingPolicy.CamelCase.ConvertName(value.ToString()));
         return choices.TryGetValue(text, out var choice)
             ? choice
-            : throw RequestException.Invalid($"{key}: expected one of {string.Join(", ", choices.Keys)}, got '{text}'.");
+            : throw RequestException.Invalid(
+                $"{key}: expected one of {string.Join(", ", choices.Keys)}, got '{text}'."
+            );
     }
 }

@@ -26,7 +26,10 @@ internal sealed class HistoryReader(
     private const int MaxMarks = 500;
     private static readonly TimeSpan LookupLifetime = TimeSpan.FromSeconds(2);
 
-    private readonly HistoryCache<(HistoryScope, HistorySubject?, HistoryRange), Loaded> _histories = new(
+    private readonly HistoryCache<
+        (HistoryScope, HistorySubject?, HistoryRange),
+        Loaded
+    > _histories = new(
         time,
         (loaded, age) =>
             age < TimeSpan.FromSeconds(loaded.Rows / RowsPerCachedSecond)
@@ -38,10 +41,10 @@ internal sealed class HistoryReader(
         (_, age) => age < LookupLifetime
     );
 
-    private readonly HistoryCache<(string, long Generation, long Revision), IReadOnlyList<HistoryMark>> _marks = new(
-        time,
-        (_, age) => age < LookupLifetime
-    );
+    private readonly HistoryCache<
+        (string, long Generation, long Revision),
+        IReadOnlyList<HistoryMark>
+    > _marks = new(time, (_, age) => age < LookupLifetime);
 
     /// <summary>Checks whether a caller may read a subject's history. That of a shared model belongs to its owner.</summary>
     public bool MayRead(Caller viewer, HistoryScope scope, string name) =>
@@ -70,7 +73,9 @@ internal sealed class HistoryReader(
             );
 
         var subject = new HistorySubject(scope, name, generation);
-        var history = (await LoadAsync(scope, subject, range, cancellationToken)).Histories[subject];
+        var history = (await LoadAsync(scope, subject, range, cancellationToken)).Histories[
+            subject
+        ];
         if (scope is not (HistoryScope.Model or HistoryScope.Inputs))
             return history;
 
@@ -79,7 +84,10 @@ internal sealed class HistoryReader(
             () => marks.ReadAsync(name, CancellationToken.None),
             cancellationToken
         );
-        return history with { Marks = [.. events.Where(mark => mark.At >= history.From).TakeLast(MaxMarks)] };
+        return history with
+        {
+            Marks = [.. events.Where(mark => mark.At >= history.From).TakeLast(MaxMarks)],
+        };
     }
 
     /// <summary>Lists the histories that a caller may read and that have values in the range, by name and without marks.</summary>
@@ -105,7 +113,9 @@ internal sealed class HistoryReader(
         MetricHistory[] visible =
         [
             .. loaded
-                .Histories.Where(each => current.GetValueOrDefault(each.Key.Name, -1) == each.Key.Generation)
+                .Histories.Where(each =>
+                    current.GetValueOrDefault(each.Key.Name, -1) == each.Key.Generation
+                )
                 .Select(each => each.Value)
                 .Where(history => MayRead(viewer, stored, history.Name))
                 .OrderBy(history => history.Name, StringComparer.Ordinal),
@@ -113,7 +123,13 @@ internal sealed class HistoryReader(
         if (scope != HistoryScope.Cluster)
             return visible;
 
-        return [loaded.Timeline.Build(scope, "", []) with { Series = HistoryTimeline.Sum(visible) }];
+        return
+        [
+            loaded.Timeline.Build(scope, "", []) with
+            {
+                Series = HistoryTimeline.Sum(visible),
+            },
+        ];
     }
 
     private string? FindDenial(AccessGrant caller, HistoryScope scope, string name) =>
@@ -138,13 +154,28 @@ internal sealed class HistoryReader(
         HistorySubject? only,
         HistoryRange range,
         CancellationToken cancellationToken
-    ) => _histories.GetAsync((scope, only, range), () => QueryAsync(scope, only, range), cancellationToken);
+    ) =>
+        _histories.GetAsync(
+            (scope, only, range),
+            () => QueryAsync(scope, only, range),
+            cancellationToken
+        );
 
-    private async Task<Loaded> QueryAsync(HistoryScope scope, HistorySubject? only, HistoryRange range)
+    private async Task<Loaded> QueryAsync(
+        HistoryScope scope,
+        HistorySubject? only,
+        HistoryRange range
+    )
     {
         var (now, revision, none) = (time.GetUtcNow(), recorder.Revision, CancellationToken.None);
         var rows = await store.ReadAsync(scope, only?.Name, range, now, none);
-        var uptime = await store.ReadAsync(HistorySubject.Uptime.Scope, HistorySubject.Uptime.Name, range, now, none);
+        var uptime = await store.ReadAsync(
+            HistorySubject.Uptime.Scope,
+            HistorySubject.Uptime.Name,
+            range,
+            now,
+            none
+        );
 
         var timeline = new HistoryTimeline(range, now, uptime);
         var histories = rows.GroupBy(row => row.Subject)
@@ -153,7 +184,11 @@ internal sealed class HistoryReader(
         {
             var empty = timeline.Build(scope, subject.Name, []);
             histories[subject] = await ExplainAbsenceAsync(scope) is { } note
-                ? empty with { Series = [], Note = note }
+                ? empty with
+                {
+                    Series = [],
+                    Note = note,
+                }
                 : empty;
         }
         return new Loaded(timeline, histories, rows.Count, revision);

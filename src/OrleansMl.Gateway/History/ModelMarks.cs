@@ -13,7 +13,10 @@ internal sealed class ModelMarks(IGrainFactory grains, ICatalog catalog)
     private const int MaxVersions = 1_000;
 
     /// <summary>Returns the model's new versions, alias moves and alerts, oldest first.</summary>
-    public async Task<IReadOnlyList<HistoryMark>> ReadAsync(string name, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<HistoryMark>> ReadAsync(
+        string name,
+        CancellationToken cancellationToken
+    )
     {
         if (await grains.GetGrain<IModelGrain>(name).GetAsync(cancellationToken) is not { } model)
             return [];
@@ -22,7 +25,9 @@ internal sealed class ModelMarks(IGrainFactory grains, ICatalog catalog)
             new CatalogQuery(CatalogKinds.ModelVersion, [], $"{name}@", Limit: MaxVersions),
             cancellationToken
         );
-        var alerts = await grains.GetGrain<IModelWatchGrain>(name).GetAlertsAsync(cancellationToken);
+        var alerts = await grains
+            .GetGrain<IModelWatchGrain>(name)
+            .GetAlertsAsync(cancellationToken);
 
         // Alias moves and alerts outlive the deletion of a model.
         return
@@ -34,7 +39,9 @@ internal sealed class ModelMarks(IGrainFactory grains, ICatalog catalog)
                     $"Version {version.Key[(name.Length + 1)..]} registered"
                 ))
                 .Concat(model.History.Reverse().Select(Describe))
-                .Concat(alerts.Where(alert => alert.RaisedAt >= model.CreatedAt).SelectMany(Describe))
+                .Concat(
+                    alerts.Where(alert => alert.RaisedAt >= model.CreatedAt).SelectMany(Describe)
+                )
                 .Where(mark => mark.At >= model.CreatedAt)
                 .OrderBy(mark => mark.At),
         ];
@@ -58,8 +65,16 @@ internal sealed class ModelMarks(IGrainFactory grains, ICatalog catalog)
             CultureInfo.InvariantCulture,
             $"{(alert.Feature is null ? "" : $"{alert.Feature} of ")}version {alert.Version}"
         );
-        yield return new(alert.RaisedAt, HistoryMarkKind.Alert, $"Alert {alert.Rule} raised for {subject}");
+        yield return new(
+            alert.RaisedAt,
+            HistoryMarkKind.Alert,
+            $"Alert {alert.Rule} raised for {subject}"
+        );
         if (alert.ClearedAt is { } cleared)
-            yield return new(cleared, HistoryMarkKind.AlertCleared, $"Alert {alert.Rule} cleared for {subject}");
+            yield return new(
+                cleared,
+                HistoryMarkKind.AlertCleared,
+                $"Alert {alert.Rule} cleared for {subject}"
+            );
     }
 }

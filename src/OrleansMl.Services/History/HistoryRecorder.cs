@@ -78,7 +78,10 @@ public sealed partial class HistoryRecorder(
             {
                 _unconfirmed ??= await TakeBatchAsync(cancellationToken);
                 var rejected = await store.AddAsync(
-                    _unconfirmed with { At = time.GetUtcNow() },
+                    _unconfirmed with
+                    {
+                        At = time.GetUtcNow(),
+                    },
                     options.Value.MaxSubjects,
                     cancellationToken
                 );
@@ -110,7 +113,10 @@ public sealed partial class HistoryRecorder(
             var current = await generations.FindAsync(scope.Key, names, cancellationToken);
             rows.AddRange(
                 scope
-                    .Where(sample => sample.SeenAt.UtcTicks >= current.GetValueOrDefault(sample.Name, long.MaxValue))
+                    .Where(sample =>
+                        sample.SeenAt.UtcTicks
+                        >= current.GetValueOrDefault(sample.Name, long.MaxValue)
+                    )
                     .SelectMany(sample => sample.ToRows(current[sample.Name], now))
             );
         }

@@ -37,7 +37,10 @@ public sealed partial class HistorySampler(
 
         CollectRequests(isPeriodic: false);
         using var timeout = new CancellationTokenSource(StopTimeout, time);
-        await TryAsync(() => recorder.FlushAsync(timeout.Token).WaitAsync(timeout.Token), cancellationToken);
+        await TryAsync(
+            () => recorder.FlushAsync(timeout.Token).WaitAsync(timeout.Token),
+            cancellationToken
+        );
     }
 
     /// <inheritdoc/>
@@ -64,7 +67,10 @@ public sealed partial class HistorySampler(
             // While the database is unavailable, requests are still collected on time, so they end up in the right steps.
             var (from, to) = CollectRequests(isPeriodic: true);
             if (storing.IsCompleted)
-                storing = TryAsync(() => MeasureAndStoreAsync(from, to, stoppingToken), stoppingToken);
+                storing = TryAsync(
+                    () => MeasureAndStoreAsync(from, to, stoppingToken),
+                    stoppingToken
+                );
         }
     }
 
@@ -84,12 +90,21 @@ public sealed partial class HistorySampler(
             // The clock may have jumped since the previous sample.
             var to = time.GetUtcNow();
             var longest = 2 * options.Value.SamplePeriod;
-            var from = to - TimeSpan.FromTicks(Math.Clamp((to - _sampledAt).Ticks, 0, longest.Ticks));
+            var from =
+                to - TimeSpan.FromTicks(Math.Clamp((to - _sampledAt).Ticks, 0, longest.Ticks));
             _sampledAt = to;
 
             var samples = requests.Collect(from, to);
             if (isPeriodic || samples.Count > 0)
-                recorder.Add(new HistorySample(HistoryScope.Cluster, HistorySubject.Uptime.Name, from, to, new()));
+                recorder.Add(
+                    new HistorySample(
+                        HistoryScope.Cluster,
+                        HistorySubject.Uptime.Name,
+                        from,
+                        to,
+                        new()
+                    )
+                );
             foreach (var sample in samples)
                 recorder.Add(sample);
             return (from, to);
@@ -106,7 +121,10 @@ public sealed partial class HistorySampler(
         try
         {
             foreach (var source in sources)
-                await TryAsync(() => MeasureAsync(source, from, to, cancellationToken), cancellationToken);
+                await TryAsync(
+                    () => MeasureAsync(source, from, to, cancellationToken),
+                    cancellationToken
+                );
         }
         finally
         {
@@ -124,7 +142,10 @@ public sealed partial class HistorySampler(
     )
     {
         using var timeout = new CancellationTokenSource(SourceTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(
+            timeout.Token,
+            cancellationToken
+        );
         foreach (var sample in await source.SampleAsync(from, to, either.Token))
             recorder.Add(sample);
     }

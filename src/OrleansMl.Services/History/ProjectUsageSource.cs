@@ -35,7 +35,10 @@ internal sealed class ProjectUsageSource(
     )
     {
         // During an upgrade from release 0.2.0 the usage is unknown rather than zero.
-        if (!IsOldestSilo() || !await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken))
+        if (
+            !IsOldestSilo()
+            || !await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken)
+        )
         {
             _previous = [];
             return [];
@@ -73,13 +76,23 @@ internal sealed class ProjectUsageSource(
                 continue;
 
             // The difference includes tasks that ran between two samples. It is negative if the pool lost unsaved usage in a crash.
-            var hours = total - _previous.GetValueOrDefault(project)?.SlotHours.GetValueOrDefault(accelerator);
+            var hours =
+                total
+                - _previous.GetValueOrDefault(project)?.SlotHours.GetValueOrDefault(accelerator);
             if (hours is { } used and >= 0 && elapsed > TimeSpan.Zero)
                 values
                     .Count(HistoryField.SlotHours, used, accelerator)
-                    .Measure(HistoryField.Slots, Math.Round(used / elapsed.TotalHours, 2), accelerator);
+                    .Measure(
+                        HistoryField.Slots,
+                        Math.Round(used / elapsed.TotalHours, 2),
+                        accelerator
+                    );
             else
-                values.Measure(HistoryField.Slots, usage.SlotsInUse.GetValueOrDefault(accelerator), accelerator);
+                values.Measure(
+                    HistoryField.Slots,
+                    usage.SlotsInUse.GetValueOrDefault(accelerator),
+                    accelerator
+                );
         }
         return values;
     }
@@ -96,7 +109,9 @@ internal sealed class ProjectUsageSource(
         _storedBytes = await finished;
     }
 
-    private async Task<Dictionary<string, long>> MeasureStorageAsync(CancellationToken cancellationToken)
+    private async Task<Dictionary<string, long>> MeasureStorageAsync(
+        CancellationToken cancellationToken
+    )
     {
         Dictionary<string, long> sizes = [];
         foreach (var project in projects.Names)

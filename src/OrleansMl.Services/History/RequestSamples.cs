@@ -21,7 +21,11 @@ public sealed class RequestSamples(ServingCounters counters, IProjects projects)
             var model = version.Version.Name;
             var values = Totals(counts);
             foreach (var (bucket, count) in counts.Latencies.Index().Where(each => each.Item > 0))
-                values.Count(HistoryField.Latency, count, bucket.ToString(CultureInfo.InvariantCulture));
+                values.Count(
+                    HistoryField.Latency,
+                    count,
+                    bucket.ToString(CultureInfo.InvariantCulture)
+                );
 
             var sample = new HistorySample(HistoryScope.Model, model, from, to, values)
             {

@@ -15,7 +15,9 @@ internal sealed class GpuSource(string silo, string? searchPath, TimeProvider ti
 
     private readonly string? _program = (searchPath ?? "")
         .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
-        .Select(folder => Path.Combine(folder, OperatingSystem.IsWindows() ? "nvidia-smi.exe" : "nvidia-smi"))
+        .Select(folder =>
+            Path.Combine(folder, OperatingSystem.IsWindows() ? "nvidia-smi.exe" : "nvidia-smi")
+        )
         .FirstOrDefault(File.Exists);
 
     private DateTimeOffset _retryAt;
@@ -42,7 +44,10 @@ internal sealed class GpuSource(string silo, string? searchPath, TimeProvider ti
         var values = new HistoryValues();
         foreach (var line in output.Split('\n'))
         {
-            if (line.Split(',', StringSplitOptions.TrimEntries) is not [var index, var percent, var used, var total])
+            if (
+                line.Split(',', StringSplitOptions.TrimEntries)
+                is not [var index, var percent, var used, var total]
+            )
                 continue;
 
             if (Number(percent) / 100 is { } utilization)
@@ -63,14 +68,24 @@ internal sealed class GpuSource(string silo, string? searchPath, TimeProvider ti
             "--query-gpu=index,utilization.gpu,memory.used,memory.total",
             "--format=csv,noheader,nounits",
         ];
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
+        using var process = Process.Start(
+            new ProcessStartInfo(program, arguments)
+            {
+                RedirectStandardOutput = true,
+                UseShellExecute = false,
+            }
+        )!;
         try
         {
-            var output = await process.StandardOutput.ReadToEndAsync(cancellationToken).WaitAsync(Timeout, time, cancellationToken);
+            var output = await process
+                .StandardOutput.ReadToEndAsync(cancellationToken)
+                .WaitAsync(Timeout, time, cancellationToken);
             await process.WaitForExitAsync(cancellationToken);
             return process.ExitCode == 0
                 ? output
-                : throw new InvalidOperationException($"{program} exited with {process.ExitCode}: {output.Trim()}");
+                : throw new InvalidOperationException(
+                    $"{program} exited with {process.ExitCode}: {output.Trim()}"
+                );
         }
         finally
         {

@@ -6,7 +6,11 @@ namespace OrleansMl.Silo.History;
 internal static class HistoryServiceCollectionExtensions
 {
     /// <summary>Adds the sampler and its sources. Call it after adding the silo, so that the sampler stops first.</summary>
-    public static void AddHistorySampling(this IServiceCollection services, string silo, string dataDirectory)
+    public static void AddHistorySampling(
+        this IServiceCollection services,
+        string silo,
+        string dataDirectory
+    )
     {
         services.AddSingleton<IHistorySource>(provider => new SiloResourceSource(
             silo,

@@ -16,10 +16,16 @@ internal sealed class MachineUsage(TimeProvider time, string root = "/")
         var seconds = (double)time.GetTimestamp() / time.TimestampFrequency;
 
         // The machine's own control group has no limits, so this file exists only in a container.
-        if (Exists($"{Group}/cpu.max") && Find($"{Group}/cpu.stat", "usage_usec") is { } microseconds)
+        if (
+            Exists($"{Group}/cpu.max")
+            && Find($"{Group}/cpu.stat", "usage_usec") is { } microseconds
+        )
             return (microseconds / 1e6, seconds * ReadCpuLimit());
         if (!Exists("proc/stat"))
-            return (Environment.CpuUsage.TotalTime.TotalSeconds, seconds * Environment.ProcessorCount);
+            return (
+                Environment.CpuUsage.TotalTime.TotalSeconds,
+                seconds * Environment.ProcessorCount
+            );
 
         // The columns are user, nice, system, idle, iowait, irq, softirq and steal.
         double[] ticks = [.. Lines("proc/stat").First().Skip(1).Take(8).Select(Parse)];
@@ -35,11 +41,17 @@ internal sealed class MachineUsage(TimeProvider time, string root = "/")
             return (Parse(Lines($"{Group}/memory.current").First()[0]) - cache, limit);
         }
 
-        if (Find("proc/meminfo", "MemTotal:") is { } total && Find("proc/meminfo", "MemAvailable:") is { } free)
+        if (
+            Find("proc/meminfo", "MemTotal:") is { } total
+            && Find("proc/meminfo", "MemAvailable:") is { } free
+        )
             return ((total - free) * 1024, total * 1024);
 
         var info = GC.GetGCMemoryInfo();
-        return (Math.Max(info.MemoryLoadBytes, Environment.WorkingSet), info.TotalAvailableMemoryBytes);
+        return (
+            Math.Max(info.MemoryLoadBytes, Environment.WorkingSet),
+            info.TotalAvailableMemoryBytes
+        );
     }
 
     private double ReadCpuLimit() =>
@@ -50,7 +62,8 @@ internal sealed class MachineUsage(TimeProvider time, string root = "/")
     private bool Exists(string file) => File.Exists(Path.Combine(root, file));
 
     private double? Find(string file, string key) =>
-        Exists(file) && Lines(file).FirstOrDefault(words => words.FirstOrDefault() == key) is [_, var value, ..]
+        Exists(file)
+        && Lines(file).FirstOrDefault(words => words.FirstOrDefault() == key) is [_, var value, ..]
             ? Parse(value)
             : null;
 
@@ -58,5 +71,6 @@ internal sealed class MachineUsage(TimeProvider time, string root = "/")
         File.ReadLines(Path.Combine(root, file))
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
-    private static double Parse(string number) => double.Parse(number, CultureInfo.InvariantCulture);
+    private static double Parse(string number) =>
+        double.Parse(number, CultureInfo.InvariantCulture);
 }

@@ -19,7 +19,10 @@ internal sealed class SiloResourceSource(string silo, string dataDirectory, Mach
         var values = new HistoryValues();
         (var before, _cpu) = (_cpu, machine.ReadCpu());
         if (_cpu.Available - before.Available is > 0 and var available)
-            values.Measure(HistoryField.Cpu, Math.Clamp((_cpu.Busy - before.Busy) / available, 0, 1));
+            values.Measure(
+                HistoryField.Cpu,
+                Math.Clamp((_cpu.Busy - before.Busy) / available, 0, 1)
+            );
 
         var (used, total) = machine.ReadMemory();
         values
@@ -31,8 +34,12 @@ internal sealed class SiloResourceSource(string silo, string dataDirectory, Mach
         var drive = new DriveInfo(dataDirectory);
         double free = drive.AvailableFreeSpace;
         double occupied = drive.TotalSize - drive.TotalFreeSpace;
-        values.Measure(HistoryField.Disk, occupied / (occupied + free)).Measure(HistoryField.DiskFreeBytes, free);
+        values
+            .Measure(HistoryField.Disk, occupied / (occupied + free))
+            .Measure(HistoryField.DiskFreeBytes, free);
 
-        return Task.FromResult<IReadOnlyList<HistorySample>>([new(HistoryScope.Silo, silo, start, now, values)]);
+        return Task.FromResult<IReadOnlyList<HistorySample>>([
+            new(HistoryScope.Silo, silo, start, now, values),
+        ]);
     }
 }

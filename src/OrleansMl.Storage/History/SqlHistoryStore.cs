@@ -65,12 +65,16 @@ internal sealed class SqlHistoryStore(Database database) : IHistoryStore
     }
 
     public async Task<int> CountAsync(HistoryScope scope, CancellationToken cancellationToken) =>
-        (int)(long)(await database.ScalarAsync(
-            "count the subjects of the history",
-            "SELECT count(*) FROM oml_history_subjects WHERE scope = @scope",
-            cancellationToken,
-            ("scope", (int)scope)
-        ))!;
+        (int)
+            (long)
+                (
+                    await database.ScalarAsync(
+                        "count the subjects of the history",
+                        "SELECT count(*) FROM oml_history_subjects WHERE scope = @scope",
+                        cancellationToken,
+                        ("scope", (int)scope)
+                    )
+                )!;
 
     public async Task<IReadOnlyDictionary<string, long>> FindModelsAsync(
         IReadOnlyCollection<string> names,

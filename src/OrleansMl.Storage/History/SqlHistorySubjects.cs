@@ -6,7 +6,11 @@ using OrleansMl.Storage.Operations;
 namespace OrleansMl.Storage.History;
 
 /// <summary>Keeps the number of subjects within its limit, inside the transaction of a batch.</summary>
-internal sealed class SqlHistorySubjects(Database database, DbConnection connection, DateTimeOffset now)
+internal sealed class SqlHistorySubjects(
+    Database database,
+    DbConnection connection,
+    DateTimeOffset now
+)
 {
     private const int MaxExpiredPerBatch = 20;
     private static readonly TimeSpan Expiry = TimeSpan.FromDays(32);
@@ -26,7 +30,9 @@ internal sealed class SqlHistorySubjects(Database database, DbConnection connect
         foreach (var scope in subjects.Distinct().GroupBy(subject => subject.Scope))
         {
             var known = await FindAsync(scope.Key, scope, cancellationToken);
-            var current = scope.Where(each => each.Generation >= known.GetValueOrDefault(each.Name, long.MaxValue)).ToList();
+            var current = scope
+                .Where(each => each.Generation >= known.GetValueOrDefault(each.Name, long.MaxValue))
+                .ToList();
             foreach (var successor in current.Where(each => each.Generation > known[each.Name]))
                 await DeleteAsync(scope.Key, successor.Name, cancellationToken);
             await SaveAsync(current, cancellationToken);
@@ -57,7 +63,10 @@ internal sealed class SqlHistorySubjects(Database database, DbConnection connect
         return rows.ToDictionary();
     }
 
-    private Task<int> SaveAsync(IEnumerable<HistorySubject> subjects, CancellationToken cancellationToken) =>
+    private Task<int> SaveAsync(
+        IEnumerable<HistorySubject> subjects,
+        CancellationToken cancellationToken
+    ) =>
         connection.RunManyAsync(
             "INSERT INTO oml_history_subjects (scope, name, generation, stored_ticks) VALUES (@scope, @name, @generation, @now) ON CONFLICT (scope, name) DO UPDATE SET stored_ticks = excluded.stored_ticks",
             [.. subjects.Select(Parameters)],
@@ -117,7 +126,11 @@ internal sealed class SqlHistorySubjects(Database database, DbConnection connect
             await DeleteAsync(scope, name, cancellationToken);
     }
 
-    private async Task DeleteAsync(HistoryScope scope, string name, CancellationToken cancellationToken)
+    private async Task DeleteAsync(
+        HistoryScope scope,
+        string name,
+        CancellationToken cancellationToken
+    )
     {
         (string, object?)[] key = [("scope", (int)scope), ("name", name)];
         await connection.RunAsync(

@@ -4,4 +4,8 @@ namespace OrleansMl.Core.Serving.Statistics;
 /// <param name="Latencies">The successful requests, by bucket of <see cref="Traffic.LatencyHistogram"/>.</param>
 /// <param name="Failed">The number of failed requests.</param>
 /// <param name="LastAt">When the last request ended.</param>
-public sealed record RequestCounts(IReadOnlyList<long> Latencies, long Failed, DateTimeOffset LastAt);
+public sealed record RequestCounts(
+    IReadOnlyList<long> Latencies,
+    long Failed,
+    DateTimeOffset LastAt
+);

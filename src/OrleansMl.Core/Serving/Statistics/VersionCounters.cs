@@ -139,7 +139,11 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
                 return null;
 
             var lastAt = time.GetUtcNow() - time.GetElapsedTime(_usedAt);
-            var counts = new RequestCounts(_uncollectedLatencies ?? [], _uncollectedFailures, lastAt);
+            var counts = new RequestCounts(
+                _uncollectedLatencies ?? [],
+                _uncollectedFailures,
+                lastAt
+            );
             (_uncollectedLatencies, _uncollectedFailures) = (null, 0);
             return counts;
         }

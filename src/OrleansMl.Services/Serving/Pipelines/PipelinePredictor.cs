@@ -95,7 +95,8 @@ public sealed class PipelinePredictor(
             counters?.Of(version).Answered(0, time.GetTimestamp() - started);
             return outputs;
         }
-        catch (Exception error) when (error is not (InvalidInputException or OperationCanceledException))
+        catch (Exception error)
+            when (error is not (InvalidInputException or OperationCanceledException))
         {
             counters?.Of(version).Failed(time.GetTimestamp() - started);
             throw;

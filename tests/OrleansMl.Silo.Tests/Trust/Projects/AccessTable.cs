@@ -414,6 +414,7 @@ internal static class AccessTable
         GET /api/v1/federated/jobs
         GET /api/v1/federated/devices/{number:long} => /api/v1/federated/devices/999
         GET /api/v1/artifacts/{id}
+        GET /api/v1/history
         GET /api/v1/projects
         GET /metrics
         GET /health
