@@ -397,6 +397,7 @@ internal static class AccessTable
 
         reader trainer operator admin | any
         GET /api/v1/status
+        GET /api/v1/history
         ITrainingPoolGrain.GetAsync => default
         GET /api/v1/datasets
         GET /api/v1/labelings
@@ -414,7 +415,6 @@ internal static class AccessTable
         GET /api/v1/federated/jobs
         GET /api/v1/federated/devices/{number:long} => /api/v1/federated/devices/999
         GET /api/v1/artifacts/{id}
-        GET /api/v1/history
         GET /api/v1/projects
         GET /metrics
         GET /health
