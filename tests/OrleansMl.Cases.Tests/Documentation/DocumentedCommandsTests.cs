@@ -97,7 +97,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
     private static bool Calls(ManualBlock? block, string word) =>
         block is { IsShell: true, IsOnPythonPage: false }
         && (block.Has(word) || (word == Oml && block.Has(Certs)))
-        && !UncheckedBlocks.Lists(block);
+        && !UnrunBlocks.Lists(block);
 
     private async Task<string> RunAsync(string page, string word)
     {

@@ -1,6 +1,6 @@
 namespace OrleansMl.Cases.Tests.Documentation;
 
-/// <summary>Every command and output in the manual is checked by a test, or is listed in <see cref="UncheckedBlocks"/>.</summary>
+/// <summary>Every command and output in the manual is checked by a test, or is listed in <see cref="UnrunBlocks"/>.</summary>
 public sealed class ManualCoverageTests
 {
     // The page and a text of the blocks that the named test runs.
@@ -21,7 +21,7 @@ public sealed class ManualCoverageTests
     public void Every_command_and_output_is_checked_or_listed_with_a_reason()
     {
         var unlisted = ReadUnchecked()
-            .Where(block => !UncheckedBlocks.Lists(block))
+            .Where(block => !UnrunBlocks.Lists(block))
             .Select(block => $"{block.Page}:{block.Line}")
             .ToList();
 
@@ -34,8 +34,8 @@ public sealed class ManualCoverageTests
         var blocks = ReadUnchecked().ToList();
 
         Assert.All(
-            UncheckedBlocks.All,
-            entry => Assert.Contains(blocks, block => UncheckedBlocks.Matches(entry, block))
+            UnrunBlocks.All,
+            entry => Assert.Contains(blocks, block => UnrunBlocks.Matches(entry, block))
         );
     }
 

@@ -1,7 +1,7 @@
 namespace OrleansMl.Cases.Tests.Documentation;
 
-/// <summary>The commands and outputs of the manual that no test runs or compares.</summary>
-internal static class UncheckedBlocks
+/// <summary>The commands of the manual that no test runs. <see cref="UnrunBlockTests"/> checks them without running them.</summary>
+internal static class UnrunBlocks
 {
     private const string Scripts =
         "Builds, tests or benchmarks the checkout, for minutes or hours.";
