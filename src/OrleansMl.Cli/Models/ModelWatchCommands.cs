@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Watching;
 
 namespace OrleansMl.Cli.Models;
 
@@ -64,7 +65,10 @@ internal static class ModelWatchCommands
         if (watch.Quality.Count > 0)
             Quality(session, watch);
         if (watch.Alerts.Count > 0)
+        {
+            session.Line(AlertText.Summarize(watch.Alerts));
             Table(session, watch.Alerts);
+        }
     }
 
     private static void OutOfDistribution(CliSession session, WatchedVersion version)

@@ -24,6 +24,12 @@ public sealed record ModelActivity(
     /// <summary>The share that failed, 0 to 1.</summary>
     public double FailedShare => Count == 0 ? 0 : (double)Calls.Failed / Count;
 
+    /// <summary>Whether more requests fail than is normal.</summary>
+    public bool IsFailing => FailedShare >= Worrying;
+
     /// <summary>Whether somebody should look at it.</summary>
-    public bool IsTroubled => Alerts is not null || Problem is not null || FailedShare >= Worrying;
+    public bool IsTroubled => Alerts is not null || Problem is not null || IsFailing;
+
+    /// <summary>Its state in a word and in a sentence.</summary>
+    public ModelHealth Health => ModelHealth.Of(this);
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Serving.Watching;
@@ -72,4 +73,11 @@ public sealed record WatchPolicy
     /// <summary>How rows far from the reference data are detected; null disables the detection.</summary>
     [Id(11)]
     public OutOfDistributionPolicy? OutOfDistribution { get; init; }
+
+    /// <summary>
+    /// Whether the built-in alerts on missing values and on input drift apply where <see cref="Alerts"/> has no rule for them. Null means true.
+    /// </summary>
+    [Id(12)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? DefaultAlerts { get; init; }
 }

@@ -44,7 +44,36 @@ public static class AlertEvaluation
                     $"{rule.Name}.{profile.Version.Version}.{pooled.Window}.{index}"
                 );
         }
+
+        DefaultAlerts.JudgeMissingValues(judge, policy, profile, closed);
+        DefaultAlerts.JudgeDrift(judge, policy, profile, closed);
         return judge.Changes();
+    }
+
+    /// <summary>Returns the default alerts on missing values that an open window justifies already, so that a broken input is reported in seconds.</summary>
+    /// <param name="policy">The policy.</param>
+    /// <param name="profile">What was counted by.</param>
+    /// <param name="windows">The closed windows, oldest first, followed by the next one to close.</param>
+    /// <param name="standing">The version's active alerts.</param>
+    /// <param name="now">When.</param>
+    public static IReadOnlyList<AlertSnapshot> RaiseEarly(
+        WatchPolicy policy,
+        VersionProfile profile,
+        IReadOnlyList<WindowCounts> windows,
+        IReadOnlyList<AlertSnapshot> standing,
+        DateTimeOffset now
+    )
+    {
+        ArgumentNullException.ThrowIfNull(policy);
+        ArgumentNullException.ThrowIfNull(profile);
+        var judge = new AlertEvaluator(
+            profile.Version.Name,
+            standing,
+            new Dictionary<string, int>(),
+            now
+        );
+        DefaultAlerts.JudgeMissingValues(judge, policy, profile, windows);
+        return judge.Changes().Raised;
     }
 
     private static IEnumerable<(string? Feature, int Index)> Targets(
@@ -56,7 +85,7 @@ public static class AlertEvaluation
             return [(null, 0)];
         return profile
             .Features.Select((feature, index) => (Feature: (string?)feature.Name, Index: index))
-            .Where(target => rule.Feature is null || rule.Feature == target.Feature);
+            .Where(target => profile.Features[target.Index].IsMeasuredBy(rule));
     }
 
     private static double? Measure(
@@ -70,9 +99,12 @@ public static class AlertEvaluation
             return (double)counts.Outliers / counts.Rows;
         if (measure == WatchMeasure.OutOfDistributionShare)
             return WatchMeasures.OutOfDistributionShare(counts);
-        return WatchMeasures
-            .Of(profile.Features[index], counts.Features[index])
-            .TryGetValue(measure, out var value)
+
+        var (feature, counted) = (profile.Features[index], counts.Features[index]);
+        if (measure == WatchMeasure.MissingDifference)
+            return WatchMeasures.MissingShare(feature, counted, counts.Rows)
+                - (feature.ExpectedMissing ?? 0);
+        return WatchMeasures.Of(feature, counted).TryGetValue(measure, out var value)
             ? value
             : null;
     }

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Core.Watching;
 
@@ -13,6 +14,18 @@ public sealed record FeatureProfile
 
     /// <summary>Its name in the signature.</summary>
     public required string Name { get; init; }
+
+    /// <summary>Its table column, if that has another name.</summary>
+    public string? Column { get; init; }
+
+    /// <summary>Whether it holds dates, which leave the reference's range as time passes.</summary>
+    public bool IsDate { get; init; }
+
+    /// <summary>The number of reference rows, with or without a value; 0 without a reference.</summary>
+    public long ReferenceRows { get; init; }
+
+    /// <summary>Categories: how many occur only once in the reference, which predicts how often an unseen one will arrive.</summary>
+    public int Singletons { get; init; }
 
     /// <summary>Whether it is an output.</summary>
     public required bool IsOutput { get; init; }
@@ -63,14 +76,28 @@ public sealed record FeatureProfile
         : Edges.Count == 0 ? 0
         : Edges.Count + 1;
 
+    /// <summary>Returns whether a rule covers this input or output: the rule names it, its column, or nothing.</summary>
+    public bool IsMeasuredBy(AlertRule rule)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        return rule.Feature is null || rule.Feature == Name || rule.Feature == Column;
+    }
+
     /// <summary>The bin of a number: the first whose upper end is not below it.</summary>
     public int BinOf(double value)
     {
+        var isSingle = Datatype == "FP32";
+
+        // The two edges around a constant column's value round to the same float.
+        if (isSingle && Edges.Count == 2 && (float)Edges[0] == value && (float)Edges[1] == value)
+            return 1;
+
         var (low, high) = (0, Edges.Count);
         while (low < high)
         {
             var middle = (low + high) / 2;
-            if (Edges[middle] < value)
+            // Rounded like the value: 0.1f is above 0.1, which would move all rows of 0.1 to the next bin.
+            if ((isSingle ? (float)Edges[middle] : Edges[middle]) < value)
                 low = middle + 1;
             else
                 high = middle;

@@ -65,6 +65,8 @@ public static class ProfileBuilder
                 .Take(MaxFeatures)
                 .Select(t => Feature(t.Tensor, t.IsOutput, columns, policy, problems)),
         ];
+        problems.AddRange(UnknownFeatures(policy, features));
+
         var distance = DistancePlan.Of(signature, features, columns, reference, policy, problems);
         return new VersionProfile(
             version.Id,
@@ -103,6 +105,18 @@ public static class ProfileBuilder
             : Number(feature, column, statistics, bins, []);
     }
 
+    private static IEnumerable<string> UnknownFeatures(
+        WatchPolicy policy,
+        FeatureProfile[] features
+    ) =>
+        policy
+            .Alerts.Where(rule =>
+                rule.Feature is not null && !features.Any(feature => feature.IsMeasuredBy(rule))
+            )
+            .Select(rule =>
+                $"The alert rule '{rule.Name}' cannot fire: this version has no monitored input or output named '{rule.Feature}'. Correct the rule's feature."
+            );
+
     private static FeatureProfile Feature(
         TensorSignature tensor,
         bool isOutput,
@@ -116,6 +130,7 @@ public static class ProfileBuilder
         var feature = new FeatureProfile
         {
             Name = tensor.Name,
+            Column = tensor.Column,
             IsOutput = isOutput,
             Datatype = tensor.Datatype,
             IsCategory = isText,
@@ -153,6 +168,8 @@ public static class ProfileBuilder
         feature = feature with
         {
             ExpectedMissing = rows == 0 ? null : (double)statistics.Missing / rows,
+            ReferenceRows = rows,
+            IsDate = column.Kind is ColumnKind.Date,
         };
         return isText || IsCategory(tensor, column, statistics)
             ? Category(feature, column, SpelledFor(tensor, column, statistics))
@@ -261,6 +278,7 @@ public static class ProfileBuilder
             Categories = [.. own.Select(v => v.Value), FeatureProfile.Other, FeatureProfile.Unseen],
             CategoryBins = bins.ToFrozenDictionary(),
             CategoriesComplete = isComplete,
+            Singletons = values.Count(value => value.Count == 1),
             Expected = rows == 0 ? [] : [.. own.Select(v => v.Count), others, 0],
         };
     }

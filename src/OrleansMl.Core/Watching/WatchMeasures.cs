@@ -5,33 +5,50 @@ namespace OrleansMl.Core.Watching;
 /// <summary>Counts in words and measures.</summary>
 public static class WatchMeasures
 {
-    /// <summary>A feature's measures; empty without a reference or values.</summary>
+    /// <summary>A feature's measures; empty without a reference or rows.</summary>
+    /// <param name="profile">How the feature is counted.</param>
+    /// <param name="counts">Its counts.</param>
+    /// <param name="rows">The rows counted, which a vector's counts do not reveal.</param>
     public static IReadOnlyDictionary<WatchMeasure, double> Of(
         FeatureProfile profile,
-        FeatureCounts counts
+        FeatureCounts counts,
+        long rows = long.MaxValue
     )
     {
         ArgumentNullException.ThrowIfNull(profile);
         ArgumentNullException.ThrowIfNull(counts);
         var measures = new Dictionary<WatchMeasure, double>();
-        if (profile.Expected.Count > 0 && counts.Count > 0)
+        if (profile.Expected.Count > 0 && counts.Count + counts.Missing > 0)
         {
-            measures[WatchMeasure.Psi] = DistributionDistances.PopulationStability(
-                counts.Bins,
-                profile.Expected
-            );
+            var (live, reference) = Distributions(profile, counts);
+            measures[WatchMeasure.Psi] = DistributionDistances.PopulationStability(live, reference);
             measures[WatchMeasure.JensenShannon] = DistributionDistances.JensenShannon(
-                counts.Bins,
-                profile.Expected
+                live,
+                reference
             );
-            measures[WatchMeasure.LInfinity] = DistributionDistances.Chebyshev(
-                counts.Bins,
-                profile.Expected
-            );
+            measures[WatchMeasure.LInfinity] = DistributionDistances.Chebyshev(live, reference);
         }
-        if (profile.ExpectedMissing is { } expected && MissingShare(counts) is { } missing)
+
+        if (
+            profile.ExpectedMissing is { } expected
+            && MissingShare(profile, counts, rows) is { } missing
+        )
             measures[WatchMeasure.MissingDifference] = missing - expected;
         return measures;
+    }
+
+    /// <summary>Returns the fraction of a feature's rows that have no value; null if there are no rows.</summary>
+    public static double? MissingShare(FeatureProfile profile, FeatureCounts counts, long rows)
+    {
+        ArgumentNullException.ThrowIfNull(profile);
+        ArgumentNullException.ThrowIfNull(counts);
+        var all = counts.Count + counts.Missing;
+        if (all == 0)
+            return null;
+
+        // A vector counts each element as a value, but only a whole row as missing.
+        return (double)counts.Missing
+            / (profile.IsCategory ? all : Math.Max(Math.Max(1, counts.Missing), Math.Min(all, rows)));
     }
 
     /// <summary>A window's report.</summary>
@@ -65,7 +82,7 @@ public static class WatchMeasures
             [
                 .. profile.Features.Zip(
                     counts.Features,
-                    (feature, count) => Report(feature, count, histograms)
+                    (feature, count) => Report(feature, count, counts.Rows, histograms)
                 ),
             ],
         };
@@ -78,6 +95,7 @@ public static class WatchMeasures
     private static FeatureReport Report(
         FeatureProfile profile,
         FeatureCounts counts,
+        long rows,
         bool histogram
     )
     {
@@ -95,7 +113,7 @@ public static class WatchMeasures
                 : null,
             Minimum = counts.Minimum,
             Maximum = counts.Maximum,
-            Measures = Of(profile, counts),
+            Measures = Of(profile, counts, rows),
             Histogram = histogram ? Histogram(profile, counts) : [],
         };
     }
@@ -118,9 +136,23 @@ public static class WatchMeasures
         ];
     }
 
-    // A feature of one value a row has as many rows as values and gaps together; of more, a gap is a whole row.
-    private static double? MissingShare(FeatureCounts counts) =>
-        counts.Count + counts.Missing == 0
-            ? null
-            : (double)counts.Missing / (counts.Count + counts.Missing);
+    private static (double[] Live, double[] Reference) Distributions(
+        FeatureProfile profile,
+        FeatureCounts counts
+    )
+    {
+        if (counts.Count > 0)
+            return (
+                [.. counts.Bins.Select(count => (double)count)],
+                [.. profile.Expected.Select(count => (double)count)]
+            );
+
+        // With every value missing, "missing" becomes a bin; otherwise the worst failure would have no measure at all.
+        var missing = profile.ExpectedMissing ?? 0;
+        var scale = (1 - missing) / Math.Max(1, profile.Expected.Sum());
+        return (
+            [.. profile.Expected.Select(_ => 0.0), 1],
+            [.. profile.Expected.Select(count => count * scale), missing]
+        );
+    }
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Core.Watching;
 
@@ -23,6 +24,9 @@ public sealed record WatchedCall
 
     /// <summary>The inputs.</summary>
     public required IReadOnlyList<InferenceTensor> Inputs { get; init; }
+
+    /// <summary>The cells of the inputs that hold an imputed value, and are counted as missing; null if there are none.</summary>
+    public IReadOnlyList<CellNote>? Imputed { get; init; }
 
     /// <summary>The outputs.</summary>
     public required IReadOnlyList<InferenceTensor> Outputs { get; init; }

@@ -27,6 +27,7 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
         scores.Begin(rows);
         _calls++;
         _rows += rows;
+        var imputed = call.Imputed?.Select(cell => (cell.Row, cell.Column)).ToHashSet();
         for (var i = 0; i < _features.Length; i++)
         {
             var feature = profile.Features[i];
@@ -34,7 +35,7 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
             foreach (var tensor in tensors)
             {
                 if (tensor.Name == feature.Name && tensor.Datatype == feature.Datatype)
-                    Add(i, tensor, feature.IsOutput ? null : outliers, rows, scores);
+                    Add(i, tensor, feature.IsOutput ? null : outliers, rows, scores, feature.IsOutput ? null : imputed);
             }
         }
         return rows;
@@ -62,7 +63,8 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
         InferenceTensor tensor,
         OutlierPolicy? outliers,
         int rows,
-        RowScores scores
+        RowScores scores,
+        HashSet<(int Row, string Column)>? imputed
     )
     {
         var feature = profile.Features[index];
@@ -72,7 +74,14 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
         var offset = 0;
         for (var row = 0; row < own; row++)
         {
-            if (feature.IsCategory)
+            if (width == 1 && imputed?.Contains((row, feature.Column ?? feature.Name)) == true)
+            {
+                // A string is read only to move the offset past it.
+                if (tensor.Datatype == TensorDatatypes.Bytes)
+                    TensorElement.Category(tensor.Datatype, tensor.Data.Span, row, ref offset);
+                _features[index].AddMissing();
+            }
+            else if (feature.IsCategory)
                 AddCategories(index, tensor, outliers, row, width, ref offset, scores, rows);
             else if (tensor.Datatype != TensorDatatypes.Bytes)
                 AddNumbers(index, tensor, outliers, row, width, scores, rows);

@@ -218,6 +218,7 @@ internal sealed partial class ModelWatchGrain(
             if (route.Serving.Policy.Watch is { } watch)
             {
                 await CloseAsync(watch, route.Model);
+                await RaiseEarlyAsync(watch);
                 if (watch.Quality is not null)
                     await EvaluateQualityAsync(watch, route.Model.Aliases, cancellationToken);
             }
@@ -279,6 +280,20 @@ internal sealed partial class ModelWatchGrain(
         }
     }
 
+    private async Task RaiseEarlyAsync(WatchPolicy watch)
+    {
+        var next = _state.Current;
+        foreach (var open in _open.Values)
+        {
+            // Only the next window to close: its closing would clear an alert that a later window had raised.
+            if (open.Through(long.MaxValue) is [var window, ..])
+                next = MonitoringWindowClosing.RaiseEarly(next, open.Profile, watch, window, time.GetUtcNow(), _options);
+        }
+
+        if (!ReferenceEquals(next, _state.Current))
+            await _state.CommitAsync(next);
+    }
+
     /// <summary>Evaluates the quality alerts for the outcome windows that have closed.</summary>
     private async Task EvaluateQualityAsync(
         WatchPolicy watch,
@@ -334,7 +349,7 @@ internal sealed partial class ModelWatchGrain(
                     Model,
                     "",
                     active[0].RaisedAt,
-                    new StandingAlerts(Model, active.Length, [.. active.Take(MaxListedAlerts)])
+                    new StandingAlerts(Model, active.Length, [.. active.Take(MaxListedAlerts)]) { Summary = AlertText.Summarize(active) }
                 )
         );
     }

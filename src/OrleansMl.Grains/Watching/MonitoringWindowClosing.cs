@@ -20,14 +20,7 @@ internal static class MonitoringWindowClosing
         IReadOnlyList<string>? problems = null
     )
     {
-        var stored =
-            state.Versions.FirstOrDefault(v => v.Version == version && v.Profile == profile.Key)
-            ?? new VersionWatchState
-            {
-                Version = version,
-                Profile = profile.Key,
-                Since = profile.BeginOf(closed[0].Window),
-            };
+        var stored = FindOrBegin(state, profile, closed[0]);
 
         foreach (var window in closed)
         {
@@ -65,7 +58,52 @@ internal static class MonitoringWindowClosing
                 .OrderBy(v => v.Closed.Count == 0 ? 0 : v.Closed[^1].Window)
                 .TakeLast(options.VersionsPerModel),
         ];
-        return ClearOrphanedAlerts(state with { Versions = versions }, now, options);
+        var idleSince = now.AddSeconds(-(double)policy.KeptWindows * profile.WindowSeconds);
+        var recent = versions
+            .Where(v => v.Version == version || v.ClosedThrough >= profile.WindowOf(idleSince))
+            .Select(v => v.Version)
+            .ToHashSet();
+
+        // A default alert must not mark the model forever once a newer version has taken over its traffic.
+        return ClearOrphanedAlerts(
+            state with { Versions = versions },
+            alert => DefaultAlerts.Includes(alert) && alert.RaisedAt < idleSince && !recent.Contains(alert.Version),
+            now,
+            options
+        );
+    }
+
+    /// <summary>Raises the alerts that do not wait for their window to close; returns the same state if there are none.</summary>
+    public static ModelWatchState RaiseEarly(
+        ModelWatchState state,
+        VersionProfile profile,
+        WatchPolicy policy,
+        WindowCounts open,
+        DateTimeOffset now,
+        WatchOptions options
+    )
+    {
+        var stored = FindOrBegin(state, profile, open);
+        var raised = AlertEvaluation.RaiseEarly(
+            policy,
+            profile,
+            [.. stored.Closed, open],
+            [.. state.Alerts.Where(a => a.Version == stored.Version && a.ClearedAt is null)],
+            now
+        );
+        if (raised.Count == 0)
+            return state;
+
+        // The alerts of a version without a record would be cleared as orphans.
+        return Apply(
+            state with
+            {
+                Versions = [.. state.Versions.Where(v => v.Version != stored.Version), stored],
+            },
+            new AlertChanges(raised, raised, [], stored.Streaks),
+            [],
+            options
+        );
     }
 
     /// <summary>Replaces the evaluated alerts with their new state, and queues notifications.</summary>
@@ -98,9 +136,25 @@ internal static class MonitoringWindowClosing
         );
     }
 
+    private static VersionWatchState FindOrBegin(
+        ModelWatchState state,
+        VersionProfile profile,
+        WindowCounts first
+    ) =>
+        state.Versions.FirstOrDefault(v =>
+            v.Version == profile.Version.Version && v.Profile == profile.Key
+        )
+        ?? new VersionWatchState
+        {
+            Version = profile.Version.Version,
+            Profile = profile.Key,
+            Since = profile.BeginOf(first.Window),
+        };
+
     /// <summary>Clears the alerts of versions that are no longer tracked, since nothing else would clear them.</summary>
     private static ModelWatchState ClearOrphanedAlerts(
         ModelWatchState state,
+        Func<AlertSnapshot, bool> isObsolete,
         DateTimeOffset now,
         WatchOptions options
     )
@@ -109,7 +163,7 @@ internal static class MonitoringWindowClosing
         var orphans = state
             .Alerts.Where(a =>
                 a.ClearedAt is null
-                && !known.Contains(a.Version)
+                && (!known.Contains(a.Version) || isObsolete(a))
                 && !QualityMeasures.IsQuality(a.Measure)
             )
             .Select(a =>

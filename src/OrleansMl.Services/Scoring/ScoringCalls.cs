@@ -32,7 +32,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
         ModelVersionId model,
         IReadOnlyList<InferenceTensor> inputs,
         CancellationToken cancellationToken
-    ) => CallAsync(model, inputs, isJoined: false, cancellationToken);
+    ) => CallAsync(model, inputs, isJoined: false, imputed: null, cancellationToken);
 
     /// <summary>Scores rows of a table, whose features <see cref="RowInputs"/> has joined.</summary>
     /// <exception cref="UnavailableException">The version was unavailable in several attempts.</exception>
@@ -43,13 +43,14 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
     ) =>
         PredictedBatch.AskAsync(
             rows,
-            inputs => CallAsync(model, inputs, isJoined: true, cancellationToken)
+            inputs => CallAsync(model, inputs, isJoined: true, ReferenceEquals(inputs, rows.Tensors) ? rows.GetImputedInTensors() : null, cancellationToken)
         );
 
     private async Task<IReadOnlyList<InferenceTensor>> CallAsync(
         ModelVersionId model,
         IReadOnlyList<InferenceTensor> inputs,
         bool isJoined,
+        IReadOnlyList<CellNote>? imputed,
         CancellationToken cancellationToken
     )
     {
@@ -62,6 +63,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
                     new InferenceCall(model.Name, $"{model.Version}", Caller: "job")
                     {
                         IsJoined = isJoined,
+                        Imputed = imputed,
                     },
                     new InferenceRequest
                     {

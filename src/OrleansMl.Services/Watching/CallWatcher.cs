@@ -53,7 +53,7 @@ internal sealed partial class CallWatcher(
         InferenceResponse response
     )
     {
-        if (route.Snapshot.Serving.Policy.Watch is not { } watch)
+        if (route.Snapshot.Serving.Policy.Watch is not { } watch || route.Call.IsUnmonitored)
             return;
         Copy(route, watch, request, response);
         if (watch.Quality is { } quality)
@@ -133,6 +133,7 @@ internal sealed partial class CallWatcher(
                     CallId = id,
                     Caller = route.Call.Caller,
                     Inputs = request.Inputs,
+                    Imputed = route.Call.Imputed,
                     Outputs = response.Outputs,
                 },
                 route.Snapshot.Serving,

@@ -108,6 +108,23 @@ public sealed class ModelWatchGrainTests
     }
 
     [Fact]
+    public async Task A_missing_input_raises_a_default_alert_before_its_window_closes()
+    {
+        await using var watched = await WatchedCluster.StartAsync(
+            WatchedCluster.Policy with { WindowSeconds = 86_400, Alerts = [] },
+signature: TestModels.Signature with { Inputs = [TestModels.Signature.Inputs[0] with { AllowsMissing = true }] }
+        );
+        await watched.CallAsync(Enumerable.Repeat(float.NaN, 60));
+        await watched.ReportAsync();
+
+        await watched.CloseAsync(() => Task.FromResult(!watched.Port.Events.IsEmpty));
+
+        var alert = Assert.Single((await watched.Watch.GetAsync(GrainCluster.Cancel)).Alerts);
+        Assert.Equal(("default-missing-values", "x", 1), (alert.Rule, alert.Feature, alert.Value));
+        Assert.NotNull(watched.Cluster.Catalog.Find(CatalogKinds.StandingAlerts, "churn"));
+    }
+
+    [Fact]
     public async Task Counts_survive_the_grains_end_whether_their_window_was_closed_or_not()
     {
         await using var watched = await WatchedCluster.StartAsync(WatchedCluster.Policy);

@@ -31,13 +31,14 @@ public interface IInputFeatures
     /// <param name="request">The request.</param>
     /// <param name="isJoined">Whether the rows come from <see cref="OfRowsAsync"/>, so that their missing values must stay missing.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>The request with every input, the snapshot that features were read from, and how they were joined; both null if none was looked up.</returns>
+    /// <returns>The request with every input, the snapshot that features were read from, how they were joined, and the cells that were imputed; each null if there is none.</returns>
     /// <exception cref="Contracts.InvalidInputException">A key is missing.</exception>
     /// <exception cref="Contracts.UnavailableException">A view cannot be read now.</exception>
     ValueTask<(
         InferenceRequest Request,
         long? Snapshot,
-        FeatureJoinSummary? Summary
+        FeatureJoinSummary? Summary,
+        IReadOnlyList<CellNote>? Imputed
     )> CompleteAsync(
         ModelVersionId version,
         InferenceRequest request,

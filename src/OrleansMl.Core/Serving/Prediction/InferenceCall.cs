@@ -1,3 +1,5 @@
+using OrleansMl.Core.Serving.Rows;
+
 namespace OrleansMl.Core.Serving.Prediction;
 
 /// <summary>Which model is called, and by whom; wherever the call came in.</summary>
@@ -14,4 +16,10 @@ public readonly record struct InferenceCall(
 {
     /// <summary>Whether the rows were joined with their features already, so that a missing feature value must stay missing.</summary>
     public bool IsJoined { get; init; }
+
+    /// <summary>The cells that were missing before a value was imputed, by their row in the request; null if there are none.</summary>
+    public IReadOnlyList<CellNote>? Imputed { get; init; }
+
+    /// <summary>Whether a person is only trying the model, so that monitoring and the payload log must not count the call.</summary>
+    public bool IsUnmonitored { get; init; }
 }

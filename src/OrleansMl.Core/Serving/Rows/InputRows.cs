@@ -16,4 +16,19 @@ public sealed record InputRows(
 {
     /// <summary>Missing cells that were imputed, each with the value that the model receives.</summary>
     public IReadOnlyList<CellNote> Imputed { get; init; } = [];
+
+    /// <summary>Returns the imputed cells by their row in <see cref="Tensors"/>; null if there are none.</summary>
+    public IReadOnlyList<CellNote>? GetImputedInTensors()
+    {
+        if (Imputed.Count == 0)
+            return null;
+
+        var positions = Rows.Index().ToLookup(row => row.Item, row => row.Index);
+        return
+        [
+            .. Imputed.SelectMany(cell =>
+                positions[cell.Row].Select(position => cell with { Row = position })
+            ),
+        ];
+    }
 }

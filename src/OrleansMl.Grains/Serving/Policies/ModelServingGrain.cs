@@ -64,6 +64,13 @@ internal sealed partial class ModelServingGrain(
                 cancellationToken
             );
 
+        if (change.Policy.Watch?.DefaultAlerts is not null)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Serving policies with 'watch.defaultAlerts'",
+                cancellationToken
+            );
+
         // Unchanged references are not checked again, so that a revoked share does not block other changes.
         var added = ResourceUses
             .Of(Model, change.Policy.Watch)

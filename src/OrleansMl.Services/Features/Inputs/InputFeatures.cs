@@ -54,7 +54,8 @@ internal sealed class InputFeatures(
     public async ValueTask<(
         InferenceRequest Request,
         long? Snapshot,
-        FeatureJoinSummary? Summary
+        FeatureJoinSummary? Summary,
+        IReadOnlyList<CellNote>? Imputed
     )> CompleteAsync(
         ModelVersionId version,
         InferenceRequest request,
@@ -107,7 +108,7 @@ internal sealed class InputFeatures(
                 && !tensor.Name.EndsWith(RequestJoin.KeySuffix, StringComparison.Ordinal)
             ),
         ];
-        return (request with { Inputs = inputs }, snapshot, join.Summarize());
+        return (request with { Inputs = inputs }, snapshot, join.Summarize(), join.Imputed);
     }
 
     private async ValueTask<CallerSignatures> GetCallersAsync(

@@ -25,6 +25,10 @@ internal sealed class RequestJoin(
     private readonly List<(TensorSignature Input, bool[] Missing)> _filled = [];
     private ColumnBatch? _times;
     private int _timedRows;
+    private List<CellNote>? _imputed;
+
+    /// <summary>The cells that got an imputed value because no feature value was found; null if there are none.</summary>
+    public IReadOnlyList<CellNote>? Imputed => _imputed;
 
     /// <summary>Fills some inputs, all of one view and with the same keys, wherever the caller sent no value.</summary>
     /// <exception cref="InvalidInputException">A key is missing, or a timestamp cannot be read.</exception>
@@ -102,10 +106,15 @@ internal sealed class RequestJoin(
 
         // An unknown key gets the same value as in a file or a batch job.
         if (input.ImputedValue is not null && missing.Contains(true))
+        {
             tensor = MissingElements.Fill(
                 tensor,
                 column.Read(values, all, rejected, [], imputed: [])
             );
+            (_imputed ??= []).AddRange(
+                missing.Index().Where(cell => cell.Item).Select(cell => new CellNote(cell.Index, ColumnOf(input), input.ImputedValue))
+            );
+        }
         tensors[input.Name] = tensor;
     }
 

@@ -132,12 +132,15 @@ public sealed class ModelPredictor(
         if (signatures.HasNoFeatures(route.Version))
             return await PredictCoreAsync(route, request, cancellationToken);
 
-        var (completedRequest, snapshot, summary) = await features.Value.CompleteAsync(
+        var (completedRequest, snapshot, summary, imputed) = await features.Value.CompleteAsync(
             route.Version,
             request,
             route.Call.IsJoined,
             cancellationToken
         );
+        if (imputed is not null)
+            route = route with { Call = route.Call with { Imputed = imputed } };
+
         var response = await PredictCoreAsync(route, completedRequest, cancellationToken);
         if (snapshot is null)
             return response;
