@@ -24,12 +24,17 @@ public static class InputSamples
         foreach (var (feature, counts) in features)
         {
             var drift = feature.IsOutput ? HistoryField.OutputDrift : HistoryField.Drift;
-            if (WatchMeasures.Of(feature, counts).TryGetValue(WatchMeasure.Psi, out var psi))
+            if (
+                counts.Count > 0
+                && WatchMeasures.Of(feature, counts).TryGetValue(WatchMeasure.Psi, out var psi)
+            )
                 values.Measure(drift, psi, feature.Name, counts.Count);
 
-            double total = counts.Count + counts.Missing;
-            if (!feature.IsOutput && total > 0)
-                values.Measure(HistoryField.Missing, counts.Missing / total, feature.Name, total);
+            if (
+                !feature.IsOutput
+                && WatchMeasures.MissingShare(feature, counts, window.Rows) is { } missing
+            )
+                values.Measure(HistoryField.Missing, missing, feature.Name, window.Rows);
         }
 
         return new HistorySample(

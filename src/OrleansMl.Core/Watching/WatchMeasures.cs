@@ -48,7 +48,11 @@ public static class WatchMeasures
 
         // A vector counts each element as a value, but only a whole row as missing.
         return (double)counts.Missing
-            / (profile.IsCategory ? all : Math.Max(Math.Max(1, counts.Missing), Math.Min(all, rows)));
+            / (
+                profile.IsCategory
+                    ? all
+                    : Math.Max(Math.Max(1, counts.Missing), Math.Min(all, rows))
+            );
     }
 
     /// <summary>A window's report.</summary>

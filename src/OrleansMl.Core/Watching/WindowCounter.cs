@@ -35,7 +35,14 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
             foreach (var tensor in tensors)
             {
                 if (tensor.Name == feature.Name && tensor.Datatype == feature.Datatype)
-                    Add(i, tensor, feature.IsOutput ? null : outliers, rows, scores, feature.IsOutput ? null : imputed);
+                    Add(
+                        i,
+                        tensor,
+                        feature.IsOutput ? null : outliers,
+                        rows,
+                        scores,
+                        feature.IsOutput ? null : imputed
+                    );
             }
         }
         return rows;

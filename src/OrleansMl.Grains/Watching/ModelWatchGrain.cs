@@ -287,7 +287,14 @@ internal sealed partial class ModelWatchGrain(
         {
             // Only the next window to close: its closing would clear an alert that a later window had raised.
             if (open.Through(long.MaxValue) is [var window, ..])
-                next = MonitoringWindowClosing.RaiseEarly(next, open.Profile, watch, window, time.GetUtcNow(), _options);
+                next = MonitoringWindowClosing.RaiseEarly(
+                    next,
+                    open.Profile,
+                    watch,
+                    window,
+                    time.GetUtcNow(),
+                    _options
+                );
         }
 
         if (!ReferenceEquals(next, _state.Current))
@@ -349,7 +356,10 @@ internal sealed partial class ModelWatchGrain(
                     Model,
                     "",
                     active[0].RaisedAt,
-                    new StandingAlerts(Model, active.Length, [.. active.Take(MaxListedAlerts)]) { Summary = AlertText.Summarize(active) }
+                    new StandingAlerts(Model, active.Length, [.. active.Take(MaxListedAlerts)])
+                    {
+                        Summary = AlertText.Summarize(active),
+                    }
                 )
         );
     }

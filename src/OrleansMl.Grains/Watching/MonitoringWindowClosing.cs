@@ -66,8 +66,14 @@ internal static class MonitoringWindowClosing
 
         // A default alert must not mark the model forever once a newer version has taken over its traffic.
         return ClearOrphanedAlerts(
-            state with { Versions = versions },
-            alert => DefaultAlerts.Includes(alert) && alert.RaisedAt < idleSince && !recent.Contains(alert.Version),
+            state with
+            {
+                Versions = versions,
+            },
+            alert =>
+                DefaultAlerts.Includes(alert)
+                && alert.RaisedAt < idleSince
+                && !recent.Contains(alert.Version),
             now,
             options
         );

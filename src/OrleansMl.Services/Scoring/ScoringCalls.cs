@@ -43,7 +43,14 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
     ) =>
         PredictedBatch.AskAsync(
             rows,
-            inputs => CallAsync(model, inputs, isJoined: true, ReferenceEquals(inputs, rows.Tensors) ? rows.GetImputedInTensors() : null, cancellationToken)
+            inputs =>
+                CallAsync(
+                    model,
+                    inputs,
+                    isJoined: true,
+                    ReferenceEquals(inputs, rows.Tensors) ? rows.GetImputedInTensors() : null,
+                    cancellationToken
+                )
         );
 
     private async Task<IReadOnlyList<InferenceTensor>> CallAsync(

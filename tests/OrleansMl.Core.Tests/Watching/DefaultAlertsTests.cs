@@ -23,7 +23,10 @@ public sealed class DefaultAlertsTests
         );
         Assert.Empty(
             Raised(
-                Plain with { DefaultAlerts = false },
+                Plain with
+                {
+                    DefaultAlerts = false,
+                },
                 WatchWorld.Profile(),
                 Rows(25, _ => (float.NaN, null))
             )
@@ -169,14 +172,8 @@ public sealed class DefaultAlertsTests
                 rows.Count,
                 new byte[rows.Count],
                 [
-                    new ColumnBatch
-                    {
-                        Numbers = [.. rows.Select(row => row.Age)],
-                    },
-                    new ColumnBatch
-                    {
-                        Texts = [.. rows.Select(row => row.City)],
-                    },
+                    new ColumnBatch { Numbers = [.. rows.Select(row => row.Age)] },
+                    new ColumnBatch { Texts = [.. rows.Select(row => row.City)] },
                     new ColumnBatch { Booleans = new bool[rows.Count] },
                 ]
             )

@@ -111,8 +111,15 @@ public sealed class ModelWatchGrainTests
     public async Task A_missing_input_raises_a_default_alert_before_its_window_closes()
     {
         await using var watched = await WatchedCluster.StartAsync(
-            WatchedCluster.Policy with { WindowSeconds = 86_400, Alerts = [] },
-signature: TestModels.Signature with { Inputs = [TestModels.Signature.Inputs[0] with { AllowsMissing = true }] }
+            WatchedCluster.Policy with
+            {
+                WindowSeconds = 86_400,
+                Alerts = [],
+            },
+            signature: TestModels.Signature with
+            {
+                Inputs = [TestModels.Signature.Inputs[0] with { AllowsMissing = true }],
+            }
         );
         await watched.CallAsync(Enumerable.Repeat(float.NaN, 60));
         await watched.ReportAsync();

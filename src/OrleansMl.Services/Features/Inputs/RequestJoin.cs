@@ -112,7 +112,10 @@ internal sealed class RequestJoin(
                 column.Read(values, all, rejected, [], imputed: [])
             );
             (_imputed ??= []).AddRange(
-                missing.Index().Where(cell => cell.Item).Select(cell => new CellNote(cell.Index, ColumnOf(input), input.ImputedValue))
+                missing
+                    .Index()
+                    .Where(cell => cell.Item)
+                    .Select(cell => new CellNote(cell.Index, ColumnOf(input), input.ImputedValue))
             );
         }
         tensors[input.Name] = tensor;
