@@ -58,6 +58,9 @@ public static class ConsoleEndpoints
         SearchPages.Map(pages);
         LineagePages.Map(pages);
         ProjectPages.Map(pages);
+        pages
+            .MapGet("/find", context => Page.WriteAsync<Find.FindView>(context))
+            .FiltersByProject();
         ConsoleAssets.Map(pages);
         // Live parts of pages: their connection is authenticated as any request, and each part checks its viewer again.
         pages.MapBlazorHub("/_blazor").FiltersByProject().Add(RefuseWhenStopping);

@@ -36,7 +36,7 @@ class LabelPage {
         document.getElementById("undo").addEventListener("click", () => this.#undo());
         this.#find?.addEventListener("input", () => this.#showClasses());
         addEventListener("keydown", (event) => this.#press(event));
-        // On a phone, the navigation would push the classes off the screen.
+        // On a phone, the page's heading would push the classes off the screen.
         if (matchMedia("(max-width: 52rem)").matches)
             this.#root.scrollIntoView();
         this.#load();
@@ -61,6 +61,9 @@ class LabelPage {
     #press(event) {
         if (event.target === this.#find)
             return this.#pressInSearch(event);
+        // Typing in the console's search field must not label rows.
+        if (event.target instanceof HTMLInputElement)
+            return;
 
         const action = this.#actionOf(event);
         if (action === null)

@@ -18,4 +18,13 @@ public sealed record CatalogQuery(
 {
     /// <summary>Only keys that this filter includes; null means all.</summary>
     public NameFilter? Names { get; init; }
+
+    /// <summary>
+    /// Only rows whose key contains all of these ASCII words, ignoring case. With words, the shortest keys come first, so that an exact
+    /// match is on the first page.
+    /// </summary>
+    public IReadOnlyList<string> Words { get; init; } = [];
+
+    /// <summary>Whether each of <see cref="Words"/> may be in the summary's JSON instead of the key.</summary>
+    public bool SearchesSummary { get; init; }
 }

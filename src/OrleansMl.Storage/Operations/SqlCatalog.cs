@@ -66,7 +66,9 @@ internal sealed class SqlCatalog(Database database) : ICatalog
         }
         DatabaseText.AddPrefix(sql, parameters, "key", query.KeyPrefix);
         AddNames(sql, parameters, query.Names);
-        sql.Append(" ORDER BY created_ticks DESC, key DESC LIMIT @limit OFFSET @offset");
+        AddWords(sql, parameters, query);
+        sql.Append(query.Words.Count > 0 ? " ORDER BY length(key)," : " ORDER BY")
+            .Append(" created_ticks DESC, key DESC LIMIT @limit OFFSET @offset");
         parameters.Add(("limit", query.Limit));
         parameters.Add(("offset", query.Offset));
 
@@ -105,6 +107,24 @@ internal sealed class SqlCatalog(Database database) : ICatalog
             [.. parameters]
         );
         return rows.ToDictionary(row => row.Status, row => row.Count);
+    }
+
+    private static void AddWords(
+        StringBuilder sql,
+        List<(string, object?)> parameters,
+        CatalogQuery query
+    )
+    {
+        var text = query.SearchesSummary ? "key || ' ' || summary" : "key";
+        foreach (var (index, word) in query.Words.Index())
+        {
+            sql.Append($" AND lower({text}) LIKE @word{index} ESCAPE '!'");
+            var literal = word.ToLowerInvariant()
+                .Replace("!", "!!")
+                .Replace("%", "!%")
+                .Replace("_", "!_");
+            parameters.Add(($"word{index}", $"%{literal}%"));
+        }
     }
 
     private void AddNames(StringBuilder sql, List<(string, object?)> parameters, NameFilter? names)

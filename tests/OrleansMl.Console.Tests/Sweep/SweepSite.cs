@@ -94,7 +94,7 @@ public sealed class SweepSite : IAsyncDisposable
         using var page = PageMarkup.Parse(await http.GetStringAsync("sign-in", Own.Token));
         var fields = page.QuerySelectorAll<IHtmlInputElement>("input")
             .ToDictionary(input => input.Name!, input => input.Value);
-        (fields["key"], fields["return"]) = (key, "/console/flows");
+        (fields["key"], fields["return"]) = (key, "/console/features");
         using var form = new FormUrlEncodedContent(fields);
         using var response = await http.PostAsync("sign-in", form, Own.Token);
         response.EnsureSuccessStatusCode();

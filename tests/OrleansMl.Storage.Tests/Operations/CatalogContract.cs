@@ -140,6 +140,31 @@ public abstract class CatalogContract(DatabaseProvider? provider, PostgresServer
     }
 
     [Fact]
+    public async Task Words_are_found_literally_in_any_case_and_the_shortest_key_comes_first()
+    {
+        await Catalog.UpsertAsync(Run("Churn_v2", "queued", 0), Token);
+        await Catalog.UpsertAsync(Run("shop.churn_v2-old", "queued", 1), Token);
+        await Catalog.UpsertAsync(Run("churn-v2", "queued", 2), Token);
+        await Catalog.UpsertAsync(
+            Run("a_v2", "queued", 3) with
+            {
+                Summary = """{"name":"churn"}""",
+            },
+            Token
+        );
+        var query = new CatalogQuery(CatalogKinds.TrainingRun, []) { Words = ["_V2", "churn"] };
+
+        var byKey = await Catalog.ListAsync(query, Token);
+        var bySummary = await Catalog.ListAsync(query with { SearchesSummary = true }, Token);
+
+        Assert.Equal(["Churn_v2", "shop.churn_v2-old"], byKey.Select(entry => entry.Key));
+        Assert.Equal(
+            ["a_v2", "Churn_v2", "shop.churn_v2-old"],
+            bySummary.Select(entry => entry.Key)
+        );
+    }
+
+    [Fact]
     public async Task Counts_are_by_status_and_follow_removal()
     {
         await Catalog.UpsertAsync(Run("a", "queued", 0), Token);

@@ -52,8 +52,15 @@ public sealed class MemoryCatalog(FaultPlan faults) : ICatalog
                     && (query.Statuses.Count == 0 || query.Statuses.Contains(row.Status))
                     && row.Key.StartsWith(query.KeyPrefix ?? "", StringComparison.Ordinal)
                     && query.Names?.Includes(row.Key) != false
+                    && query.Words.All(word =>
+                        (query.SearchesSummary ? $"{row.Key} {row.Summary}" : row.Key).Contains(
+                            word,
+                            StringComparison.OrdinalIgnoreCase
+                        )
+                    )
                 )
-                .OrderByDescending(row => row.CreatedAt)
+                .OrderBy(row => query.Words.Count > 0 ? row.Key.Length : 0)
+                .ThenByDescending(row => row.CreatedAt)
                 .ThenByDescending(row => row.Key, StringComparer.Ordinal)
                 .Skip(query.Offset)
                 .Take(query.Limit),
