@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Trust;
@@ -12,14 +13,45 @@ internal static class ExperimentPages
 {
     public static void Map(RouteGroupBuilder pages)
     {
-        var experiments = pages
+        var lists = pages
             .MapGroup("/experiments")
             .Needs(Permission.Read, ModelScope.All)
             .FiltersByProject();
-        experiments.MapGet("/", context => Page.WriteAsync<ExperimentList>(context));
-        experiments.MapGet("/runs", context => Page.WriteAsync<ExperimentRuns>(context));
+        lists.MapGet("/", context => Page.WriteAsync<ExperimentRuns>(context));
+        lists.MapGet("/runs", context => Page.WriteAsync<ExperimentRuns>(context));
+        lists.MapGet("/compare", context => Page.WriteAsync<ComparisonPage>(context));
 
-        // The API's own route does not accept the console's session cookie.
-        experiments.MapGet("/runs.csv", (Delegate)ExperimentEndpoints.DownloadAsync);
+        // The API's own routes do not accept the console's session cookie.
+        lists.MapGet("/runs.csv", DownloadRunsAsync);
+
+        var run = pages
+            .MapGroup("/experiments/runs/{id}")
+            .Needs(Permission.Read, ModelScope.All)
+            .ChecksProject();
+        run.MapGet(
+            "/",
+            (string id, HttpContext context) =>
+                Page.WriteAsync<TrackedRunPage>(context, new() { [nameof(TrackedRunPage.Id)] = id })
+        );
+        run.MapGet("/file", DownloadFileAsync);
+    }
+
+    private static async Task DownloadRunsAsync(HttpContext context)
+    {
+        var csv = await ExperimentEndpoints.SendCsvAsync(
+            RunFilter.ReaderOf(context),
+            RunFilter.Read(context.Request).ToQuery(),
+            context.RequestAborted
+        );
+        await csv.ExecuteAsync(context);
+    }
+
+    private static async Task<IResult> DownloadFileAsync(string id, HttpContext context)
+    {
+        var reader = await TrackedRunReader.OpenAsync(context, id);
+        return await reader.SendFileAsync(
+            context.Request.Query["model"],
+            context.Request.Query["path"].ToString()
+        );
     }
 }

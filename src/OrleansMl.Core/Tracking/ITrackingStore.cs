@@ -85,6 +85,23 @@ public interface ITrackingStore
         CancellationToken cancellationToken
     );
 
+    /// <summary>Counts the runs that match a query, regardless of its offset and limit.</summary>
+    Task<long> CountRunsAsync(RunQuery query, CancellationToken cancellationToken);
+
+    /// <summary>Returns the names of the metrics that have several steps or several values in any of some runs, in order.</summary>
+    Task<IReadOnlyList<string>> ListCurveKeysAsync(
+        IReadOnlyList<string> runIds,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Returns the curves that some runs have of some metrics, each thinned evenly to at most <paramref name="maxPoints"/> points plus its last.</summary>
+    Task<IReadOnlyList<TrackedCurve>> GetCurvesAsync(
+        IReadOnlyList<string> runIds,
+        IReadOnlyList<string> keys,
+        int maxPoints,
+        CancellationToken cancellationToken
+    );
+
     /// <summary>Returns a page of a metric's points, ordered by timestamp, step and value.</summary>
     Task<SearchPage<TrackedMetric>> GetMetricHistoryAsync(
         string runId,

@@ -12,6 +12,12 @@ public sealed record RunQuery(IReadOnlyList<long> ExperimentIds)
     /// <summary>The order. NaN follows all numbers and missing values come last, in both directions. Ties are ordered newest first, then by ID.</summary>
     public IReadOnlyList<SortKey> OrderBy { get; init; } = [];
 
+    /// <summary>
+    /// Whether a parameter or tag that is the first sort key puts its numbers first, by value. Otherwise 128 precedes 16, as in MLflow.
+    /// No index has this order, so the search reads that key of all matching runs.
+    /// </summary>
+    public bool SortsNumbersByValue { get; init; }
+
     /// <summary>Whether to search active or deleted runs.</summary>
     public LifecycleView View { get; init; } = LifecycleView.ActiveOnly;
 

@@ -57,12 +57,15 @@ internal static class ExperimentEndpoints
         };
     }
 
-    /// <summary>Responds with the runs that the query string selects, as a CSV file.</summary>
-    public static async Task<IResult> DownloadAsync(HttpContext context)
+    /// <summary>Responds with the runs that a query selects, as a CSV file.</summary>
+    public static async Task<IResult> SendCsvAsync(
+        ExperimentReader reader,
+        ExperimentRunQuery query,
+        CancellationToken cancellationToken
+    )
     {
-        var query = ReadQuery(context.Request);
         var wantsAll = query is { Limit: null, Runs: [] };
-        var table = await new ExperimentReader(context).CompareAsync(
+        var table = await reader.CompareAsync(
             wantsAll ? query with { Limit = ExperimentReader.MaxRuns } : query
         );
         if (wantsAll && table.Next is not null)
@@ -71,11 +74,18 @@ internal static class ExperimentEndpoints
             );
 
         return Results.Stream(
-            body => RunCsv.WriteAsync(body, table, context.RequestAborted),
+            body => RunCsv.WriteAsync(body, table, cancellationToken),
             "text/csv; charset=utf-8",
             "runs.csv"
         );
     }
+
+    private static Task<IResult> DownloadAsync(HttpContext context) =>
+        SendCsvAsync(
+            new ExperimentReader(context),
+            ReadQuery(context.Request),
+            context.RequestAborted
+        );
 
     private static Task<ExperimentPage> ListAsync(HttpContext context)
     {
@@ -86,7 +96,8 @@ internal static class ExperimentEndpoints
     private static Task<ExperimentRunTable> CompareAsync(HttpContext context) =>
         new ExperimentReader(context).CompareAsync(ReadQuery(context.Request));
 
-    private static string[] Values(HttpRequest request, string key)
+    /// <summary>Reads the values of a repeatable query parameter, without blank ones.</summary>
+    public static string[] Values(HttpRequest request, string key)
     {
         string[] values =
         [

@@ -17,6 +17,9 @@ internal sealed class ExperimentReader(HttpContext context)
 
     private readonly TrackingScope _scope = new(context);
 
+    /// <inheritdoc cref="RunQuery.SortsNumbersByValue"/>
+    public bool SortsNumbersByValue { get; init; }
+
     public async Task<ExperimentPage> ListAsync(int offset, int limit)
     {
         await _scope.CatchUpAsync();
@@ -45,7 +48,16 @@ internal sealed class ExperimentReader(HttpContext context)
         };
     }
 
-    public async Task<ExperimentRunTable> CompareAsync(ExperimentRunQuery query)
+    public async Task<ExperimentRunTable> CompareAsync(ExperimentRunQuery query) =>
+        (await SelectAsync(query)).Table;
+
+    /// <summary>Counts all runs that match a selection's filter.</summary>
+    public async Task<long> CountAsync(RunSelection selection) =>
+        selection is { Table.Next: null, Search.Offset: 0 }
+            ? selection.Runs.Count
+            : await _scope.Store.CountRunsAsync(selection.Search, context.RequestAborted);
+
+    public async Task<RunSelection> SelectAsync(ExperimentRunQuery query)
     {
         var filter = SearchGrammar.Runs.ParseFilter(query.Filter);
         var order = SearchGrammar.Runs.ParseOrderBy(query.OrderBy);
@@ -57,6 +69,7 @@ internal sealed class ExperimentReader(HttpContext context)
         {
             Filter = filter,
             OrderBy = order,
+            SortsNumbersByValue = SortsNumbersByValue,
             Offset = query.Offset,
             Limit = query.Limit ?? DefaultRuns,
         };
@@ -65,7 +78,7 @@ internal sealed class ExperimentReader(HttpContext context)
             query.Runs.Count == 0
                 ? await _scope.Store.SearchRunsAsync(search, context.RequestAborted)
                 : new SearchPage<TrackedRun>(await FindRunsAsync(query.Runs, search), null);
-        return RunTables.Of(page, experiments, search);
+        return new RunSelection(RunTables.Of(page, experiments, search), page.Items, search);
     }
 
     private static void RequireValidSelection(ExperimentRunQuery query)

@@ -51,7 +51,7 @@ internal static class RunTables
         };
     }
 
-    private static ExperimentRun Describe(TrackedRun run, string experiment) =>
+    public static ExperimentRun Describe(TrackedRun run, string experiment) =>
         new()
         {
             Id = run.Info.Id,
@@ -79,7 +79,8 @@ internal static class RunTables
     private static int Position(List<SearchField> named, FieldKind kind, string key) =>
         named.IndexOf(new SearchField(kind, key)) is >= 0 and var index ? index : named.Count;
 
-    private static (bool IsCurve, bool IsMinor, int Split) Rank(string metric)
+    /// <summary>Returns a sort key that puts the main held-out scores first and learning curves last.</summary>
+    public static (bool IsCurve, bool IsMinor, int Split) Rank(string metric)
     {
         var split = Array.FindIndex(
             HeldOutPrefixes,

@@ -41,6 +41,39 @@ internal sealed class RunSearch(
         return experiments.Count == 1 ? runs : await SortAmongAsync(runs, [], order, count);
     }
 
+    /// <summary>Returns all matching runs in the <see cref="ValueOrder"/> of the first sort key, which is a parameter or tag.</summary>
+    public async Task<List<long>> SortByValueAsync(
+        IReadOnlyList<long> experiments,
+        IReadOnlyList<SearchClause> filter,
+        IReadOnlyList<SortKey> order
+    )
+    {
+        var sql = new RunSql(dialect);
+        var value = sql.Lookup(order[0].Field, $"substr(v.value, 1, {RunSql.IndexedLength})");
+        var rows = await connection.QueryAsync(
+            $"SELECT r.seq, {value} FROM oml_tracked_run r WHERE {sql.In("r.experiment", experiments)} AND {sql.Where(view, filter)} ORDER BY {sql.OrderBy(order.Skip(1))}",
+            row => (Run: row.GetInt64(0), Value: row.IsDBNull(1) ? null : row.GetString(1)),
+            token,
+            sql.Parameters
+        );
+
+        return
+        [
+            .. ValueOrder.Sort(rows, row => row.Value, order[0].IsAscending).Select(row => row.Run),
+        ];
+    }
+
+    public async Task<long> CountAsync(
+        IReadOnlyList<long> experiments,
+        IReadOnlyList<SearchClause> filter
+    )
+    {
+        var sql = new RunSql(dialect);
+        var text =
+            $"SELECT count(*) FROM oml_tracked_run r WHERE {sql.In("r.experiment", experiments)} AND {sql.Where(view, filter)}";
+        return (await NumbersAsync(text, sql))[0];
+    }
+
     private async Task<List<long>> FindInAsync(
         long experiment,
         SearchClause[] filter,

@@ -86,6 +86,10 @@ internal sealed class RunSql(TrackingDialect dialect, string run = "r.seq")
         return string.Join(", ", terms.Append("r.id"));
     }
 
+    /// <summary>Returns a subquery for an expression over the row <c>v</c> of a run's metric, parameter or tag.</summary>
+    public string Lookup(SearchField field, string expression) =>
+        $"(SELECT {expression} FROM {TableOf(field)} v WHERE v.run = {run} AND {IsField(field, "v")})";
+
     private static string Column(SearchField field) =>
         field.Key switch
         {
@@ -106,9 +110,6 @@ internal sealed class RunSql(TrackingDialect dialect, string run = "r.seq")
                 $"Datasets have no attribute '{field.Key}'.",
                 nameof(field)
             );
-
-    private string Lookup(SearchField field, string expression) =>
-        $"(SELECT {expression} FROM {TableOf(field)} v WHERE v.run = {run} AND {IsField(field, "v")})";
 
     private string Term(SortKey key)
     {

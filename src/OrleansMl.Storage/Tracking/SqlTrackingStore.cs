@@ -162,12 +162,20 @@ internal sealed partial class SqlTrackingStore(
                     }
                 );
                 var order = query.OrderBy.Select(key => key with { Field = Indexed(key.Field) });
-                var found = await new RunSearch(dialect, connection, query.View, token).FindAsync(
-                    [.. query.ExperimentIds.Distinct()],
-                    [.. filter],
-                    [.. order],
-                    query.Offset + query.Limit + 1
-                );
+                var search = new RunSearch(dialect, connection, query.View, token);
+                List<long> experiments = [.. query.ExperimentIds.Distinct()];
+                var found = query
+                    is {
+                        SortsNumbersByValue: true,
+                        OrderBy: [{ Field.Kind: FieldKind.Param or FieldKind.Tag }, ..]
+                    }
+                    ? await search.SortByValueAsync(experiments, [.. filter], [.. order])
+                    : await search.FindAsync(
+                        experiments,
+                        [.. filter],
+                        [.. order],
+                        query.Offset + query.Limit + 1
+                    );
 
                 var page = found.Page(query.Offset, query.Limit);
                 return new SearchPage<TrackedRun>(
@@ -175,6 +183,17 @@ internal sealed partial class SqlTrackingStore(
                     page.NextOffset
                 );
             },
+            cancellationToken
+        );
+
+    public Task<long> CountRunsAsync(RunQuery query, CancellationToken cancellationToken) =>
+        ReadAsync(
+            "count runs",
+            (connection, token) =>
+                new RunSearch(dialect, connection, query.View, token).CountAsync(
+                    query.ExperimentIds,
+                    query.Filter
+                ),
             cancellationToken
         );
 
