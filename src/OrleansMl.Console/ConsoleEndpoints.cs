@@ -45,6 +45,7 @@ public static class ConsoleEndpoints
         pages.MapGet("/", context => Page.WriteAsync<Overview>(context)).FiltersByProject();
         SignInEndpoints.Map(pages);
         ProviderSignIn.Map(pages);
+        Datasets.DatasetPages.Map(pages);
         FeaturePages.Map(pages);
         Labeling.LabelingPages.Map(pages);
         RunPages.Map(pages);

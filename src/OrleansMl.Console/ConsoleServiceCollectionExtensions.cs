@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using OrleansMl.Console.Datasets;
 using OrleansMl.Console.Federated;
 using OrleansMl.Console.Flows;
 using OrleansMl.Console.Home;
@@ -18,6 +19,8 @@ using OrleansMl.Console.Training;
 using OrleansMl.Console.Trust;
 using OrleansMl.Console.Work;
 using OrleansMl.Core.Documents;
+using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Datasets.Browsing;
 
 namespace OrleansMl.Console;
 
@@ -43,6 +46,7 @@ public static class ConsoleServiceCollectionExtensions
         );
         AddTrust(services);
         AddSignIn(services);
+        AddDatasets(services);
         services.AddSingleton<ConsoleAssets>();
         services.AddSingleton<SiteMap>();
         services.AddSingleton<LiveViewSlots>();
@@ -63,6 +67,14 @@ public static class ConsoleServiceCollectionExtensions
                     circuits.DisconnectedCircuitMaxRetained = console.Value.MaxLiveViews
             );
         return services;
+    }
+
+    private static void AddDatasets(IServiceCollection services)
+    {
+        services.AddSingleton<DatasetRows>();
+        services.AddSingleton<DatasetProfiler>();
+        services.AddSingleton<DatasetReader>();
+        services.AddSingleton<ImportDryRun>();
     }
 
     private static void AddSignIn(IServiceCollection services)

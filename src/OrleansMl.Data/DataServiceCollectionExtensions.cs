@@ -2,11 +2,13 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.DryRuns;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Data.Datasets;
+using OrleansMl.Data.Datasets.DryRuns;
 using OrleansMl.Data.Datasets.Export;
 using OrleansMl.Data.Features;
 
@@ -33,7 +35,9 @@ public static class DataServiceCollectionExtensions
                 new OptionsCheck<DataOptions>("Data:")
             )
         );
+        services.TryAddSingleton<IShardSink, StoredShardSink>();
         services.TryAddSingleton<IDatasetImporter, DatasetImporter>();
+        services.TryAddSingleton<IScratchImporters, ScratchImporters>();
         services.TryAddSingleton<IDatasetResplitter, DatasetResplitter>();
         services.TryAddSingleton<IDatasetReader, ShardReader>();
         services.TryAddSingleton<IDatasetShardWriter, DatasetShards>();

@@ -21,12 +21,12 @@ internal sealed record Listing<T>(IReadOnlyList<T> Items, int Offset, int? Previ
         ICatalog catalog,
         CatalogQuery query,
         Caller viewer,
-        Func<T, string> modelOf,
+        Func<T, string>? modelOf,
         CancellationToken cancellationToken,
         Func<T, bool>? shows = null
     )
     {
-        var (size, all) = (query.Limit, viewer.Models.All && shows is null);
+        var (size, all) = (query.Limit, (viewer.Models.All || modelOf is null) && shows is null);
         var items = new List<T>(size);
         var offset = query.Offset;
         while (true)
@@ -51,7 +51,11 @@ internal sealed record Listing<T>(IReadOnlyList<T> Items, int Offset, int? Previ
                     all
                     || (
                         shows?.Invoke(item) != false
-                        && (viewer.Models.All || viewer.Models.Permit(modelOf(item)))
+                        && (
+                            viewer.Models.All
+                            || modelOf is null
+                            || viewer.Models.Permit(modelOf(item))
+                        )
                     )
                 )
                     items.Add(item);

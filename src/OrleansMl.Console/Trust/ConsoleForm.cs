@@ -8,6 +8,8 @@ namespace OrleansMl.Console.Trust;
 /// <summary>Reads the forms of pages: small, and proven to come from a page of the console that this browser was given.</summary>
 internal static class ConsoleForm
 {
+    // The default header of ASP.NET Core's antiforgery service.
+    private const string TokenHeader = "RequestVerificationToken";
     private const long MaxBytes = 64 << 10;
 
     public static async Task<IFormCollection> ReadAsync(HttpContext context)
@@ -16,6 +18,20 @@ internal static class ConsoleForm
             throw RequestException.UnsupportedMediaType(context.Request.ContentType, "a form");
         if (context.Request.ContentLength is null or > MaxBytes)
             throw RequestException.Invalid($"The form is larger than {MaxBytes} bytes.");
+        await RequireTokenAsync(context);
+        return await context.Request.ReadFormAsync(context.RequestAborted);
+    }
+
+    /// <summary>Checks a script's upload without reading its body, which may be large. The token must be in a header.</summary>
+    public static Task RequireHeaderTokenAsync(HttpContext context) =>
+        context.Request.Headers[TokenHeader].ToString().Length > 0
+            ? RequireTokenAsync(context)
+            : throw RequestException.Invalid(
+                $"The upload has no {TokenHeader} header. Send it from the console's import page, or use the HTTP API."
+            );
+
+    private static async Task RequireTokenAsync(HttpContext context)
+    {
         try
         {
             await context
@@ -28,6 +44,5 @@ internal static class ConsoleForm
                 "The form has expired, or your browser blocks the console's cookies. Reload the page and try again. Nothing was changed."
             );
         }
-        return await context.Request.ReadFormAsync(context.RequestAborted);
     }
 }

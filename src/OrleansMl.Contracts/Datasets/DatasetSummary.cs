@@ -38,4 +38,8 @@ public sealed record DatasetSummary
     /// <summary>Whether the dataset is private. Then <see cref="Rows"/> is the declared number of training rows, and sizes are omitted.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPrivate { get; init; }
+
+    /// <summary>The versions that are blocked, in ascending order; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<int>? BlockedVersions { get; init; }
 }

@@ -23,6 +23,9 @@ public sealed record DatasetImportResult(
     /// <summary>The same as options; null where the format left nothing to decide.</summary>
     public TableOptions? Form { get; init; }
 
+    /// <summary>The encoding and separator of the first text file, in words; null for other formats.</summary>
+    public TableOptions? Layout { get; init; }
+
     /// <summary>The parent's shards after an append moved rows to other splits; null if they are unchanged.</summary>
     public IReadOnlyList<DatasetShard>? ParentShards { get; init; }
 

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
 
@@ -13,7 +12,7 @@ namespace OrleansMl.Data.Datasets;
 /// dataset may share their bytes.
 /// </summary>
 internal sealed class DatasetImporter(
-    IArtifactStore store,
+    IShardSink sink,
     IDatasetResplitter resplitter,
     IOptions<DataOptions> options
 ) : IDatasetImporter
@@ -85,6 +84,7 @@ internal sealed class DatasetImporter(
             {
                 Reading = [.. source.Reading, .. Spellings.Notes(schema, statistics)],
                 Form = source.Form,
+                Layout = source.Layout,
                 PersonalData =
                 [
                     .. source.Columns.UnionBy(request.AppendTo?.PersonalData ?? [], c => c.Column),
@@ -114,7 +114,7 @@ internal sealed class DatasetImporter(
             1,
             FileOptions.Asynchronous | FileOptions.SequentialScan | FileOptions.DeleteOnClose
         );
-        var stored = await store.PutAsync(file, cancellationToken);
+        var stored = await sink.StoreAsync(file, cancellationToken);
         return new DatasetShard
         {
             Artifact = stored.Id,

@@ -8,7 +8,7 @@ namespace OrleansMl.Data.Datasets;
 
 /// <summary>Fetches the shards, runs a <see cref="ResplitRun"/> off the thread pool and stores the shards that it rewrote.</summary>
 internal sealed class DatasetResplitter(
-    IArtifactStore store,
+    IShardSink sink,
     ILocalArtifacts local,
     IOptions<DataOptions> options
 ) : IDatasetResplitter
@@ -86,7 +86,7 @@ internal sealed class DatasetResplitter(
             1,
             FileOptions.Asynchronous | FileOptions.SequentialScan | FileOptions.DeleteOnClose
         );
-        var stored = await store.PutAsync(file, cancellationToken);
+        var stored = await sink.StoreAsync(file, cancellationToken);
         return original with { Artifact = stored.Id, Bytes = stored.Bytes };
     }
 }

@@ -23,6 +23,9 @@ internal interface IRowSource : IDisposable
     /// <summary>The same as options, with which files that are appended later are read alike; null where a format leaves nothing to decide.</summary>
     TableOptions? Form => null;
 
+    /// <summary>The encoding and separator of a text file; null for other formats.</summary>
+    TableOptions? Layout => null;
+
     /// <summary>All rows, once, a bounded batch at a time.</summary>
     /// <exception cref="Contracts.InvalidInputException">The source is malformed.</exception>
     IEnumerable<SourceBatch> ReadBatches(CancellationToken cancellationToken);

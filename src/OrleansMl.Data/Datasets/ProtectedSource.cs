@@ -51,6 +51,8 @@ internal sealed class ProtectedSource : IRowSource
 
     public TableOptions? Form => _source.Form;
 
+    public TableOptions? Layout => _source.Layout;
+
     /// <summary>The columns that <see cref="Screen"/> flagged before this import, with their kinds.</summary>
     public IReadOnlyList<PersonalColumn> Screened { get; init; } = [];
 

@@ -101,7 +101,7 @@ internal static class DatasetEndpoints
         PrivacyEndpoints.Map(datasets);
     }
 
-    private static async Task ImportAsync(
+    internal static async Task ImportAsync(
         string name,
         HttpContext context,
         IArtifactStore store,

@@ -88,9 +88,24 @@ internal static class ExpectationEndpoints
         string version,
         [FromServices] VersionBlocking blocking,
         HttpContext context
+    ) =>
+        await ApplyVerdictAsync(
+            name,
+            version,
+            await RequestBodies.ReadJsonAsync<VerdictRequest>(context),
+            blocking,
+            context
+        );
+
+    /// <summary>Blocks or unblocks a version in the caller's name, for the API and the console.</summary>
+    internal static async Task<DatasetSnapshot> ApplyVerdictAsync(
+        string name,
+        string version,
+        VerdictRequest request,
+        VersionBlocking blocking,
+        HttpContext context
     )
     {
-        var request = await RequestBodies.ReadJsonAsync<VerdictRequest>(context);
         if (string.IsNullOrWhiteSpace(request.Reason))
             throw RequestException.Invalid(
                 "reason: a reason is required, so that the decision can be reviewed later."
@@ -103,6 +118,10 @@ internal static class ExpectationEndpoints
             Reason = request.Reason,
             By = Caller.Name(context),
         };
+        AuditTrail.Note(
+            context,
+            $"{(verdict.IsBlocked ? "block" : "unblock")} version {verdict.Version}: {verdict.Reason}"
+        );
         var dataset = await blocking.ApplyAsync(name, [verdict], context.RequestAborted);
         return DatasetEndpoints.HideHolders(dataset, context);
     }

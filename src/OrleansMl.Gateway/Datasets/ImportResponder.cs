@@ -62,6 +62,7 @@ internal sealed partial class ImportResponder(
         catch (Exception exception) when (!context.RequestAborted.IsCancellationRequested)
         {
             var answer = ErrorResult.Of(exception);
+            AuditTrail.Fail(context, answer);
             if (answer.IsInternal)
                 LogFailed(exception, name);
             await stream.WriteEventAsync(

@@ -19,10 +19,52 @@ internal static class MultipartUpload
     // Part headers, boundaries and the options beside the files.
     private const long Overhead = 8L << 20;
 
-    public static async Task<ImportSpec> ReadAsync(
+    public static Task<ImportSpec> ReadAsync(
         string dataset,
         HttpContext context,
         IArtifactStore store,
+        Spool spool,
+        GatewayOptions limits
+    ) =>
+        ReadAsync(
+            dataset,
+            context,
+            async (name, content) =>
+                new ImportFile(
+                    name,
+                    (await store.PutAsync(content, context.RequestAborted)).Id,
+                    null
+                ),
+            spool,
+            limits
+        );
+
+    /// <summary>Like the other overload, but writes the files to a temporary folder, for a dry run.</summary>
+    public static Task<ImportSpec> ReadAsync(
+        string dataset,
+        HttpContext context,
+        SpoolFolder folder,
+        Spool spool,
+        GatewayOptions limits
+    ) =>
+        ReadAsync(
+            dataset,
+            context,
+            async (name, content) =>
+            {
+                var path = folder.NextFile();
+                await using var file = File.Create(path);
+                await content.CopyToAsync(file, context.RequestAborted);
+                return new ImportFile(name, null, path);
+            },
+            spool,
+            limits
+        );
+
+    private static async Task<ImportSpec> ReadAsync(
+        string dataset,
+        HttpContext context,
+        Func<string, Stream, Task<ImportFile>> save,
         Spool spool,
         GatewayOptions limits
     )
@@ -68,9 +110,8 @@ internal static class MultipartUpload
                     limits.MaxUploadBytes - total,
                     () => TooLarge(limits)
                 );
-                var stored = await store.PutAsync(upload, context.RequestAborted);
+                files.Add(await save(MultipartParts.FileName(disposition), upload));
                 total += upload.Position;
-                files.Add(new ImportFile(MultipartParts.FileName(disposition), stored.Id, null));
             }
             else if (
                 disposition?.Name.Value is { } name

@@ -390,6 +390,12 @@ internal sealed partial class DatasetGrain(
             return new CatalogChange(CatalogKinds.Dataset, Name, null);
 
         var newest = Newest ?? last;
+        int[] blocked =
+        [
+            .. state
+                .Versions.Where(entry => entry.Verdict is { IsBlocked: true })
+                .Select(entry => entry.Version),
+        ];
         return CatalogChange.Upsert(
             CatalogPublisher.Row(
                 CatalogKinds.Dataset,
@@ -409,6 +415,7 @@ internal sealed partial class DatasetGrain(
                         Source = newest.Source,
                         CreatedAt = state.CreatedAt,
                         UpdatedAt = newest.CreatedAt,
+                        BlockedVersions = blocked.Length > 0 ? blocked : null,
                     }
                 )
             )

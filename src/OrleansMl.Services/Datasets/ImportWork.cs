@@ -90,15 +90,8 @@ public sealed class ImportWork(
             }
         }
 
-        async Task<DatasetManifest> FindParentAsync() =>
-            await (
-                await privateDatasets.ContainsAsync(import.Dataset, stop)
-                    ? grain.GetAppendParentAsync(stop)
-                    : grain.GetVersionAsync(version: null, stop)
-            )
-            ?? throw new NotFoundException(
-                $"dataset '{work.Document.Dataset}' has no version to append to: import it first."
-            );
+        Task<DatasetManifest> FindParentAsync() =>
+            ImportRequests.FindParentAsync(grain, import.Dataset, privateDatasets, stop);
     }
 
     private async Task<ImportedDataset> RunAsync(
@@ -108,7 +101,7 @@ public sealed class ImportWork(
         CancellationToken stop
     )
     {
-        var (name, options) = (work.Document.Dataset, work.Document.Options);
+        var options = work.Document.Options;
         if ((options.Splits?.Time ?? options.Splits?.Group) is not null)
             await upgrade.RequireAsync(IClusterUpgrade.Since020, "Time and group columns", stop);
         var personalData = await protection.PlanAsync(import, parent, stop);
@@ -143,18 +136,7 @@ public sealed class ImportWork(
                     Sources = [.. files.Zip(origin.Files, Describe)],
                 };
             result = await ImportAsync(
-                new DatasetImportRequest
-                {
-                    Name = name,
-                    Format = options.Format,
-                    Files = files,
-                    Splits = options.Splits ?? parent?.Splits ?? new SplitPolicy(),
-                    ColumnKinds = options.ColumnKinds ?? new Dictionary<string, ColumnKind>(),
-                    Table = options.Table ?? new TableOptions(),
-                    ClassNames = options.ClassNames ?? [],
-                    AppendTo = parent,
-                    PersonalData = personalData,
-                },
+                ImportRequests.Create(import, files, parent, personalData),
                 work,
                 stop
             );

@@ -40,8 +40,8 @@ internal sealed class Import : IDisposable
     {
         var options = Microsoft.Extensions.Options.Options.Create(Options);
         return new DatasetImporter(
-            Artifacts,
-            new DatasetResplitter(Artifacts, Artifacts, options),
+            new StoredShardSink(Artifacts),
+            new DatasetResplitter(new StoredShardSink(Artifacts), Artifacts, options),
             options
         );
     }

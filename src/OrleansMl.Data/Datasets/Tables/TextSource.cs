@@ -44,6 +44,12 @@ internal sealed class TextSource : IRowSource
             options
         );
         CheckKinds();
+        if ((request.Format ?? FileFormats.Of(request.Files[0])) is "csv")
+            Layout = new TableOptions
+            {
+                Encoding = _table.Layout.Text.Name,
+                Separator = SeparatorFinder.ToWords(_table.Layout.Separator),
+            };
         var readings = _table.Names.Select(Decide).ToArray();
         _kept = [.. Enumerable.Range(0, readings.Length).Where(c => !readings[c].IsLeftOut)];
         var pool = new TextPool();
@@ -73,6 +79,8 @@ internal sealed class TextSource : IRowSource
     public long BytesRead => _bytesBefore + (_file?.FilePosition ?? 0);
 
     public IReadOnlyList<string> Reading => _reading.ToSentences();
+
+    public TableOptions? Layout { get; }
 
     public TableOptions Form
     {

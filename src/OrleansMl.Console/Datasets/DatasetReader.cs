@@ -1,0 +1,124 @@
+using Microsoft.Extensions.Caching.Memory;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Browsing;
+using OrleansMl.Gateway.Datasets;
+using OrleansMl.Services.Datasets.Browsing;
+using OrleansMl.Services.Lineage;
+
+namespace OrleansMl.Console.Datasets;
+
+/// <summary>
+/// Reads rows and distributions for pages, a few requests at a time. Distributions are cached by the hashes of their shards, which only a
+/// manifest reveals, so the cache cannot outlive a viewer's access.
+/// </summary>
+internal sealed class DatasetReader(DatasetRows rows, DatasetProfiler profiler) : IDisposable
+{
+    private const int MaxCachedColumns = 4_000;
+    private static readonly TimeSpan CacheTime = TimeSpan.FromMinutes(30);
+
+    private readonly MemoryCache _cache = new(
+        new MemoryCacheOptions { SizeLimit = MaxCachedColumns, CompactionPercentage = 0.5 }
+    );
+    private readonly ScanSlots _slots = new();
+
+    public async Task<(RowMatches Matches, IReadOnlyList<ShownRow> Rows)> ReadRowsAsync(
+        DatasetManifest version,
+        IReadOnlyList<DatasetColumn> columns,
+        RowFilter filter,
+        (long From, int Offset, int Limit) page,
+        CancellationToken cancellationToken
+    )
+    {
+        using var slot = await _slots.TakeAsync(cancellationToken);
+        var matches = await rows.FindAsync(
+            version,
+            filter,
+            page.From,
+            page.Offset,
+            page.Limit,
+            cancellationToken
+        );
+        return (
+            matches,
+            await rows.ReadAsync(version.Shards, columns, matches.Positions, cancellationToken)
+        );
+    }
+
+    public Task<IReadOnlyList<ColumnProfile>> DescribeAsync(
+        DatasetManifest version,
+        IReadOnlyList<DatasetColumn> columns,
+        CancellationToken cancellationToken
+    ) =>
+        CacheAsync(
+            ["all", .. KeyOf(version.Shards, columns)],
+            () => profiler.DescribeAsync(version.Shards, columns, cancellationToken),
+            cancellationToken
+        );
+
+    public Task<IReadOnlyList<ColumnProfile>> DescribeSplitsAsync(
+        DatasetManifest version,
+        IReadOnlyList<DatasetColumn> columns,
+        CancellationToken cancellationToken
+    ) =>
+        CacheAsync(
+            ["splits", .. KeyOf(version.Shards, columns)],
+            () => profiler.DescribeSplitsAsync(version.Shards, columns, cancellationToken),
+            cancellationToken
+        );
+
+    public Task<IReadOnlyList<ColumnProfile>> CompareAsync(
+        (IReadOnlyList<DatasetShard> Rows, IReadOnlyList<DatasetColumn> Columns) before,
+        (IReadOnlyList<DatasetShard> Rows, IReadOnlyList<DatasetColumn> Columns) after,
+        CancellationToken cancellationToken
+    ) =>
+        CacheAsync(
+            [.. KeyOf(before.Rows, before.Columns), "against", .. KeyOf(after.Rows, after.Columns)],
+            () => profiler.CompareAsync(before, after, cancellationToken),
+            cancellationToken
+        );
+
+    public void Dispose()
+    {
+        _cache.Dispose();
+        _slots.Dispose();
+    }
+
+    private static IEnumerable<string> KeyOf(
+        IReadOnlyList<DatasetShard> shards,
+        IReadOnlyList<DatasetColumn> columns
+    ) =>
+        shards
+            .Select(shard => shard.Artifact.Hex)
+            .Concat(
+                columns.SelectMany(column =>
+                    column.TruthWords.Prepend($"{column.Kind} {column.Name}")
+                )
+            );
+
+    private async Task<IReadOnlyList<ColumnProfile>> CacheAsync(
+        IEnumerable<string> parts,
+        Func<Task<IReadOnlyList<ColumnProfile>>> compute,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = Derivations.HashOf(parts);
+        if (_cache.Get<IReadOnlyList<ColumnProfile>>(key) is { } cached)
+            return cached;
+
+        // A request that was ahead in the queue may have computed the same.
+        using var slot = await _slots.TakeAsync(cancellationToken);
+        var profiles = _cache.Get<IReadOnlyList<ColumnProfile>>(key) ?? await compute();
+        return _cache.Set(
+            key,
+            profiles,
+            new MemoryCacheEntryOptions { Size = profiles.Count + 1, SlidingExpiration = CacheTime }
+        );
+    }
+
+    private sealed class ScanSlots()
+        : QueuedSlots(
+            running: 3,
+            queued: 100,
+            "Too many dataset pages are reading rows on this silo: 3 are running and 100 are queued. Retry later."
+        );
+}

@@ -1,0 +1,101 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using OrleansMl.Console.Layout;
+using OrleansMl.Console.Trust;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Gateway.Datasets;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Projects;
+
+namespace OrleansMl.Console.Datasets;
+
+/// <summary>
+/// The import page, and the routes that its script calls. The browser keeps the files and sends them for each preview and for the
+/// import, so the cluster holds nothing between requests and an abandoned import needs no cleanup.
+/// </summary>
+internal static class ImportPages
+{
+    public static void Map(RouteGroupBuilder pages, RouteGroupBuilder dataset)
+    {
+        pages
+            .MapGet(
+                "/import",
+                context => Page.WriteAsync<ImportView>(context, hasEmbeddedImages: true)
+            )
+            .Needs(Permission.Train)
+            .FiltersByProject();
+
+        var import = dataset.MapGroup("/import").Needs(Permission.Train);
+        import.MapGet("", ShowAsync);
+        import.MapPost("", ImportAsync).Audited("dataset.import", "dataset", "name");
+        import
+            .MapPost("/preview", PreviewAsync)
+            .Audited("dataset.import.preview", "dataset", "name");
+    }
+
+    // The script also requests this page before an upload: browsers do not show an error that arrives while they are still sending.
+    private static async Task ShowAsync(string name, ProjectStorage storage, HttpContext context)
+    {
+        await storage.RequireFreeSpaceAsync(
+            QueryReading.Name(name, "dataset"),
+            context.RequestAborted
+        );
+        await Page.WriteAsync<ImportView>(
+            context,
+            new() { [nameof(ImportView.Name)] = name },
+            hasEmbeddedImages: true
+        );
+    }
+
+    private static async Task ImportAsync(
+        string name,
+        IArtifactStore store,
+        Spool spool,
+        ImportSlots slots,
+        ProjectStorage storage,
+        ImportResponder responder,
+        HttpContext context
+    )
+    {
+        await ConsoleForm.RequireHeaderTokenAsync(context);
+        await DatasetEndpoints.ImportAsync(name, context, store, spool, slots, storage, responder);
+    }
+
+    private static async Task PreviewAsync(
+        string name,
+        Spool spool,
+        ImportSlots slots,
+        ProjectStorage storage,
+        ImportDryRun dryRun,
+        HttpContext context
+    )
+    {
+        await ConsoleForm.RequireHeaderTokenAsync(context);
+        await storage.RequireFreeSpaceAsync(
+            QueryReading.Name(name, "dataset"),
+            context.RequestAborted
+        );
+
+        ImportPreview preview;
+        Core.Datasets.ImportSpec import;
+        using (await slots.TakeAsync(context.RequestAborted))
+        using (var folder = spool.CreateFolder())
+        {
+            import = await MultipartUpload.ReadAsync(name, context, folder, spool, context.Options);
+            preview = await dryRun.RunAsync(import, context.RequestAborted);
+        }
+
+        await Page.WriteAsync<ImportPreviewView>(
+            context,
+            new()
+            {
+                [nameof(ImportPreviewView.Import)] = import,
+                [nameof(ImportPreviewView.Preview)] = preview,
+            }
+        );
+    }
+}

@@ -1,0 +1,47 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Services.Projects;
+
+namespace OrleansMl.Services.Datasets;
+
+/// <summary>Prepares the importer's input, for imports and their dry runs.</summary>
+internal static class ImportRequests
+{
+    /// <summary>Returns the version that an append extends, with its complete manifest even if the dataset is private.</summary>
+    /// <exception cref="NotFoundException">The dataset has no version.</exception>
+    public static async Task<DatasetManifest> FindParentAsync(
+        IDatasetGrain dataset,
+        string name,
+        PrivateDatasets privateDatasets,
+        CancellationToken cancellationToken
+    ) =>
+        await (
+            await privateDatasets.ContainsAsync(name, cancellationToken)
+                ? dataset.GetAppendParentAsync(cancellationToken)
+                : dataset.GetVersionAsync(version: null, cancellationToken)
+        )
+        ?? throw new NotFoundException(
+            $"dataset '{name}' has no version to append to: import it first."
+        );
+
+    public static DatasetImportRequest Create(
+        ImportSpec import,
+        IReadOnlyList<DatasetSourceFile> files,
+        DatasetManifest? parent,
+        PersonalDataPlan personalData
+    ) =>
+        new()
+        {
+            Name = import.Dataset,
+            Format = import.Options.Format,
+            Files = files,
+            Splits = import.Options.Splits ?? parent?.Splits ?? new SplitPolicy(),
+            ColumnKinds = import.Options.ColumnKinds ?? new Dictionary<string, ColumnKind>(),
+            Table = import.Options.Table ?? new TableOptions(),
+            ClassNames = import.Options.ClassNames ?? [],
+            AppendTo = parent,
+            PersonalData = personalData,
+        };
+}
