@@ -62,6 +62,11 @@ public static class ConsoleEndpoints
         pages
             .MapGet("/find", context => Page.WriteAsync<Find.FindView>(context))
             .FiltersByProject();
+        Topics.TopicPages.Map(pages);
+        Schedules.SchedulePages.Map(pages);
+        Pipelines.PipelinePages.Map(pages);
+        Keys.KeyPages.Map(pages);
+        Audit.AuditPages.Map(pages);
         ConsoleAssets.Map(pages);
         // Live parts of pages: their connection is authenticated as any request, and each part checks its viewer again.
         pages.MapBlazorHub("/_blazor").FiltersByProject().Add(RefuseWhenStopping);

@@ -59,6 +59,10 @@ public static class ConsoleServiceCollectionExtensions
         services.AddSingleton<WorkReader>();
         services.AddSingleton<NotebookReader>();
         services.AddSingleton<FlowReader>();
+        services.AddSingleton<Topics.TopicReader>();
+        services.AddSingleton<Schedules.ScheduleReader>();
+        services.AddSingleton<Projects.QuotaReader>();
+        services.AddSingleton<Problems.ClusterProblems>();
         services.AddRazorComponents().AddInteractiveServerComponents();
         services
             .AddOptions<CircuitOptions>()

@@ -5,6 +5,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Flows;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
@@ -14,35 +15,41 @@ namespace OrleansMl.Console.Flows;
 /// <summary>Flows and their runs. Their pages are for viewers of all models.</summary>
 internal sealed class FlowReader(IGrainFactory grains, AccessPolicy policy)
 {
-    /// <summary>Returns a flow.</summary>
-    /// <exception cref="NotFoundException">No flow has this name.</exception>
-    /// <exception cref="RequestException">The viewer may not see the flow.</exception>
-    public async Task<FlowSnapshot> FindAsync(
-        Caller viewer,
-        string flow,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Requires that a viewer may see a flow and a run. The run's ID comes from the query, so it is checked separately.</summary>
+    /// <exception cref="RequestException">The viewer may not see one of them.</exception>
+    public void RequireRead(Caller viewer, string flow, string? run)
     {
         policy.RequireRead(viewer, ResourceKind.Flow, flow, ClientScope.All);
-        return await Grain(flow).GetAsync(cancellationToken)
-            ?? throw new NotFoundException($"Flow '{flow}' was not found.");
+        if (run is not null)
+            policy.RequireRead(viewer, ResourceKind.Task, run, ClientScope.All);
     }
 
-    /// <summary>Returns a run's steps, or null if it has not started. The ID may come from the query, so it is checked separately.</summary>
-    /// <exception cref="RequestException">The viewer may not see the run.</exception>
-    public async Task<FlowRun?> FindRunAsync(
-        Caller viewer,
-        string run,
+    /// <summary>Returns a flow.</summary>
+    /// <exception cref="NotFoundException">No flow has this name.</exception>
+    public async Task<FlowSnapshot> FindAsync(string flow, CancellationToken cancellationToken) =>
+        await Grain(flow).GetAsync(cancellationToken)
+        ?? throw new NotFoundException($"Flow '{flow}' was not found.");
+
+    /// <summary>Returns a flow with one of its runs, by default the latest. The steps are null until the run has started.</summary>
+    /// <exception cref="NotFoundException">No flow has this name.</exception>
+    public async Task<(FlowSnapshot Flow, FlowPlan? Plan, WorkSnapshot? Task, FlowRun? Run)> ReadAsync(
+        string flow,
+        string? run,
         CancellationToken cancellationToken
     )
     {
-        policy.RequireRead(viewer, ResourceKind.Task, run, ClientScope.All);
-        var work = await grains
-            .GetGrain<IWorkGrain>(QueryReading.Name(run, "run"))
-            .GetAsync(cancellationToken);
-        return (work?.Result ?? work?.Checkpoint) is { } json
+        var snapshot = await FindAsync(flow, cancellationToken);
+        var plan = FlowDocument.TryParse(snapshot.Document, out var parsed, out _) ? parsed : null;
+        var task = (run ?? snapshot.Run) is { } id
+            ? await grains.GetGrain<IWorkGrain>(QueryReading.Name(id, "run")).GetAsync(cancellationToken)
+            : null;
+        if (task is { Spec.Kind: not FlowRunDocument.Kind })
+            throw new NotFoundException($"Task '{task.Id}' is not a run of flow '{flow}'.");
+
+        var steps = (task?.Result ?? task?.Checkpoint) is { } json
             ? JsonSerializer.Deserialize<FlowRun>(json, ContractsJson.Options)
             : null;
+        return (snapshot, plan, task, steps);
     }
 
     /// <summary>Runs it now.</summary>

@@ -22,4 +22,10 @@ public sealed record FlowSummary
 
     /// <summary>When the flow was created.</summary>
     public DateTimeOffset CreatedAt { get; init; }
+
+    /// <summary>The cron expression of the flow's schedule; null if it has none.</summary>
+    public string? Cron { get; init; }
+
+    /// <summary>The time zone of <see cref="Cron"/>; null if the flow has no schedule.</summary>
+    public string? TimeZone { get; init; }
 }

@@ -1,3 +1,5 @@
+using OrleansMl.Contracts.Trust;
+
 namespace OrleansMl.Core.Trust;
 
 /// <summary>Which records to read; what is null filters nothing.</summary>
@@ -25,4 +27,10 @@ public sealed record AuditQuery(
 
     /// <summary>The subjects that are included in addition to those of <see cref="Projects"/>.</summary>
     public IReadOnlyCollection<string> AlsoSubjects { get; init; } = [];
+
+    /// <summary>Only records with this outcome.</summary>
+    public AuditOutcome? Outcome { get; init; }
+
+    /// <summary>Leaves out each <see cref="AuditOutcome.Asked"/> record whose outcome has been recorded, so that a change is listed once.</summary>
+    public bool OncePerChange { get; init; }
 }

@@ -87,15 +87,22 @@ internal static class LimitEndpoints
     )
     {
         QueryReading.Name(id, "key");
-        var key = await KeyEndpoints.FindAsync(id, context);
-        return await UsageAsync(
-            id,
-            $"key/{id}",
+        return await UsageOfAsync(await KeyEndpoints.FindAsync(id, context), registry, context);
+    }
+
+    /// <summary>Returns the usage and the limits of a key that the caller may manage.</summary>
+    public static Task<UsageAnswer> UsageOfAsync(
+        ApiKeySnapshot key,
+        LimitRegistry registry,
+        HttpContext context
+    ) =>
+        UsageAsync(
+            key.Id,
+            $"key/{key.Id}",
             key.Limits ?? registry.Default,
             key.Limits is null && registry.Default is not null,
             context
         );
-    }
 
     private static Task<UsageAnswer> OfCallerAsync(HttpContext context) =>
         Caller.Of(context).Limits is { } limits

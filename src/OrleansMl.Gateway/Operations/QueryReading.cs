@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
@@ -52,6 +53,23 @@ internal static class QueryReading
             ? value
             : throw RequestException.Invalid(
                 $"{key}: expected an integer from {minimum} to {maximum}, got '{values}'."
+            );
+    }
+
+    /// <summary>Reads a timestamp, which is UTC unless it has an offset; null if there is none.</summary>
+    public static DateTimeOffset? Time(HttpRequest request, string key)
+    {
+        if (Text(request, key) is not { } text)
+            return null;
+        return DateTimeOffset.TryParse(
+            text,
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal,
+            out var time
+        )
+            ? time
+            : throw RequestException.Invalid(
+                $"{key}: expected a timestamp such as 2026-01-31T12:00:00Z, got '{text}'."
             );
     }
 

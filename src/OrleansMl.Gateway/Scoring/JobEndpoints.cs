@@ -241,7 +241,8 @@ internal static class JobEndpoints
         return JsonResults.Of(job, StatusCodes.Status202Accepted);
     }
 
-    private static async Task<InferenceJobSnapshot> FindAsync(string id, HttpContext context)
+    /// <summary>Returns a job whose model the caller may use.</summary>
+    public static async Task<InferenceJobSnapshot> FindAsync(string id, HttpContext context)
     {
         QueryReading.Name(id, "job");
         var job =

@@ -12,6 +12,8 @@ namespace OrleansMl.Gateway.Trust;
 /// <summary>The audit log, for administrators.</summary>
 internal static class AuditEndpoints
 {
+    private const int DefaultLimit = 100;
+
     public static void Map(IEndpointRouteBuilder routes) =>
         routes
             .MapGet("/api/v1/audit", ListAsync)
@@ -19,12 +21,13 @@ internal static class AuditEndpoints
             .FiltersByProject()
             .InArea("Trust")
             .WithSummary(
-                "List audit records, newest first; filters: actor, action, subject, request, from, to"
+                "List audit records, newest first; filters: actor, action, subject, request, outcome, from, to"
             )
             .TakesQuery("actor", "Only actions by this caller.")
             .TakesQuery("action", "Only this action, such as model.alias.move.")
             .TakesQuery("subject", "Only actions on this subject, such as model/fashion.")
             .TakesQuery("request", "Only actions of the request with this ID.")
+            .TakesQuery("outcome", "Only records with this outcome: asked, done, refused or failed.")
             .TakesQuery("from", "Only from this time on, ISO 8601.")
             .TakesQuery("to", "Only before this time, ISO 8601.")
             .TakesQuery(
@@ -34,23 +37,36 @@ internal static class AuditEndpoints
             )
             .TakesQuery("limit", "Maximum number of records; default 100.", JsonSchemaType.Integer);
 
-    private static async Task<AuditPage> ListAsync(IAuditLog log, HttpContext context)
-    {
-        var request = context.Request;
-        var limit = QueryReading.Integer(request, "limit", 100, 1, QueryReading.MaxPage);
-        // One record more than asked tells whether there is a next page.
-        var query = new AuditQuery(
+    private static Task<AuditPage> ListAsync(IAuditLog log, HttpContext context) =>
+        ReadAsync(log, ReadQuery(context.Request, DefaultLimit), context);
+
+    /// <summary>Reads the filters and the page size from a request's query.</summary>
+    public static AuditQuery ReadQuery(HttpRequest request, int defaultLimit) =>
+        new(
             QueryReading.Text(request, "actor"),
             QueryReading.Text(request, "action"),
             QueryReading.Text(request, "subject"),
             QueryReading.Text(request, "request"),
-            Time(request, "from"),
-            Time(request, "to"),
+            QueryReading.Time(request, "from"),
+            QueryReading.Time(request, "to"),
             Before(request),
-            limit + 1
-        );
+            QueryReading.Integer(request, "limit", defaultLimit, 1, QueryReading.MaxPage)
+        )
+        {
+            Outcome = Outcome(request),
+        };
+
+    /// <summary>Returns a page of the matching records that the caller may see.</summary>
+    public static async Task<AuditPage> ReadAsync(
+        IAuditLog log,
+        AuditQuery query,
+        HttpContext context
+    )
+    {
+        // One record more than asked tells whether there is a next page.
+        var limit = query.Limit;
         var found = await log.ListAsync(
-            await RestrictAsync(query, context),
+            await RestrictAsync(query with { Limit = limit + 1 }, context),
             context.RequestAborted
         );
         return new AuditPage
@@ -102,19 +118,16 @@ internal static class AuditEndpoints
             : throw RequestException.Invalid($"before: expected the id of a record, got '{text}'.");
     }
 
-    private static DateTimeOffset? Time(HttpRequest request, string key)
+    private static AuditOutcome? Outcome(HttpRequest request)
     {
-        if (QueryReading.Text(request, key) is not { } text)
+        if (QueryReading.Text(request, "outcome") is not { } text)
             return null;
-        return DateTimeOffset.TryParse(
-            text,
-            CultureInfo.InvariantCulture,
-            DateTimeStyles.AssumeUniversal,
-            out var time
-        )
-            ? time
+        return
+            text.All(char.IsAsciiLetter)
+            && Enum.TryParse<AuditOutcome>(text, ignoreCase: true, out var outcome)
+            ? outcome
             : throw RequestException.Invalid(
-                $"{key}: expected a timestamp such as 2026-01-31T12:00:00Z, got '{text}'."
+                $"outcome: expected asked, done, refused or failed, got '{text}'."
             );
     }
 }

@@ -28,7 +28,7 @@ internal static class KeyEndpoints
         keys.MapGet("/", (Delegate)ListAsync)
             .FiltersByProject()
             .WithSummary("List API keys, oldest first, without their secrets");
-        keys.MapPost("/", CreateAsync)
+        keys.MapPost("/", (Delegate)CreateAsync)
             .Audited("key.create", "key")
             .WithSummary("Create an API key; its secret is shown only once")
             .Accepts<ApiKeyRequest>("application/json")
@@ -85,14 +85,17 @@ internal static class KeyEndpoints
             );
     }
 
-    private static async Task<IResult> CreateAsync(
-        IOptions<KeyRingOptions> ring,
-        IClusterUpgrade upgrade,
-        HttpContext context
-    )
+    private static async Task<IResult> CreateAsync(HttpContext context)
     {
         var request = await RequestBodies.ReadJsonAsync<ApiKeyRequest>(context);
+        return JsonResults.Of(await CreateKeyAsync(request, context), StatusCodes.Status201Created);
+    }
+
+    /// <summary>Creates a key if the caller may grant its roles, and notes it in the audit log.</summary>
+    public static async Task<ApiKeyAnswer> CreateKeyAsync(ApiKeyRequest request, HttpContext context)
+    {
         RequireMayCreate(request, context);
+        var upgrade = context.RequestServices.GetRequiredService<IClusterUpgrade>();
         if (request.ProjectRoles is { Count: > 0 })
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
@@ -131,7 +134,8 @@ internal static class KeyEndpoints
             $"key/{made.Key.Id}"
         );
         context.Response.Headers.CacheControl = "no-store";
-        return JsonResults.Of(Answer(made, secret, ring.Value), StatusCodes.Status201Created);
+        var ring = context.RequestServices.GetRequiredService<IOptions<KeyRingOptions>>();
+        return Answer(made, secret, ring.Value);
     }
 
     private static async Task<ApiKeyAnswer> RotateAsync(
@@ -167,7 +171,8 @@ internal static class KeyEndpoints
         return Answer(rotated, secret, ring.Value);
     }
 
-    private static async Task<ApiKeyAnswer> RevokeAsync(
+    /// <summary>Revokes a key that the caller may manage, and notes it in the audit log.</summary>
+    public static async Task<ApiKeyAnswer> RevokeAsync(
         string id,
         IOptions<KeyRingOptions> ring,
         HttpContext context

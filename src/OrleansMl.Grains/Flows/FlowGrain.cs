@@ -378,6 +378,8 @@ internal sealed class FlowGrain(
             IsPaused = IsPaused,
             Next = next,
             Awaited = FlowTriggerSources.Describe(Plan, State.Seen, IsPermitted),
+            Cron = Timetable?.Cron,
+            TimeZone = Timetable?.TimeZone,
             LastFiring = lastFiring,
             CreatedAt = State.CreatedAt,
         };

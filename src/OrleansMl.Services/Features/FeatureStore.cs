@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
@@ -61,7 +59,7 @@ public sealed partial class FeatureStore(
         List<IReadOnlyList<string?>> rows = [];
         foreach (var keys in request.Rows)
         {
-            var texts = new TextSink(reading.Features);
+            var texts = new FeatureTextSink(reading.Features);
             reading.Read(keys.ToDictionary(key => key.Key, key => (string?)key.Value), at, texts);
             rows.Add(texts.Values);
         }
@@ -318,27 +316,4 @@ public sealed partial class FeatureStore(
         "A newer feature snapshot could not be loaded; still serving snapshot {Number}, will retry."
     )]
     private partial void LogBehind(Exception error, long number);
-
-    /// <summary>Features as texts, for grains.</summary>
-    private sealed class TextSink(IReadOnlyList<(string View, FeatureDescription Feature)> features)
-        : IFeatureSink
-    {
-        public string?[] Values { get; } = new string?[features.Count];
-
-        public void Number(int place, double value) =>
-            Values[place] = value.ToString(CultureInfo.InvariantCulture);
-
-        public void Integer(int place, long value) =>
-            Values[place] =
-                features[place].Feature.Kind is ColumnKind.Date
-                    ? DatasetDates.Format(value)
-                    : value.ToString(CultureInfo.InvariantCulture);
-
-        public void Boolean(int place, bool value) => Values[place] = value ? "true" : "false";
-
-        public void Text(int place, ReadOnlySpan<byte> utf8) =>
-            Values[place] = Encoding.UTF8.GetString(utf8);
-
-        public void Missing(int place) => Values[place] = null;
-    }
 }

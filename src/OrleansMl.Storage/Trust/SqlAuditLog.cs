@@ -82,6 +82,11 @@ internal sealed class SqlAuditLog(Database database, TimeProvider time) : IAudit
         Add(query.From?.UtcTicks, "at_ticks >= @from", "from");
         Add(query.To?.UtcTicks, "at_ticks < @to", "to");
         Add(query.Before, "id < @before", "before");
+        Add(query.Outcome?.ToString(), "outcome = @outcome", "outcome");
+        if (query.OncePerChange)
+            sql.Append(
+                " AND (outcome <> 'Asked' OR NOT EXISTS (SELECT 1 FROM oml_audit ended WHERE ended.request = oml_audit.request AND ended.action = oml_audit.action AND ended.outcome <> 'Asked'))"
+            );
         if (query.Projects is { } projects)
         {
             var name = $"substr(subject, {database.Position("subject", '/')} + 1)";

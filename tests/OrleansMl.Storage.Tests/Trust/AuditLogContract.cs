@@ -52,6 +52,15 @@ public abstract class AuditLogContract(DatabaseProvider? provider, PostgresServe
             records.Select(record => record.Outcome)
         );
         Assert.Equal("d", records[0].Detail);
+
+        await Log.RecordAsync(asked with { Request = "r2" }, Token);
+        var changes = new AuditQuery { OncePerChange = true };
+        Assert.Equal(
+            [("r2", AuditOutcome.Asked), ("r1", AuditOutcome.Done)],
+            (await Log.ListAsync(changes, Token)).Select(each => (each.Request, each.Outcome))
+        );
+        var unfinished = await Log.ListAsync(changes with { Outcome = AuditOutcome.Asked }, Token);
+        Assert.Equal("r2", Assert.Single(unfinished).Request);
     }
 
     [Fact]

@@ -87,10 +87,19 @@ public sealed class MemoryAuditLog(TimeProvider? time = null) : IAuditLog
                     && record.At >= (query.From ?? DateTimeOffset.MinValue)
                     && record.At < (query.To ?? DateTimeOffset.MaxValue)
                     && record.Id < (query.Before ?? long.MaxValue)
+                    && record.Outcome == (query.Outcome ?? record.Outcome)
+                    && !(query.OncePerChange && IsSuperseded(record))
                     && IsInProjects(record.Subject, query)
                 )
                 .Take(query.Limit),
         ]);
+
+    private bool IsSuperseded(AuditRecord record) =>
+        record.Outcome is AuditOutcome.Asked
+        && Records.Any(other =>
+            (other.Request, other.Action) == (record.Request, record.Action)
+            && other.Outcome is not AuditOutcome.Asked
+        );
 
     private static bool IsInProjects(string subject, AuditQuery query) =>
         query.Projects is null

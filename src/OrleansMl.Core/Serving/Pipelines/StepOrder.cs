@@ -41,7 +41,8 @@ internal sealed class StepOrder(
         return true;
     }
 
-    private IEnumerable<string> Needs(PipelineStep step)
+    /// <summary>Returns the names that a step's references begin with: other steps, and <c>inputs</c>.</summary>
+    public IEnumerable<string> Needs(PipelineStep step)
     {
         IEnumerable<string> references =
         [

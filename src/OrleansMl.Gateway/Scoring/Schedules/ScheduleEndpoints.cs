@@ -159,7 +159,8 @@ internal static class ScheduleEndpoints
         return preview;
     }
 
-    private static async Task<BatchScheduleSnapshot> GetAsync(
+    /// <summary>Returns a schedule whose model the caller may use.</summary>
+    public static async Task<BatchScheduleSnapshot> GetAsync(
         string schedule,
         HttpContext context
     ) => (await FindAsync(schedule, context)).Found;
@@ -174,7 +175,8 @@ internal static class ScheduleEndpoints
         return Preview(schedule, found.Spec, time.GetUtcNow(), context);
     }
 
-    private static async Task<BatchScheduleSnapshot> PauseAsync(
+    /// <summary>Pauses or resumes a schedule whose model the caller may use.</summary>
+    public static async Task<BatchScheduleSnapshot> PauseAsync(
         string schedule,
         bool paused,
         HttpContext context
@@ -187,16 +189,24 @@ internal static class ScheduleEndpoints
         return await grain.PauseAsync(paused, context.RequestAborted);
     }
 
-    private static async Task<IResult> RunAsync(string schedule, HttpContext context)
+    private static async Task<IResult> RunAsync(string schedule, HttpContext context) =>
+        JsonResults.Of(
+            await FireAsync(schedule, QueryReading.Text(context.Request, "commandId"), context),
+            StatusCodes.Status202Accepted
+        );
+
+    /// <summary>Fires a schedule now, if the caller may use its model and write its output.</summary>
+    public static async Task<ScheduleFiring> FireAsync(
+        string schedule,
+        string? commandId,
+        HttpContext context
+    )
     {
-        var command = CommandIds.Take(QueryReading.Text(context.Request, "commandId"));
+        var command = CommandIds.Take(commandId);
         var (grain, found) = await FindAsync(schedule, context);
         await Submissions.RequireScopeAsync(context, ResourceUses.Of(found.Spec.Batch));
 
-        return JsonResults.Of(
-            await grain.RunAsync(command, context.RequestAborted),
-            StatusCodes.Status202Accepted
-        );
+        return await grain.RunAsync(command, context.RequestAborted);
     }
 
     private static async Task<NoContent> DeleteAsync(string schedule, HttpContext context)

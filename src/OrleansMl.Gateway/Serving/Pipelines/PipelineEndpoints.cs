@@ -97,7 +97,8 @@ internal static class PipelineEndpoints
             )
         ).Signature;
 
-    private static async Task<ModelVersionSnapshot> GetAsync(string pipeline, HttpContext context)
+    /// <summary>Returns the version of a pipeline that the query parameter <c>reference</c> names; by default the served one.</summary>
+    public static async Task<ModelVersionSnapshot> GetAsync(string pipeline, HttpContext context)
     {
         QueryReading.Name(pipeline, "pipeline");
         var grain = context.Grain<IModelGrain>(pipeline);
