@@ -32,16 +32,19 @@ internal sealed class FlowReader(IGrainFactory grains, AccessPolicy policy)
 
     /// <summary>Returns a flow with one of its runs, by default the latest. The steps are null until the run has started.</summary>
     /// <exception cref="NotFoundException">No flow has this name.</exception>
-    public async Task<(FlowSnapshot Flow, FlowPlan? Plan, WorkSnapshot? Task, FlowRun? Run)> ReadAsync(
-        string flow,
-        string? run,
-        CancellationToken cancellationToken
-    )
+    public async Task<(
+        FlowSnapshot Flow,
+        FlowPlan? Plan,
+        WorkSnapshot? Task,
+        FlowRun? Run
+    )> ReadAsync(string flow, string? run, CancellationToken cancellationToken)
     {
         var snapshot = await FindAsync(flow, cancellationToken);
         var plan = FlowDocument.TryParse(snapshot.Document, out var parsed, out _) ? parsed : null;
         var task = (run ?? snapshot.Run) is { } id
-            ? await grains.GetGrain<IWorkGrain>(QueryReading.Name(id, "run")).GetAsync(cancellationToken)
+            ? await grains
+                .GetGrain<IWorkGrain>(QueryReading.Name(id, "run"))
+                .GetAsync(cancellationToken)
             : null;
         if (task is { Spec.Kind: not FlowRunDocument.Kind })
             throw new NotFoundException($"Task '{task.Id}' is not a run of flow '{flow}'.");

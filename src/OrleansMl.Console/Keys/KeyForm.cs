@@ -30,9 +30,13 @@ internal static class KeyForm
         {
             Name = $"{form["name"]}".Trim(),
             Roles = isDefault ? [role] : [],
-            ProjectRoles = isDefault ? null : new Dictionary<string, IReadOnlyList<AccessRole>> { [project!] = [role] },
+            ProjectRoles = isDefault
+                ? null
+                : new Dictionary<string, IReadOnlyList<AccessRole>> { [project!] = [role] },
             Models = models.Length > 0 ? models : null,
-            ExpiresAt = Count(form, "days", "Expires after", MaxDays) is { } days ? now.AddDays(days) : null,
+            ExpiresAt = Count(form, "days", "Expires after", MaxDays) is { } days
+                ? now.AddDays(days)
+                : null,
             Limits = limits == new LimitPolicy() ? null : limits,
             CommandId = form["commandId"],
         };
@@ -44,7 +48,10 @@ internal static class KeyForm
         if (text.Length == 0)
             return null;
 
-        return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count >= 1 && count <= maximum
+        return
+            long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+            && count >= 1
+            && count <= maximum
             ? count
             : throw RequestException.Invalid(
                 $"{label}: expected an integer from 1 to {maximum:N0} or an empty field, got '{text}'."

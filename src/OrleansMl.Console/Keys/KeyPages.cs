@@ -17,7 +17,10 @@ internal static class KeyPages
 {
     public static void Map(RouteGroupBuilder pages)
     {
-        var keys = pages.MapGroup("/keys").Needs(Permission.Administer, ModelScope.All).ChecksProject();
+        var keys = pages
+            .MapGroup("/keys")
+            .Needs(Permission.Administer, ModelScope.All)
+            .ChecksProject();
         keys.MapGet("/", context => Page.WriteAsync<KeyList>(context)).FiltersByProject();
         keys.MapGet("/new", context => Page.WriteAsync<CreateKey>(context)).FiltersByProject();
         keys.MapPost("/new", CreateAsync).Audited("key.create", "key");
@@ -31,22 +34,33 @@ internal static class KeyPages
         ApiKeyAnswer created;
         try
         {
-            created = await KeyEndpoints.CreateKeyAsync(KeyForm.Read(form, time.GetUtcNow()), context);
+            created = await KeyEndpoints.CreateKeyAsync(
+                KeyForm.Read(form, time.GetUtcNow()),
+                context
+            );
         }
-        catch (Exception error) when (error is RequestException or InvalidInputException or ConflictException)
+        catch (Exception error)
+            when (error is RequestException or InvalidInputException or ConflictException)
         {
             var failure = ErrorResult.Of(error);
             AuditTrail.Fail(context, failure);
             context.Response.StatusCode = failure.Status;
             await Page.WriteAsync<CreateKey>(
                 context,
-                new() { [nameof(CreateKey.Form)] = form, [nameof(CreateKey.Error)] = failure.Body.Error }
+                new()
+                {
+                    [nameof(CreateKey.Form)] = form,
+                    [nameof(CreateKey.Error)] = failure.Body.Error,
+                }
             );
             return;
         }
 
         AuditTrail.Note(context, "from the console");
-        await Page.WriteAsync<KeyCreated>(context, new() { [nameof(KeyCreated.Created)] = created });
+        await Page.WriteAsync<KeyCreated>(
+            context,
+            new() { [nameof(KeyCreated.Created)] = created }
+        );
     }
 
     private static async Task ConfirmAsync(string id, HttpContext context) =>
@@ -55,7 +69,11 @@ internal static class KeyPages
             new() { [nameof(RevokeKey.Key)] = await KeyEndpoints.FindAsync(id, context) }
         );
 
-    private static async Task RevokeAsync(string id, IOptions<KeyRingOptions> ring, HttpContext context)
+    private static async Task RevokeAsync(
+        string id,
+        IOptions<KeyRingOptions> ring,
+        HttpContext context
+    )
     {
         await ConsoleForm.ReadAsync(context);
         var revoked = await KeyEndpoints.RevokeAsync(id, ring, context);

@@ -12,8 +12,18 @@ public sealed record ListPage(int Offset, int Size, long Total)
     /// <summary>Reads the query parameter <c>offset</c>. An offset past the end selects the last page, because lists shrink.</summary>
     internal static ListPage Of(HttpContext context, int size, long total)
     {
-        var offset = QueryReading.Integer(context.Request, "offset", 0, 0, int.MaxValue - QueryReading.MaxPage);
-        return new(offset < total ? offset : (int)(Math.Max(0, total - 1) / size * size), size, total);
+        var offset = QueryReading.Integer(
+            context.Request,
+            "offset",
+            0,
+            0,
+            int.MaxValue - QueryReading.MaxPage
+        );
+        return new(
+            offset < total ? offset : (int)(Math.Max(0, total - 1) / size * size),
+            size,
+            total
+        );
     }
 
     /// <summary>Returns the page's items.</summary>

@@ -30,6 +30,12 @@ internal static class PipelinePages
     private static async Task ShowAsync(string pipeline, HttpContext context) =>
         await Page.WriteAsync<PipelineView>(
             context,
-            new() { [nameof(PipelineView.Version)] = await PipelineEndpoints.GetAsync(pipeline, context) }
+            new()
+            {
+                [nameof(PipelineView.Version)] = await PipelineEndpoints.GetAsync(
+                    pipeline,
+                    context
+                ),
+            }
         );
 }

@@ -14,9 +14,15 @@ internal sealed class CachedReading<T>(Func<Task<T>> read, TimeSpan lifetime, Ti
         {
             var isUsable =
                 _reading is { IsCompleted: false }
-                || (_reading is { IsCompletedSuccessfully: true } && time.GetElapsedTime(_startedAt) < lifetime);
+                || (
+                    _reading is { IsCompletedSuccessfully: true }
+                    && time.GetElapsedTime(_startedAt) < lifetime
+                );
             if (!isUsable)
-                (_reading, _startedAt) = (Task.Run(read, CancellationToken.None), time.GetTimestamp());
+                (_reading, _startedAt) = (
+                    Task.Run(read, CancellationToken.None),
+                    time.GetTimestamp()
+                );
             return _reading!.WaitAsync(cancellationToken);
         }
     }

@@ -42,14 +42,19 @@ internal sealed class ClusterProblems
     }
 
     /// <summary>Returns the problems of the viewer's projects, failures first.</summary>
-    public async Task<IReadOnlyList<ClusterProblem>> ReadAsync(Caller viewer, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<ClusterProblem>> ReadAsync(
+        Caller viewer,
+        CancellationToken cancellationToken
+    )
     {
         // The pages of topics, schedules and projects need access to all models.
         if (!viewer.Models.All)
             return [];
 
         var visible = _policy.Visible(viewer.Grant, Permission.Read, kind: null);
-        var found = await Task.WhenAll(_readings.Select(reading => reading.GetAsync(cancellationToken)));
+        var found = await Task.WhenAll(
+            _readings.Select(reading => reading.GetAsync(cancellationToken))
+        );
         return
         [
             .. found
@@ -60,7 +65,11 @@ internal sealed class ClusterProblems
         ];
     }
 
-    private static async Task<List<Found>> FindGroupsAsync(IEventLog log, TopicReader reader, IProjects projects)
+    private static async Task<List<Found>> FindGroupsAsync(
+        IEventLog log,
+        TopicReader reader,
+        IProjects projects
+    )
     {
         var topics = await log.ListTopicsAsync(CancellationToken.None);
         List<Found> found = [];
@@ -69,19 +78,26 @@ internal sealed class ClusterProblems
             if (status.State is not (_, var kind, { } problem))
                 continue;
 
-            var text = $"Consumer group {status.Group.Group} of topic {status.Group.Topic} {problem}.";
+            var text =
+                $"Consumer group {status.Group.Group} of topic {status.Group.Topic} {problem}.";
             found.Add(new(projects.OwnerOf(status.Group.Topic), new(kind, text, status.Href)));
         }
         return found;
     }
 
-    private static async Task<List<Found>> FindSchedulesAsync(ScheduleReader reader, IProjects projects)
+    private static async Task<List<Found>> FindSchedulesAsync(
+        ScheduleReader reader,
+        IProjects projects
+    )
     {
         List<Found> found = [];
         foreach (var (name, status) in await reader.ListFailingAsync(CancellationToken.None))
         {
-            var text = $"The last run of schedule {name} {(status.HasFailed ? "failed" : "was missed")}.";
-            found.Add(new(projects.OwnerOf(name), new(status.State.Kind, text, $"schedules/{name}")));
+            var text =
+                $"The last run of schedule {name} {(status.HasFailed ? "failed" : "was missed")}.";
+            found.Add(
+                new(projects.OwnerOf(name), new(status.State.Kind, text, $"schedules/{name}"))
+            );
         }
         return found;
     }
@@ -95,8 +111,10 @@ internal sealed class ClusterProblems
             var uses = await reader.ReadAsync(project, CancellationToken.None);
             foreach (var use in uses.Where(use => use is { IsNearlyFull: true, SlotHours: null }))
             {
-                var (kind, extent) = use.Used >= use.Limit ? ("bad", "has used up") : ("warn", "has nearly used up");
-                var text = $"Project {project} {extent} its quota for {use.Resource.ToLowerInvariant()}: {use.Amounts}.";
+                var (kind, extent) =
+                    use.Used >= use.Limit ? ("bad", "has used up") : ("warn", "has nearly used up");
+                var text =
+                    $"Project {project} {extent} its quota for {use.Resource.ToLowerInvariant()}: {use.Amounts}.";
                 found.Add(new(project, new(kind, text, $"projects/{project}")));
             }
         }

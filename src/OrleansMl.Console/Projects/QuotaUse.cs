@@ -18,7 +18,8 @@ internal sealed record QuotaUse(string Resource, long Used, long? Limit, Func<lo
     public bool IsNearlyFull => Used > 0 && Used >= Limit * UsageBar.NearlyFull;
 
     /// <summary>The usage and the quota, such as <c>3 of 4</c>.</summary>
-    public string Amounts => Limit is { } limit ? $"{Format(Used)} of {Format(limit)}" : Format(Used);
+    public string Amounts =>
+        Limit is { } limit ? $"{Format(Used)} of {Format(limit)}" : Format(Used);
 
     /// <summary>Lists the resources that a project uses or has a quota for.</summary>
     public static IEnumerable<QuotaUse> Of(ProjectQuotas quotas, ProjectUsage usage)
@@ -31,14 +32,25 @@ internal sealed record QuotaUse(string Resource, long Used, long? Limit, Func<lo
             .Order(StringComparer.Ordinal);
         foreach (var accelerator in accelerators)
         {
-            long? limit = quotas.Slots?.TryGetValue(accelerator, out var slots) == true ? slots : null;
-            yield return new($"Slots ({accelerator})", compute.SlotsInUse.GetValueOrDefault(accelerator), limit, DisplayFormat.Count)
+            long? limit =
+                quotas.Slots?.TryGetValue(accelerator, out var slots) == true ? slots : null;
+            yield return new(
+                $"Slots ({accelerator})",
+                compute.SlotsInUse.GetValueOrDefault(accelerator),
+                limit,
+                DisplayFormat.Count
+            )
             {
                 SlotHours = compute.SlotHours.GetValueOrDefault(accelerator),
             };
         }
 
-        yield return new("Queued tasks", compute.QueuedTasks, quotas.QueuedTasks, DisplayFormat.Count);
+        yield return new(
+            "Queued tasks",
+            compute.QueuedTasks,
+            quotas.QueuedTasks,
+            DisplayFormat.Count
+        );
         yield return new("Storage", usage.StoredBytes, quotas.StoredBytes, DisplayFormat.Bytes);
     }
 }

@@ -24,9 +24,21 @@ internal static class SchedulePages
             .Needs(Permission.Read, ModelScope.All)
             .FiltersByProject();
         schedules.MapGet("/{schedule}", ShowAsync);
-        MapChange(schedules, "run", (name, form, context) => ScheduleEndpoints.FireAsync(name, form["commandId"], context));
-        MapChange(schedules, "pause", (name, _, context) => ScheduleEndpoints.PauseAsync(name, paused: true, context));
-        MapChange(schedules, "resume", (name, _, context) => ScheduleEndpoints.PauseAsync(name, paused: false, context));
+        MapChange(
+            schedules,
+            "run",
+            (name, form, context) => ScheduleEndpoints.FireAsync(name, form["commandId"], context)
+        );
+        MapChange(
+            schedules,
+            "pause",
+            (name, _, context) => ScheduleEndpoints.PauseAsync(name, paused: true, context)
+        );
+        MapChange(
+            schedules,
+            "resume",
+            (name, _, context) => ScheduleEndpoints.PauseAsync(name, paused: false, context)
+        );
 
         pages
             .MapGet("/jobs/{id}", ShowJobAsync)
@@ -37,7 +49,13 @@ internal static class SchedulePages
     private static async Task ShowAsync(string schedule, HttpContext context) =>
         await Page.WriteAsync<ScheduleView>(
             context,
-            new() { [nameof(ScheduleView.Schedule)] = await ScheduleEndpoints.GetAsync(schedule, context) }
+            new()
+            {
+                [nameof(ScheduleView.Schedule)] = await ScheduleEndpoints.GetAsync(
+                    schedule,
+                    context
+                ),
+            }
         );
 
     private static async Task ShowJobAsync(string id, HttpContext context) =>

@@ -14,11 +14,16 @@ internal sealed class ScheduleReader(ICatalog catalog)
     private const int Chunk = 1_000;
 
     /// <summary>Returns the batch schedules that a filter includes.</summary>
-    public Task<List<BatchScheduleSummary>> ListAsync(NameFilter? names, CancellationToken cancellationToken) =>
-        ListAllAsync<BatchScheduleSummary>(CatalogKinds.BatchSchedule, names, cancellationToken);
+    public Task<List<BatchScheduleSummary>> ListAsync(
+        NameFilter? names,
+        CancellationToken cancellationToken
+    ) => ListAllAsync<BatchScheduleSummary>(CatalogKinds.BatchSchedule, names, cancellationToken);
 
     /// <summary>Returns the flows that have a schedule and that a filter includes.</summary>
-    public async Task<List<FlowSummary>> ListFlowsAsync(NameFilter? names, CancellationToken cancellationToken)
+    public async Task<List<FlowSummary>> ListFlowsAsync(
+        NameFilter? names,
+        CancellationToken cancellationToken
+    )
     {
         // A row that an earlier release wrote has no cron expression.
         var flows = await ListAllAsync<FlowSummary>(CatalogKinds.Flow, names, cancellationToken);
@@ -26,7 +31,10 @@ internal sealed class ScheduleReader(ICatalog catalog)
     }
 
     /// <summary>Adds its job to a firing.</summary>
-    public async Task<FiringStatus> GetStatusAsync(ScheduleFiring firing, CancellationToken cancellationToken)
+    public async Task<FiringStatus> GetStatusAsync(
+        ScheduleFiring firing,
+        CancellationToken cancellationToken
+    )
     {
         if (firing is not { Outcome: FiringOutcome.Started, Job: { } id })
             return new(firing, Job: null);
@@ -39,14 +47,20 @@ internal sealed class ScheduleReader(ICatalog catalog)
     }
 
     /// <summary>Returns the active schedules whose latest firing failed or was missed, with two queries in all.</summary>
-    public async Task<List<(string Name, FiringStatus Status)>> ListFailingAsync(CancellationToken cancellationToken)
+    public async Task<List<(string Name, FiringStatus Status)>> ListFailingAsync(
+        CancellationToken cancellationToken
+    )
     {
         var schedules = await ListAsync(names: null, cancellationToken);
         if (schedules.Count == 0)
             return [];
 
         var failed = await ReadAsync<InferenceJobSummary>(
-            new CatalogQuery(CatalogKinds.InferenceJob, [nameof(InferenceJobPhase.Failed)], Limit: Chunk),
+            new CatalogQuery(
+                CatalogKinds.InferenceJob,
+                [nameof(InferenceJobPhase.Failed)],
+                Limit: Chunk
+            ),
             cancellationToken
         );
         var jobs = failed.ToDictionary(job => job.Id);
@@ -62,12 +76,19 @@ internal sealed class ScheduleReader(ICatalog catalog)
     }
 
     // Schedules:Limit bounds the number of rows.
-    private async Task<List<T>> ListAllAsync<T>(string kind, NameFilter? names, CancellationToken cancellationToken)
+    private async Task<List<T>> ListAllAsync<T>(
+        string kind,
+        NameFilter? names,
+        CancellationToken cancellationToken
+    )
     {
         List<T> all = [];
         while (true)
         {
-            var query = new CatalogQuery(kind, [], Offset: all.Count, Limit: Chunk) { Names = names };
+            var query = new CatalogQuery(kind, [], Offset: all.Count, Limit: Chunk)
+            {
+                Names = names,
+            };
             var rows = await ReadAsync<T>(query, cancellationToken);
             all.AddRange(rows);
             if (rows.Count < Chunk)
@@ -75,7 +96,10 @@ internal sealed class ScheduleReader(ICatalog catalog)
         }
     }
 
-    private async Task<List<T>> ReadAsync<T>(CatalogQuery query, CancellationToken cancellationToken) =>
+    private async Task<List<T>> ReadAsync<T>(
+        CatalogQuery query,
+        CancellationToken cancellationToken
+    ) =>
         [
             .. (await catalog.ListAsync(query, cancellationToken)).Select(row =>
                 JsonSerializer.Deserialize<T>(row.Summary, ContractsJson.Options)!

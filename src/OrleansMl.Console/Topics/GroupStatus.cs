@@ -17,7 +17,9 @@ public sealed record GroupStatus(ConsumerGroupSnapshot Group, long MaxBacklog, T
 
     /// <summary>The error of an event that the group is still trying to process.</summary>
     public string? Error =>
-        Group.Partitions.Select(partition => partition.LastError).FirstOrDefault(error => error is not null);
+        Group
+            .Partitions.Select(partition => partition.LastError)
+            .FirstOrDefault(error => error is not null);
 
     /// <summary>The state in a word or two, its color, and the rest of a sentence about the group if it needs attention.</summary>
     public (string Text, string Kind, string? Problem) State =>

@@ -33,18 +33,27 @@ internal static class TopicPages
         groups.MapGet(
             "",
             (string topic, string group, HttpContext context) =>
-                Page.WriteAsync<GroupView>(context, new() { [nameof(GroupView.Id)] = IdOf(topic, group) })
+                Page.WriteAsync<GroupView>(
+                    context,
+                    new() { [nameof(GroupView.Id)] = IdOf(topic, group) }
+                )
         );
         MapChange(
             groups,
             "pause",
             (store, id, _, context) =>
-                store.SetPausedAsync(id, paused: true, $"Paused by {Caller.Name(context)}.", context.RequestAborted)
+                store.SetPausedAsync(
+                    id,
+                    paused: true,
+                    $"Paused by {Caller.Name(context)}.",
+                    context.RequestAborted
+                )
         );
         MapChange(
             groups,
             "resume",
-            (store, id, _, context) => store.SetPausedAsync(id, paused: false, "", context.RequestAborted)
+            (store, id, _, context) =>
+                store.SetPausedAsync(id, paused: false, "", context.RequestAborted)
         );
         MapChange(groups, "dead/retry", RetryAsync);
     }
@@ -76,7 +85,10 @@ internal static class TopicPages
                     var form = await ConsoleForm.ReadAsync(context);
                     await change(store, IdOf(topic, group), form, context);
                     AuditTrail.Note(context, "from the console");
-                    Page.SeeOther(context, $"{ConsoleEndpoints.Root}/topics/{topic}/groups/{group}");
+                    Page.SeeOther(
+                        context,
+                        $"{ConsoleEndpoints.Root}/topics/{topic}/groups/{group}"
+                    );
                 }
             )
             .Needs(Permission.Operate, ModelScope.All)

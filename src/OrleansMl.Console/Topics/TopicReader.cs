@@ -24,14 +24,19 @@ internal sealed class TopicReader(IEventLog log, IConsumerGroups groups, TimePro
             return [];
 
         var specs = topics.ToDictionary(topic => topic.Name, topic => topic.Spec);
-        var all = await groups.ListAsync(topics is [var only] ? only.Name : null, cancellationToken);
+        var all = await groups.ListAsync(
+            topics is [var only] ? only.Name : null,
+            cancellationToken
+        );
         var found = all.Where(group => specs.ContainsKey(group.Topic)).ToList();
         var measured = found.OrderByDescending(group => group.Lag).Take(MaxDelays).ToHashSet();
 
         List<GroupStatus> statuses = [];
         foreach (var group in found)
         {
-            var delay = measured.Contains(group) ? await ReadDelayAsync(group, cancellationToken) : null;
+            var delay = measured.Contains(group)
+                ? await ReadDelayAsync(group, cancellationToken)
+                : null;
             statuses.Add(new(group, specs[group.Topic].MaxBacklog, delay));
         }
         return statuses;
@@ -54,7 +59,9 @@ internal sealed class TopicReader(IEventLog log, IConsumerGroups groups, TimePro
     )
     {
         var selected = topic
-            .Partitions.Where(each => each.Partition == (partition ?? each.Partition) && each.Next > each.First)
+            .Partitions.Where(each =>
+                each.Partition == (partition ?? each.Partition) && each.Next > each.First
+            )
             .ToList();
         if (selected.Count == 0)
             return [];
@@ -70,11 +77,19 @@ internal sealed class TopicReader(IEventLog log, IConsumerGroups groups, TimePro
                 selected.Contains(each) ? Math.Max(each.First, each.Next - count) : long.MaxValue
             ),
         ]);
-        var (events, _) = await log.ReadAsync(topic.Name, from, count * selected.Count, cancellationToken);
+        var (events, _) = await log.ReadAsync(
+            topic.Name,
+            from,
+            count * selected.Count,
+            cancellationToken
+        );
 
         // A partition that was read only in part may have unread events that are newer than another partition's.
         var completeSince = events
-            .Where(each => each.Position == from.Next[each.Partition] && each.Position > topic.Partitions[each.Partition].First)
+            .Where(each =>
+                each.Position == from.Next[each.Partition]
+                && each.Position > topic.Partitions[each.Partition].First
+            )
             .Max(each => (DateTimeOffset?)each.PublishedAt);
         return
         [
@@ -95,7 +110,12 @@ internal sealed class TopicReader(IEventLog log, IConsumerGroups groups, TimePro
             return null;
 
         var from = new TopicPosition([.. group.Partitions.Select(partition => partition.Position)]);
-        var (events, _) = await log.ReadAsync(group.Topic, from, from.Next.Count, cancellationToken);
+        var (events, _) = await log.ReadAsync(
+            group.Topic,
+            from,
+            from.Next.Count,
+            cancellationToken
+        );
         return time.GetUtcNow() - events.Min(each => (DateTimeOffset?)each.PublishedAt);
     }
 }

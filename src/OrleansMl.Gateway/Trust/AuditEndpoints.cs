@@ -27,7 +27,10 @@ internal static class AuditEndpoints
             .TakesQuery("action", "Only this action, such as model.alias.move.")
             .TakesQuery("subject", "Only actions on this subject, such as model/fashion.")
             .TakesQuery("request", "Only actions of the request with this ID.")
-            .TakesQuery("outcome", "Only records with this outcome: asked, done, refused or failed.")
+            .TakesQuery(
+                "outcome",
+                "Only records with this outcome: asked, done, refused or failed."
+            )
             .TakesQuery("from", "Only from this time on, ISO 8601.")
             .TakesQuery("to", "Only before this time, ISO 8601.")
             .TakesQuery(

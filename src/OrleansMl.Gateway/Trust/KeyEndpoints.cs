@@ -92,7 +92,10 @@ internal static class KeyEndpoints
     }
 
     /// <summary>Creates a key if the caller may grant its roles, and notes it in the audit log.</summary>
-    public static async Task<ApiKeyAnswer> CreateKeyAsync(ApiKeyRequest request, HttpContext context)
+    public static async Task<ApiKeyAnswer> CreateKeyAsync(
+        ApiKeyRequest request,
+        HttpContext context
+    )
     {
         RequireMayCreate(request, context);
         var upgrade = context.RequestServices.GetRequiredService<IClusterUpgrade>();

@@ -9,8 +9,9 @@ namespace OrleansMl.Services.Features;
 
 /// <summary>Collects one key's features as text.</summary>
 /// <param name="features">The features that are read.</param>
-public sealed class FeatureTextSink(IReadOnlyList<(string View, FeatureDescription Feature)> features)
-    : IFeatureSink
+public sealed class FeatureTextSink(
+    IReadOnlyList<(string View, FeatureDescription Feature)> features
+) : IFeatureSink
 {
     private readonly string?[] _values = new string?[features.Count];
 

@@ -32,7 +32,9 @@ public sealed class FlowPageTests(ConsoleWorld world, Browser browser)
         await Expect(steps).ToContainTextAsync("running");
         await Expect(tab.Page.Locator("svg .busy")).ToContainTextAsync("rows");
         var flow = await world.Client.Flows.GetAsync("steady", Cancel);
-        var step = (await steps.GetByRole(AriaRole.Link).First.GetAttributeAsync("href"))!["work/".Length..];
+        var step = (await steps.GetByRole(AriaRole.Link).First.GetAttributeAsync("href"))![
+            "work/".Length..
+        ];
         Assert.StartsWith(flow.Run!, step);
         // It does the rest once it was stopped and resumed.
         await world.Client.Work.CancelAsync(step, Cancel);
