@@ -49,6 +49,7 @@ public static class ConsoleEndpoints
         FeaturePages.Map(pages);
         Labeling.LabelingPages.Map(pages);
         RunPages.Map(pages);
+        NewRuns.TrainPages.Map(pages);
         ExperimentPages.Map(pages);
         ModelPages.Map(pages);
         ReportPages.Map(pages);

@@ -262,7 +262,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                     trainer.Model,
                     job.Dataset,
                     evaluations,
-                    course.Losses,
+                    plan.Model.Trees is null ? course.Losses : [],
                     trainer.Progress.Step
                 ),
             ],

@@ -12,7 +12,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
     private readonly List<string> _held = [];
     private readonly HashSet<string> _findings = [];
     private long _written;
-    private int _epoch;
+    private (bool IsRound, long Number) _period;
     private bool _isShown;
     private double _shownAt = double.NegativeInfinity;
 
@@ -57,17 +57,24 @@ internal sealed class RunLines(TimeProvider timeProvider)
 
         void Add(MetricPoint point)
         {
+            // Boosted trees have a single epoch, and report their loss by round.
+            var isRound =
+                e.Run.Progress?.Epochs == 1
+                && point.Values.Count == 1
+                && point.Values.ContainsKey("loss");
+            var period = (IsRound: isRound, Number: isRound ? point.Step : point.Epoch);
+
             // Small tables take hundreds of epochs in a second; of those that are passed over, the last is held until the phase changes.
-            if (point.Epoch != _epoch)
+            if (period != _period)
             {
                 _held.Clear();
-                _epoch = point.Epoch;
+                _period = period;
                 _isShown = point.ElapsedSeconds >= _shownAt + 1;
                 if (_isShown)
                     _shownAt = point.ElapsedSeconds;
             }
             (_isShown ? lines : _held).Add(
-                $"epoch {point.Epoch} {point.Series}: {TextFormat.Metrics(point.Values)} ({TextFormat.Seconds(point.ElapsedSeconds)})"
+                $"{(isRound ? "step" : "epoch")} {period.Number} {point.Series}: {TextFormat.Metrics(point.Values)} ({TextFormat.Seconds(point.ElapsedSeconds)})"
             );
         }
     }

@@ -64,6 +64,9 @@ internal static class ReportPages
     {
         var form = await ConsoleForm.ReadAsync(context);
         Caller.Require(context, Permission.Train, ResourceKind.Model, model);
+        var page = form["run"] is [{ } run]
+            ? $"runs/{QueryReading.Name(run, "training run")}"
+            : $"models/{model}/versions/{version}/report";
         var id = (
             await models.FindVersionAsync(
                 Caller.Of(context),
@@ -94,9 +97,6 @@ internal static class ReportPages
 
         await context.Grain<IWorkGrain>(task).SubmitAsync(spec, context.RequestAborted);
         AuditTrail.Note(context, $"kind {spec.Kind}, from the console", $"work/{task}");
-        Page.SeeOther(
-            context,
-            $"{ConsoleEndpoints.Root}/models/{model}/versions/{version}/report?task={task}"
-        );
+        Page.SeeOther(context, $"{ConsoleEndpoints.Root}/{page}?task={task}");
     }
 }

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Trust;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Trust;
 
@@ -30,11 +31,36 @@ internal static class RunPages
             .Needs(Permission.Train, ModelScope.Checked)
             .On(ResourceKind.Task, "id")
             .Audited("run.cancel", "run", "id");
+        pages
+            .MapPost("/runs/{id}/resume", ResumeAsync)
+            .Needs(Permission.Train, ModelScope.Checked)
+            .On(ResourceKind.Task, "id")
+            .Audited("run.resume", "run", "id");
     }
 
     private static Task Show<TPage>(string id, HttpContext context)
         where TPage : Microsoft.AspNetCore.Components.IComponent =>
         Page.WriteAsync<TPage>(context, new() { ["Id"] = id });
+
+    private static async Task ResumeAsync(string id, RunReader runs, HttpContext context)
+    {
+        await ConsoleForm.ReadAsync(context);
+        var run = await runs.FindAsync(Caller.Of(context), id, context.RequestAborted);
+        try
+        {
+            await runs.ResumeAsync(run.Id, context.RequestAborted);
+            AuditTrail.Note(context, "from the console");
+        }
+        catch (ConflictException)
+        {
+            // The second click of a double click finds the run already queued.
+            if ((await runs.ReadAsync(id, context.RequestAborted)).EndedAt is not null)
+                throw;
+            AuditTrail.Note(context, "from the console; the run had not ended");
+        }
+
+        Page.SeeOther(context, $"{ConsoleEndpoints.Root}/runs/{run.Id}");
+    }
 
     private static async Task CancelAsync(string id, RunReader runs, HttpContext context)
     {

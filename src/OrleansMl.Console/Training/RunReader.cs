@@ -3,10 +3,12 @@ using Orleans;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Trust;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Forms;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
@@ -52,29 +54,59 @@ internal sealed class RunReader(
     {
         QueryReading.Name(id, "training run");
         policy.RequireRead(viewer, ResourceKind.Task, id);
-        var run =
-            await grains.GetGrain<ITrainingRunGrain>(id).GetAsync(cancellationToken)
-            ?? throw new NotFoundException($"Training run '{id}' was not found.");
+        var run = await ReadAsync(id, cancellationToken);
         return viewer.Models.Permit(run.Spec.Model) ? run : throw viewer.DenyModel(run.Spec.Model);
     }
 
-    /// <summary>Its stored points, thinned to what is drawn.</summary>
-    public Task<IReadOnlyList<MetricPoint>> PointsAsync(
-        TrainingRunId id,
+    /// <summary>Returns a run without checking who may see it.</summary>
+    /// <exception cref="NotFoundException">There is none of this id.</exception>
+    public async Task<TrainingRunSnapshot> ReadAsync(
+        string id,
         CancellationToken cancellationToken
     ) =>
-        metrics.ReadAsync(
-            id,
-            series: null,
-            options.Value.MaxPoints * MostSeries,
-            cancellationToken
+        await grains.GetGrain<ITrainingRunGrain>(id).GetAsync(cancellationToken)
+        ?? throw new NotFoundException($"Training run '{id}' was not found.");
+
+    /// <summary>Returns a run's settings; null if its configuration cannot be parsed.</summary>
+    public async Task<RunSettings?> ReadSettingsAsync(
+        TrainingRunSnapshot run,
+        CancellationToken cancellationToken
+    )
+    {
+        var id = run.Spec.Dataset;
+        var dataset = await grains
+            .GetGrain<IDatasetGrain>(id.Name)
+            .GetPublicVersionAsync(id.Version, cancellationToken);
+
+        // A later dataset of the same name, or a changed privacy policy, would give other settings than the run had.
+        var isSame =
+            dataset?.CreatedAt <= run.SubmittedAt
+            && dataset.Policy is null
+            && run.Spec.DatasetPolicy is null;
+        return RunSettings.Of(run.Spec, isSame ? dataset : null);
+    }
+
+    /// <summary>Returns a run's curves, thinned to what can be drawn.</summary>
+    public async Task<IReadOnlyList<RunChart>> ReadChartsAsync(
+        TrainingRunSnapshot run,
+        RunSettings? settings,
+        CancellationToken cancellationToken
+    ) =>
+        LearningCurves.Of(
+            await metrics.ReadAsync(
+                run.Id,
+                series: null,
+                options.Value.MaxPoints * MostSeries,
+                cancellationToken
+            ),
+            settings?.Config
         );
 
-    /// <summary>Its events from now on, the present state first.</summary>
-    public IAsyncEnumerable<TrainingEvent> Watch(
+    /// <summary>Queues a failed or cancelled run again.</summary>
+    public Task<TrainingRunSnapshot> ResumeAsync(
         TrainingRunId id,
         CancellationToken cancellationToken
-    ) => grains.GetGrain<ITrainingRunGrain>(id.Value).WatchAsync(cancellationToken);
+    ) => grains.GetGrain<ITrainingRunGrain>(id.Value).ResumeAsync(cancellationToken);
 
     /// <summary>Stops a run.</summary>
     public Task<TrainingRunSnapshot> CancelAsync(

@@ -1,9 +1,12 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Code;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Forms;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Search;
@@ -20,9 +23,13 @@ public sealed class Leaderboard
         MetricNames.R2,
     ];
 
-    private Leaderboard(SearchState state)
+    private readonly Lazy<SearchSpace?> _customSpace;
+    private readonly ConcurrentDictionary<string, string> _families = [];
+
+    private Leaderboard(SearchState state, WorkSnapshot task)
     {
-        State = state;
+        (State, Search) = (state, task);
+        _customSpace = new(() => SearchForm.TryRead(task.Spec.Document)?.Training);
         Metrics =
         [
             .. state
@@ -41,6 +48,9 @@ public sealed class Leaderboard
 
     /// <summary>What it was made of.</summary>
     public SearchState State { get; }
+
+    /// <summary>The search's task.</summary>
+    public WorkSnapshot Search { get; }
 
     /// <summary>What trials are compared by, the first one first.</summary>
     public IReadOnlyList<string> Metrics { get; }
@@ -73,7 +83,10 @@ public sealed class Leaderboard
         ArgumentNullException.ThrowIfNull(work);
         return
             work.Spec.Kind != CodeSearchState.Kind && (work.Result ?? work.Checkpoint) is { } json
-            ? new Leaderboard(JsonSerializer.Deserialize<SearchState>(json, ContractsJson.Options)!)
+            ? new Leaderboard(
+                JsonSerializer.Deserialize<SearchState>(json, ContractsJson.Options)!,
+                work
+            )
             : null;
     }
 
@@ -88,11 +101,7 @@ public sealed class Leaderboard
                 State.Chosen.TryGetValue(trial.Number, out var weight)
                     ? $"ensemble weight {weight} of {State.Chosen.Values.Sum()}"
                     : null,
-                State.Metrics.Count > 1
-                && trial.IsDone
-                && TrialRanking.IsUnbeaten(trial, State.Trials, State.Metrics)
-                    ? "Pareto-optimal"
-                    : null,
+                IsParetoOptimal(trial) ? "Pareto-optimal" : null,
                 trial.IsPruned ? $"pruned after {trial.Folds} of {State.Folds} folds" : null,
                 trial.IsStoppedAtDeadline
                     ? $"out of time after {trial.Folds} of {State.Folds} folds"
@@ -100,6 +109,45 @@ public sealed class Leaderboard
             }.OfType<string>()
         );
     }
+
+    /// <summary>Returns a trial's model family, such as <c>boosted trees</c>.</summary>
+    public string FamilyOf(SearchTrial trial)
+    {
+        ArgumentNullException.ThrowIfNull(trial);
+        if (_customSpace.Value is not { } space)
+            return ModelFamilies.Describe(trial.Space);
+
+        // Numbers never change the family, so a search needs to parse only a few configurations.
+        var choices = trial.Values.Where(pair =>
+            !double.TryParse(pair.Value, CultureInfo.InvariantCulture, out _)
+        );
+        return _families.GetOrAdd(
+            string.Join('\n', choices),
+            key =>
+                TrainingConfigParser.TryParse(space.Write(trial.Values), out var config, out _)
+                    ? ModelFamily.Of(config)
+                    : "invalid configuration"
+        );
+    }
+
+    /// <summary>Whether the search has several metrics, and no other trial is at least as good in all and better in one.</summary>
+    public bool IsParetoOptimal(SearchTrial trial) =>
+        State.Metrics.Count > 1
+        && trial is { IsDone: true }
+        && TrialRanking.IsUnbeaten(trial, State.Trials, State.Metrics);
+
+    /// <summary>Returns a trial's status.</summary>
+    public TrialStatus StatusOf(SearchTrial trial) =>
+        trial switch
+        {
+            { Error: not null } => TrialStatus.Failed,
+            { IsDone: true } => TrialStatus.Completed,
+            { IsPruned: true } => TrialStatus.Pruned,
+            { IsStoppedAtDeadline: true } => TrialStatus.OutOfTime,
+            _ when State.Configuration.Length > 0 => TrialStatus.OutOfTime,
+            _ when Search.EndedAt is not null => TrialStatus.Stopped,
+            _ => TrialStatus.InProgress,
+        };
 
     /// <summary>A metric's value with its spread; empty where there is none.</summary>
     public static string Score(

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansMl.Core.Training.Forms;
 using Values = System.Collections.Generic.IReadOnlyDictionary<string, string>;
 
 namespace OrleansMl.Core.Search;
@@ -36,6 +37,18 @@ internal sealed class ModelFamilies(string head, TableCost cost)
 
     /// <summary>From this many rows, networks train in large batches.</summary>
     private const long ManyRows = 20_000;
+
+    /// <summary>Returns the name of a default space in the words of <see cref="ModelFamily"/>.</summary>
+    public static string Describe(string space)
+    {
+        if (space.StartsWith(Trees, StringComparison.Ordinal))
+            return ModelFamily.BoostedTrees + space[Trees.Length..];
+        if (space.StartsWith(Network, StringComparison.Ordinal))
+            return ModelFamily.Network + space[Network.Length..];
+        return space.StartsWith(Linear, StringComparison.Ordinal)
+            ? ModelFamily.Linear + space[Linear.Length..]
+            : space;
+    }
 
     /// <summary>Returns the spaces, ordered by the estimated cost of their quick defaults.</summary>
     /// <param name="budget">The search's budget.</param>

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -98,7 +99,9 @@ internal sealed class SharedKeys
     {
         var column =
             output.Column == output.Name ? "" : $", column: {SearchFolds.Quote(output.Column)}";
-        return $"{{ name: {output.Name}{column}, type: {$"{output.Type}".ToLowerInvariant()}{SearchThreshold.KeysFor(_ask, output.Type)} }}";
+        // A name such as null or true is not text unless it is quoted.
+        var name = DocumentWriter.Flow(new ScalarNode(1, 1, output.Name, Quoted: true));
+        return $"{{ name: {name}{column}, type: {$"{output.Type}".ToLowerInvariant()}{SearchThreshold.KeysFor(_ask, output.Type)} }}";
     }
 
     private static string Write(IEnumerable<string> columns) =>

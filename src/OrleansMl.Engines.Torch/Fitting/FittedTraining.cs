@@ -294,27 +294,21 @@ internal sealed class FittedTraining : ITrainingAttempt
     private bool Grow()
     {
         var tables = _tables[0];
-        _growing = new TreeTrainer(_plan, _learner.ThreadsOf(tables.Train), _trees, _start?.Trees);
+        _growing = new TreeTrainer(_plan, _learner.ThreadsOf(tables.Train), _trees, _start?.Trees)
+        {
+            Monitored = tables.Validation,
+        };
+        var curve = new CurveSchedule(_plan, tables.Train);
         var model = _growing.Learn(
             tables.Order is { } order ? tables.Train.Take(order) : tables.Train,
             _plan.Model.Trees!.EarlyStoppingRounds is null ? null : tables.Validation,
-            (state, loss) =>
+            (state, losses) =>
             {
                 _observer.Stop.ThrowIfCancellationRequested();
                 _clock.Count(tables.Train.Rows);
                 _observer.OnProgress(
                     Progress,
-                    _growing.Done % _plan.Trainer.LogEverySteps != 0
-                        ? []
-                        :
-                        [
-                            Point(
-                                _plan.Model.Trees.EarlyStoppingRounds is null
-                                    ? "train"
-                                    : "validation",
-                                new Dictionary<string, double> { [MetricNames.Loss] = loss() }
-                            ),
-                        ]
+                    curve.Includes(_growing.Done) ? PointsOf(losses()) : []
                 );
                 var leaves = _observer.HandOverRequested;
                 if (leaves || IsDue())
@@ -326,6 +320,16 @@ internal sealed class FittedTraining : ITrainingAttempt
             return false;
         _models.Add(model);
         return true;
+    }
+
+    private List<MetricPoint> PointsOf(RoundLosses losses)
+    {
+        return losses.Validation is { } validation
+            ? [LossPoint("train", losses.Train), LossPoint("validation", validation)]
+            : [LossPoint("train", losses.Train)];
+
+        MetricPoint LossPoint(string series, double loss) =>
+            Point(series, new Dictionary<string, double> { [MetricNames.Loss] = loss });
     }
 
     private ModelPlan TuneThresholds()

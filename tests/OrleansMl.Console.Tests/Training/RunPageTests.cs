@@ -30,11 +30,11 @@ public sealed class RunPageTests(ConsoleWorld world, Browser browser)
             first
         );
         Assert.True(await tab.Page.EvaluateAsync<bool>("window.sameDocument === true"));
-        await Expect(tab.Page.Locator(".bar .pill")).ToHaveTextAsync("running");
+        await Expect(tab.Page.Locator(".title .pill")).ToHaveTextAsync("running");
 
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Cancel…" }).ClickAsync();
         await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Cancel the run" }).ClickAsync();
-        await Expect(tab.Page.Locator(".bar .pill")).ToHaveTextAsync("cancelled");
+        await Expect(tab.Page.Locator(".title .pill")).ToHaveTextAsync("cancelled");
         Assert.Equal(
             TrainingRunPhase.Cancelled,
             (await world.Client.Runs.WaitAsync(run, TestContext.Current.CancellationToken)).Phase
@@ -80,7 +80,7 @@ public sealed class RunPageTests(ConsoleWorld world, Browser browser)
         await using var tab = await browser.OpenAsync(world.Silo.Url, script: false);
         await tab.SignInAsync(ConsoleWorld.Key, $"/console/runs/{world.Run.Id}");
 
-        await Expect(tab.Page.Locator(".bar .pill")).ToHaveTextAsync("succeeded");
+        await Expect(tab.Page.Locator(".title .pill")).ToHaveTextAsync("succeeded");
         await Expect(tab.Page.Locator("polyline").First).ToBeAttachedAsync();
         await Expect(tab.Page.GetByRole(AriaRole.Link, new() { Name = "moons@1" }).First)
             .ToBeVisibleAsync();

@@ -50,6 +50,36 @@ public sealed class FittedTrainingTests : IDisposable
     }
 
     [Fact]
+    public void Trees_record_both_losses_per_round_without_changing_the_model()
+    {
+        const string Trees =
+            "\nmodel_type: trees\ntrees: { num_iterations: 12, min_data_in_leaf: 4, bagging_fraction: 0.8 }";
+        var data = Examples.Customers(300, 100, 0);
+        using var silent = new RecordingObserver();
+
+        var recorded = _bench.Train(data, Yaml + Trees, _observer);
+        var unrecorded = _bench.Train(
+            data,
+            Yaml + Trees + "\ntrainer: { log_every_steps: 1000 }",
+            silent
+        );
+
+        Assert.Equal(
+            unrecorded.Evaluations.Select(e => e.Metrics),
+            recorded.Evaluations.Select(e => e.Metrics)
+        );
+        Assert.Equal(["train", "validation"], recorded.Evaluations.Select(e => e.Split));
+        foreach (var evaluation in recorded.Evaluations)
+        {
+            var curve = _observer.Points.FindAll(point =>
+                point.Series == evaluation.Split && point.Values.Count == 1
+            );
+            Assert.Equal(Enumerable.Range(1, 12), curve.Select(point => (int)point.Step));
+            Assert.Equal(evaluation.Metrics["loss"], curve[^1].Values["loss"], 1e-5);
+        }
+    }
+
+    [Fact]
     public void Each_row_is_judged_by_a_model_that_had_not_learnt_it()
     {
         // What can't be learnt: without parts, trees would know every row by heart.

@@ -6,7 +6,6 @@ namespace OrleansMl.Core.Reports.Performance;
 /// <summary>Reports the confusion matrix and the scores of each class.</summary>
 internal static class ClassScores
 {
-    private const int MaxMatrixClasses = 20;
     private const int MaxTableClasses = 100;
     private const int MaxNamedClasses = 5;
 
@@ -23,7 +22,7 @@ internal static class ClassScores
                 .Where(c => confusion.Actual(c) + confusion.Predicted(c) > 0),
         ];
 
-        section.Add(Matrix(confusion, labels, present));
+        section.Add(ConfusionChart.Of(confusion, labels));
         section.Add(
             new ReportTable
             {
@@ -75,43 +74,5 @@ internal static class ClassScores
                 ? "Lower the decision threshold, for example with threshold: f1 on the output."
                 : "Train with more rows of each such class, or with class weights."
         );
-    }
-
-    private static ReportChart Matrix(
-        ConfusionMatrix confusion,
-        IReadOnlyList<string> labels,
-        int[] present
-    )
-    {
-        var isComplete = present.Length <= MaxMatrixClasses;
-        int[] shown =
-        [
-            .. present
-                .OrderByDescending(c =>
-                    confusion.Actual(c) + confusion.Predicted(c) - (2 * confusion[c, c])
-                )
-                .Take(MaxMatrixClasses)
-                .Order(),
-        ];
-        return new ReportChart
-        {
-            Name = "confusion_matrix",
-            Title = "Confusion matrix",
-            Description = isComplete
-                ? "The diagonal counts the correct predictions."
-                : $"The {MaxMatrixClasses} of {present.Length:N0} classes that are involved in the most errors.",
-            Kind = ChartKind.HeatMap,
-            XLabel = "Predicted",
-            YLabel = "Actual",
-            Categories = [.. shown.Select(c => labels[c])],
-            Series =
-            [
-                .. shown.Select(actual => new ReportSeries
-                {
-                    Name = labels[actual],
-                    Y = [.. shown.Select(predicted => (double)confusion[actual, predicted])],
-                }),
-            ],
-        };
     }
 }

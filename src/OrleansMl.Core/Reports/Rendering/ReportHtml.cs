@@ -60,6 +60,16 @@ public static class ReportHtml
         return html.Add($"</div>\n").ToString();
     }
 
+    /// <summary>Returns charts side by side, as a fragment for a page that includes <see cref="StyleSheet"/>.</summary>
+    public static string RenderCharts(IEnumerable<ReportChart> charts)
+    {
+        ArgumentNullException.ThrowIfNull(charts);
+        var html = new Markup().Add($"<div class=\"report\"><div class=\"plots\">");
+        foreach (var chart in charts)
+            AddChart(html, chart);
+        return html.Add($"</div></div>").ToString();
+    }
+
     private static void AddFindings(Markup html, ModelReport report, string address)
     {
         html.Add($"<section class=\"card\"><h2>Findings</h2>");

@@ -23,6 +23,16 @@ public sealed class ConfusionMatrix
     public long this[int trueClass, int predictedClass] =>
         _counts[(trueClass * Classes) + predictedClass];
 
+    /// <summary>Restores a matrix from <see cref="ToRows"/>.</summary>
+    internal static ConfusionMatrix FromRows(IReadOnlyList<IReadOnlyList<long>> rows)
+    {
+        var matrix = new ConfusionMatrix(rows.Count);
+        foreach (var (cell, count) in rows.SelectMany(row => row).Index())
+            matrix._counts[cell] = count;
+        matrix.Total = matrix._counts.Sum();
+        return matrix;
+    }
+
     /// <summary>Counts a row.</summary>
     public void Add(int trueClass, int predictedClass)
     {

@@ -15,6 +15,9 @@ internal sealed unsafe class Booster : IDisposable
 
     private Booster(nint handle) => _handle = handle;
 
+    /// <summary>The threads for predictions. LightGBM keeps one thread count per process, so this also applies to the next iteration.</summary>
+    public int PredictionThreads { get; set; } = 1;
+
     /// <summary>The loss on the rows that are learnt from.</summary>
     public double Loss
     {
@@ -109,7 +112,7 @@ internal sealed unsafe class Booster : IDisposable
                     LightGbm.RawScore,
                     first,
                     count,
-                    "num_threads=1",
+                    $"num_threads={PredictionThreads}",
                     out _,
                     result
                 )

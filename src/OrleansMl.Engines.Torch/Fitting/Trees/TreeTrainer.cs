@@ -25,15 +25,18 @@ internal sealed class TreeTrainer(
     /// <summary>Iterations of all outputs that are done here.</summary>
     public int Done { get; private set; }
 
+    /// <summary>Rows that are scored for the validation curve if there is no early stopping. They have no effect on the model.</summary>
+    public SplitTable? Monitored { get; init; }
+
     /// <summary>Learns.</summary>
     /// <param name="rows">Learnt from.</param>
     /// <param name="judge">Rows that tell when it is enough; null: the configuration does.</param>
-    /// <param name="next">Told after each iteration, with the loss where it was asked for; false: it is enough for now.</param>
+    /// <param name="next">Told after each iteration, with the losses where it was asked for; false: it is enough for now.</param>
     /// <returns>The model, or null when <paramref name="next"/> ended it; the state has what was learnt.</returns>
     public FittedTrees? Learn(
         SplitTable rows,
         SplitTable? judge,
-        Func<Func<TreesState>, Func<double>, bool> next
+        Func<Func<TreesState>, Func<RoundLosses>, bool> next
     )
     {
         LightGbm.Require();
@@ -65,7 +68,7 @@ internal sealed class TreeTrainer(
         SplitTable rows,
         SplitTable? judge,
         string parameters,
-        Func<Func<TreesState>, Func<double>, bool> next
+        Func<Func<TreesState>, Func<RoundLosses>, bool> next
     )
     {
         var head = plan.Model.Heads[index];
@@ -102,6 +105,13 @@ internal sealed class TreeTrainer(
             parameters + (soft?.Parameters ?? TreeParameters.Of(head))
         );
         var judged = judge is null ? null : new TreeValidationScorer(head, before, judge, index);
+        var monitored = judged;
+        if (monitored is null && Monitored is { Rows: > 0 })
+        {
+            monitored = new TreeValidationScorer(head, before, Monitored, index);
+            booster.PredictionThreads = threads;
+        }
+
         // More trees must be better than those that are there.
         if (isNew && first > 0)
             (state.Best, state.BestIterations) = (judged?.Loss, first);
@@ -115,20 +125,26 @@ internal sealed class TreeTrainer(
                 break;
             (count, Done) = (count + 1, Done + 1);
             if (
-                judged?.Next(booster, count - first - 1) is { } loss
+                judged?.AdvanceTo(booster, count - first) is { } loss
                 && (state.Best is not { } best || loss < best)
             )
                 (state.Best, state.BestIterations) = (loss, count);
             if (
                 next(
                     () => Keep(booster, earlier, before, count - first),
-                    () => judged?.Loss ?? soft?.Loss ?? booster.Loss
+                    () =>
+                        new RoundLosses(
+                            soft?.Loss ?? booster.Loss,
+                            monitored?.AdvanceTo(booster, count - first)
+                        )
                 )
             )
                 continue;
             booster.Dispose();
             return null;
         }
+        booster.PredictionThreads = 1;
+
         // Of streamed rows, only a sample is scored.
         if (stop is null && rows.Spill is null && soft is null)
             _learnt[index] = FittedTrees.AnswerLearnt(head, booster);

@@ -12,6 +12,7 @@ internal sealed class TreeValidationScorer
     private readonly SplitTable _rows;
     private readonly int _index;
     private readonly double[] _scores;
+    private int _iterations;
 
     public TreeValidationScorer(HeadPlan head, HeadTrees before, SplitTable rows, int index)
     {
@@ -23,10 +24,15 @@ internal sealed class TreeValidationScorer
     /// <summary>The loss after the last tree.</summary>
     public double Loss { get; private set; }
 
-    /// <summary>Adds an iteration's trees, and gives the loss.</summary>
-    public double Next(Booster booster, int iteration)
+    /// <summary>Adds the booster's first iterations, as far as they have not been added yet, and returns the loss.</summary>
+    public double AdvanceTo(Booster booster, int iterations)
     {
-        FittedTrees.Add(booster, _rows, 0, _rows.Rows, iteration, 1, _scores);
+        if (iterations == _iterations)
+            return Loss;
+
+        var count = iterations - _iterations;
+        FittedTrees.Add(booster, _rows, 0, _rows.Rows, _iterations, count, _scores);
+        _iterations = iterations;
         return Loss = Score();
     }
 

@@ -1,0 +1,94 @@
+using Microsoft.AspNetCore.Http;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Training.Forms;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Trust;
+
+namespace OrleansMl.Console.NewRuns;
+
+/// <summary>Reads the training form from a URL. The preview and the submission use the same query, so both arrive at the same YAML.</summary>
+internal static class TrainQuery
+{
+    /// <summary>Returns the form.</summary>
+    /// <exception cref="NotFoundException">The dataset does not exist.</exception>
+    /// <exception cref="RequestException">The viewer may not read the dataset, or the query is invalid.</exception>
+    public static async Task<TrainingForm> ReadAsync(HttpContext context)
+    {
+        var request = context.Request;
+        var reference = DatasetReference.Parse(Field(request, "dataset") ?? "");
+        Caller.Require(context, Permission.Read, ResourceKind.Dataset, reference.Name);
+        var dataset =
+            await context
+                .Grain<IDatasetGrain>(reference.Name)
+                .GetPublicVersionAsync(reference.Version, context.RequestAborted)
+            ?? throw new NotFoundException(
+                $"Dataset '{reference}' was not found. Import it first."
+            );
+
+        return new TrainingForm
+        {
+            Dataset = dataset,
+            Target = QueryReading.Text(request, "target") is { } target
+                ? FindColumn(dataset, target)
+                : null,
+            TargetType = Field(request, "task"),
+            Excluded =
+            [
+                .. request
+                    .Query["except"]
+                    .OfType<string>()
+                    .Select(name => FindColumn(dataset, name)),
+            ],
+            Type = ReadType(Field(request, "type"), dataset),
+            Settings = FormSetting
+                .All.Where(setting => Field(request, setting.Name) is not null)
+                .ToDictionary(setting => setting.Name, setting => Field(request, setting.Name)!),
+            Folds = Field(request, "folds"),
+            Model = Field(request, "model"),
+        };
+    }
+
+    /// <summary>Returns the request's query, pinned to the dataset version of the form.</summary>
+    public static QueryString Pin(HttpRequest request, TrainingForm form) =>
+        QueryString
+            .Create(
+                request.Query.Where(field =>
+                    !field.Key.Equals("dataset", StringComparison.OrdinalIgnoreCase)
+                )
+            )
+            .Add("dataset", $"{form.Dataset.Id}");
+
+    /// <summary>Returns a model type's value in the query.</summary>
+    public static string NameOf(FormModelType type) => $"{type}".ToLowerInvariant();
+
+    private static string? Field(HttpRequest request, string name) =>
+        QueryReading.Text(request, name)?.Trim() is { Length: > 0 } value ? value : null;
+
+    // Browsers submit every line break as CR LF. An unknown name is left for the configuration's check to report.
+    private static string FindColumn(DatasetManifest dataset, string name) =>
+        (
+            dataset.Schema.FirstOrDefault(column => column.Name == name)
+            ?? dataset.Schema.FirstOrDefault(column =>
+                column.Name.ReplaceLineEndings() == name.ReplaceLineEndings()
+            )
+        )?.Name
+        ?? name;
+
+    private static FormModelType ReadType(string? name, DatasetManifest dataset)
+    {
+        if (name is null)
+            return dataset.Schema.Any(column => column.Kind is ColumnKind.Image)
+                ? FormModelType.Network
+                : FormModelType.Trees;
+
+        var types = Enum.GetValues<FormModelType>().ToDictionary(NameOf);
+        return types.TryGetValue(name, out var type)
+            ? type
+            : throw RequestException.Invalid(
+                $"type: expected one of {string.Join(", ", types.Keys)}, got '{name}'."
+            );
+    }
+}

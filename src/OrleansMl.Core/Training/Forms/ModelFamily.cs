@@ -1,0 +1,34 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Kinds;
+
+namespace OrleansMl.Core.Training.Forms;
+
+/// <summary>Names the kind of model that a configuration trains.</summary>
+public static class ModelFamily
+{
+    /// <summary>Gradient-boosted trees.</summary>
+    public const string BoostedTrees = "boosted trees";
+
+    /// <summary>Linear or logistic regression.</summary>
+    public const string Linear = "linear model";
+
+    /// <summary>Any other network.</summary>
+    public const string Network = "neural network";
+
+    /// <summary>Returns the name, in lower case.</summary>
+    public static string Of(TrainingConfig config)
+    {
+        ArgumentNullException.ThrowIfNull(config);
+        return config.ModelType switch
+        {
+            ModelKind.Trees => config.Trees.ExtraTrees ? "extra trees" : BoostedTrees,
+            ModelKind.Ensemble => "ensemble",
+            _ when config.Inputs.Any(input =>
+                    input is { Type: FeatureType.Image, Encoder.Kind: not EncoderKind.Flatten }
+                ) => Network,
+            _ => AutomaticSettings.IsLinear(config) ? Linear : Network,
+        };
+    }
+}

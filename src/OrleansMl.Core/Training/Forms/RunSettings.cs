@@ -1,0 +1,163 @@
+using System.Globalization;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Kinds;
+
+namespace OrleansMl.Core.Training.Forms;
+
+/// <summary>The settings that a run trains with, including those that its configuration leaves open.</summary>
+/// <param name="Config">The configuration; with its inputs and inferred keys if <paramref name="IsComplete"/>.</param>
+/// <param name="Hyperparameters">The explicit settings, followed by the inferred ones and the main defaults.</param>
+/// <param name="IsComplete">False if the inferred keys are unknown, because they depend on more than the dataset.</param>
+public sealed record RunSettings(
+    TrainingConfig Config,
+    IReadOnlyList<Hyperparameter> Hyperparameters,
+    bool IsComplete
+)
+{
+    private static readonly string[] OtherKeys =
+    [
+        "name",
+        "model",
+        "dataset",
+        "time",
+        "features",
+        "input_features",
+        "output_features",
+        "model_type",
+        "checkpoints",
+        "compute",
+        "promotion",
+    ];
+
+    /// <summary>The kind of model, in words.</summary>
+    public string Family => ModelFamily.Of(Config);
+
+    /// <summary>Returns a run's settings; null if its configuration cannot be parsed.</summary>
+    /// <param name="spec">The run.</param>
+    /// <param name="dataset">The version that it trains on; null if that no longer exists.</param>
+    public static RunSettings? Of(TrainingRunSpec spec, DatasetManifest? dataset)
+    {
+        ArgumentNullException.ThrowIfNull(spec);
+        if (!TrainingConfigParser.TryParse(spec.Config, out var written, out _))
+            return null;
+
+        var completed = dataset is null ? null : Complete(written, dataset, spec.DataDecides);
+        var config = completed ?? written;
+        var explicitKeys = Flatten(written)
+            .Concat(FeatureSettingsOf(written))
+            .Select(pair => pair.Key)
+            .ToHashSet();
+        var defaults =
+            completed is not null || config.ModelType is ModelKind.Trees ? DefaultsOf(config) : [];
+        return new RunSettings(
+            config,
+            [
+                .. Flatten(config)
+                    .Concat(FeatureSettingsOf(written))
+                    .Concat(defaults)
+                    .DistinctBy(pair => pair.Key)
+                    .Select(pair => new Hyperparameter(
+                        pair.Key,
+                        pair.Value,
+                        explicitKeys.Contains(pair.Key)
+                    ))
+                    .OrderByDescending(setting => setting.IsExplicit),
+            ],
+            completed is not null
+        );
+    }
+
+    private static TrainingConfig? Complete(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        bool dataDecides
+    ) =>
+        config is { StartFrom: null, Features.Count: 0 }
+        && TrainingPlanner.TryPlan(config, dataset, out var plan, out _, dataDecides: dataDecides)
+        && TrainingConfigParser.TryParse(
+            CompletedConfiguration.Write(config, plan!),
+            out var completed,
+            out _
+        )
+            ? completed
+            : null;
+
+    private static MappingNode RootOf(TrainingConfig config)
+    {
+        var limits = TrainingConfigLimits.Default;
+        return (MappingNode)
+            DocumentReader.Read(config.Source, limits, new DocumentReading(limits))!;
+    }
+
+    /// <summary>Returns the encoders, losses and other settings of single inputs and outputs, below the feature's name.</summary>
+    private static IEnumerable<(string Key, string Value)> FeatureSettingsOf(
+        TrainingConfig config
+    ) =>
+        from list in RootOf(config).Entries
+        where list.Key.Text is "input_features" or "output_features"
+        from feature in (list.Value as SequenceNode)?.Items.OfType<MappingNode>() ?? []
+        from entry in feature.Entries
+        where entry.Key.Text is not ("name" or "column" or "type")
+        from setting in Flatten(
+            $"{(feature.Find("name") as ScalarNode)?.Text}.{entry.Key.Text}",
+            entry.Value
+        )
+        select setting;
+
+    private static IEnumerable<(string Key, string Value)> Flatten(TrainingConfig config) =>
+        RootOf(config)
+            .Entries.Where(entry => !OtherKeys.Contains(entry.Key.Text))
+            .SelectMany(entry => Flatten(entry.Key.Text, entry.Value));
+
+    private static IEnumerable<(string Key, string Value)> Flatten(
+        string path,
+        DocumentNode node
+    ) =>
+        node switch
+        {
+            MappingNode mapping => mapping.Entries.SelectMany(entry =>
+                Flatten($"{path}.{entry.Key.Text}", entry.Value)
+            ),
+            SequenceNode list when list.Items.Any(item => item is MappingNode) =>
+                list.Items.SelectMany((item, index) => Flatten($"{path}[{index}]", item)),
+            _ => [(path, DocumentWriter.Flow(node))],
+        };
+
+    private static List<(string Key, string Value)> DefaultsOf(TrainingConfig config)
+    {
+        var (trees, trainer) = (config.Trees, config.Trainer);
+        return config.ModelType switch
+        {
+            ModelKind.Ensemble => [],
+            ModelKind.Trees =>
+            [
+                ("trees.num_iterations", Text(trees.NumIterations)),
+                ("trees.learning_rate", Text(trees.LearningRate)),
+                ("trees.num_leaves", Text(trees.NumLeaves)),
+                ("trees.min_data_in_leaf", Text(trees.MinDataInLeaf)),
+                ("trees.feature_fraction", Text(trees.FeatureFraction)),
+                ("trees.bagging_fraction", Text(trees.BaggingFraction)),
+                ("trees.lambda_l2", Text(trees.LambdaL2)),
+                ("trainer.seed", Text(trainer.Seed)),
+            ],
+            _ when trainer.Optimizer.Kind is OptimizerKind.Newton =>
+            [
+                ("trainer.optimizer.penalty", Text(trainer.Optimizer.Penalty)),
+            ],
+            _ =>
+            [
+                ("trainer.optimizer.type", $"{trainer.Optimizer.Kind}".ToLowerInvariant()),
+                ("trainer.optimizer.learning_rate", Text(trainer.Optimizer.LearningRate)),
+                ("trainer.batch_size", Text(trainer.BatchSize)),
+                ("trainer.seed", Text(trainer.Seed)),
+            ],
+        };
+
+        static string Text(IFormattable value) =>
+            value.ToString(null, CultureInfo.InvariantCulture);
+    }
+}
