@@ -15,6 +15,9 @@ public static class ReportHtml
     /// <summary>The styles of <see cref="RenderBody"/>. They take their colors from the page's variables.</summary>
     public static string StyleSheet { get; } = ReadResource("report.css");
 
+    /// <summary>The color variables for the light and the dark scheme, which the web console shares.</summary>
+    public static string Theme { get; } = ReadResource("theme.css");
+
     private static string PageStyleSheet { get; } = ReadResource("report-page.css");
 
     /// <summary>Returns a self-contained HTML document.</summary>
@@ -27,7 +30,7 @@ public static class ReportHtml
             .Add($"<meta http-equiv=\"Content-Security-Policy\" content=\"{Policy}\">")
             .Add($"<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">")
             .Add($"<title>{title}</title><link rel=\"icon\" href=\"data:,\">\n<style>\n")
-            .AddTrusted(PageStyleSheet + StyleSheet)
+            .AddTrusted(Theme + PageStyleSheet + StyleSheet)
             .Add($"</style></head>\n<body><main><h1>{title}</h1>\n")
             .AddTrusted(RenderBody(report, address: ""))
             .Add($"</main></body></html>\n")
