@@ -77,7 +77,10 @@ internal sealed class ConsoleAssets
 
         // The shared rules come first, so that an area's rules override them.
         var sheets = files[".css"].OrderBy(name => name != Bundle);
-        yield return (Bundle, [.. Encoding.UTF8.GetBytes(ReportHtml.Theme), .. sheets.SelectMany(ReadResource)]);
+        yield return (
+            Bundle,
+            [.. Encoding.UTF8.GetBytes(ReportHtml.Theme), .. sheets.SelectMany(ReadResource)]
+        );
         yield return ("report.css", Encoding.UTF8.GetBytes(ReportHtml.StyleSheet));
     }
 
