@@ -11,6 +11,7 @@ using OrleansMl.Console.Datasets;
 using OrleansMl.Console.Federated;
 using OrleansMl.Console.Flows;
 using OrleansMl.Console.Home;
+using OrleansMl.Console.Home.Attention;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Models;
 using OrleansMl.Console.Notebooks;
@@ -21,6 +22,7 @@ using OrleansMl.Console.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Datasets.Browsing;
+using OrleansMl.Services.Features;
 
 namespace OrleansMl.Console;
 
@@ -51,7 +53,7 @@ public static class ConsoleServiceCollectionExtensions
         services.AddSingleton<SiteMap>();
         services.AddSingleton<LiveViewSlots>();
         services.AddSingleton<LiveClock>();
-        services.AddSingleton<OverviewReader>();
+        AddOverview(services);
         services.AddSingleton<RunReader>();
         services.AddSingleton<ModelReader>();
         services.AddSingleton<ActivityReader>();
@@ -79,6 +81,16 @@ public static class ConsoleServiceCollectionExtensions
         services.AddSingleton<DatasetProfiler>();
         services.AddSingleton<DatasetReader>();
         services.AddSingleton<ImportDryRun>();
+    }
+
+    private static void AddOverview(IServiceCollection services)
+    {
+        services.AddSingleton<OverviewReader>();
+        services.AddSingleton<WorkloadReader>();
+        services.AddSingleton<AttentionReader>();
+        services.AddSingleton<FailureChecks>();
+        services.AddSingleton<ResourceChecks>();
+        services.AddSingleton<FeatureFreshness>();
     }
 
     private static void AddSignIn(IServiceCollection services)

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using OrleansMl.Console.Work;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Training;
@@ -62,7 +63,8 @@ internal sealed record CatalogSource(
                 var run = Parse<TrainingRunSummary>(row);
                 return (match with { Name = run.Name, Detail = row.Key }, run.Model);
             case CatalogKinds.Work:
-                return (match with { Detail = Parse<WorkSummary>(row).Kind }, null);
+                var task = Parse<WorkSummary>(row);
+                return (match with { Detail = TaskNames.Title(task.Kind, task.Subject) }, null);
             default:
                 return (match, null);
         }

@@ -20,4 +20,7 @@ public sealed record ModelSummary
 
     /// <summary>Whether its versions are pipelines of other models.</summary>
     public bool IsPipeline { get; init; }
+
+    /// <summary>The proposed versions that await approval; null if there are none.</summary>
+    public IReadOnlyList<int>? PendingVersions { get; init; }
 }

@@ -108,4 +108,14 @@ public sealed record WorkSnapshot
     /// <summary>The reason why no slot can take the queued task; null if it is not queued or only waits for a slot to become free.</summary>
     [Id(25)]
     public string? WaitingReason { get; init; }
+
+    /// <summary>The resource or file that the task works on, such as <c>deliveries@3</c>; null if its document names none.</summary>
+    [Id(26)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Subject { get; init; }
+
+    /// <summary>For a task that succeeded, the reason why a validation rejected its data, a promotion was declined or a flow's step was rejected; otherwise null.</summary>
+    [Id(27)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Rejection { get; init; }
 }

@@ -9,6 +9,12 @@ public sealed record WorkSummary
     /// <summary>The task's kind.</summary>
     public required string Kind { get; init; }
 
+    /// <summary>The resource or file that the task works on, such as <c>deliveries@3</c>; null if it is not known.</summary>
+    public string? Subject { get; init; }
+
+    /// <summary>Whether the task succeeded with a negative result; see <see cref="WorkSnapshot.Rejection"/>.</summary>
+    public bool IsRejected { get; init; }
+
     /// <summary>The task's phase.</summary>
     public required WorkPhase Phase { get; init; }
 
@@ -26,6 +32,9 @@ public sealed record WorkSummary
 
     /// <summary>When the task was submitted.</summary>
     public DateTimeOffset SubmittedAt { get; init; }
+
+    /// <summary>When its first attempt began.</summary>
+    public DateTimeOffset? StartedAt { get; init; }
 
     /// <summary>When the task ended.</summary>
     public DateTimeOffset? EndedAt { get; init; }

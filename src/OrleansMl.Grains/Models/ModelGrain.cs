@@ -369,6 +369,10 @@ internal sealed partial class ModelGrain(
         if (!state.Exists())
             return CatalogChange.Remove(CatalogKinds.Model, Name);
 
+        int[] pending =
+        [
+            .. state.Proposals.Where(each => each.IsApproved is null).Select(each => each.Version),
+        ];
         return CatalogChange.Upsert(
             CatalogPublisher.Row(
                 CatalogKinds.Model,
@@ -383,6 +387,7 @@ internal sealed partial class ModelGrain(
                     CreatedAt = state.CreatedAt,
                     UpdatedAt = state.UpdatedAt,
                     IsPipeline = state.IsPipeline,
+                    PendingVersions = pending.Length > 0 ? pending : null,
                 }
             )
         );

@@ -44,6 +44,8 @@ internal sealed partial class WorkGrain(
     private const int MaxCatalogErrorLength = 500;
     private static readonly TimeSpan MaxRetention = TimeSpan.FromDays(3_650);
 
+    private (WorkSpec? Spec, string? Result, TaskDescription Description)? _described;
+
     protected override int QueueLimit => Kind(State.Spec!).QueueLimit;
 
     protected override WorkLimits Limits => new(Kind(State.Spec!).MaxAttempts);
@@ -76,6 +78,21 @@ internal sealed partial class WorkGrain(
 
     // Inputs have a separate owner, because an output may be the same artifact as an input and must outlive its release.
     private string Inputs => $"{Owner}/inputs";
+
+    // Snapshots are frequent, so the document and the result are parsed only when they change.
+    private TaskDescription Description
+    {
+        get
+        {
+            if (
+                _described is not var (spec, result, _)
+                || !ReferenceEquals(spec, State.Spec)
+                || !ReferenceEquals(result, State.Result)
+            )
+                _described = (State.Spec, State.Result, TaskDescription.Of(State));
+            return _described.Value.Description;
+        }
+    }
 
     public async Task<WorkSnapshot> SubmitAsync(WorkSpec spec, CancellationToken cancellationToken)
     {
@@ -121,7 +138,9 @@ internal sealed partial class WorkGrain(
             Attempt = course.Attempt,
             Attempts = course.Attempts,
             Progress = Progress ?? state.Progress,
+            Subject = Description.Subject,
             Result = state.Result,
+            Rejection = Description.Rejection,
             Files = state.Files,
             Error = course.Error,
             ErrorCode = course.ErrorCode,
@@ -147,6 +166,8 @@ internal sealed partial class WorkGrain(
             {
                 Id = Id,
                 Kind = State.Spec?.Kind ?? "",
+                Subject = Description.Subject,
+                IsRejected = Description.Rejection is not null,
                 Phase = course.Phase,
                 Attempt = course.Attempt,
                 // An import's progress is its row count, and the dataset may be private or become so.
@@ -156,6 +177,7 @@ internal sealed partial class WorkGrain(
                     ? error[..MaxCatalogErrorLength]
                     : course.Error,
                 SubmittedAt = course.SubmittedAt,
+                StartedAt = course.StartedAt,
                 EndedAt = course.EndedAt,
             }
         );

@@ -17,15 +17,15 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
         await Expect(tab.Page.GetByRole(AriaRole.Heading, new() { Level = 1 }))
             .ToContainTextAsync("Cluster");
         var model = tab
-            .Page.Locator("section", new() { HasText = "Model activity in the last five minutes" })
-            .Locator("tr", new() { HasText = ConsoleWorld.Model });
+            .Page.Locator("#serving .overview-table tr")
+            .Filter(new() { Has = tab.Page.Locator($"a[href='models/{ConsoleWorld.Model}']") });
         await Expect(model).ToContainTextAsync("healthy");
-        var silo = tab.Page.Locator("tr", new() { HasText = "silo-1" }).First;
+        var silo = tab.Page.Locator(".silos > li", new() { HasText = "silo-1" });
         await Expect(silo).ToContainTextAsync("active");
         await Expect(silo).ToContainTextAsync("gateway, serve, train");
-        await Expect(tab.Page.Locator(".slots")).ToContainTextAsync("silo-1/cpu:0");
-        await Expect(tab.Page.GetByRole(AriaRole.Link, new() { Name = "first", Exact = true }))
-            .ToHaveAttributeAsync("href", "runs/first");
+        await Expect(silo.Locator(".silo-slots")).ToContainTextAsync("cpu:0");
+        var newest = tab.Page.GetByRole(AriaRole.Region, new() { Name = "Recent runs" });
+        await Expect(newest.Locator("tbody a[href^='runs/']").First).ToBeVisibleAsync();
         await tab.BeLiveAsync();
         Assert.Empty(tab.Sins);
     }
@@ -36,10 +36,9 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
         await using var tab = await browser.OpenAsync(world.Empty.Url);
 
         await tab.Page.GotoAsync("/console");
-        await Expect(tab.Page.GetByText("No runs yet")).ToBeVisibleAsync();
-        await Expect(tab.Page.GetByText("No requests", new() { Exact = true })).ToBeVisibleAsync();
-        await Expect(tab.Page.GetByText("No compute slots", new() { Exact = true }))
-            .ToBeVisibleAsync();
+        await Expect(tab.Page.GetByText("oml dataset import")).ToBeVisibleAsync();
+        await Expect(tab.Page.GetByText("Nothing is running or waiting.")).ToBeVisibleAsync();
+        await Expect(tab.Page.GetByText("No compute slots.")).ToBeVisibleAsync();
         await Expect(tab.Page.GetByText("Connected over loopback as")).ToBeVisibleAsync();
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Models" }).ClickAsync();
         await Expect(tab.Page.GetByText("No models yet")).ToBeVisibleAsync();

@@ -105,8 +105,9 @@ public sealed class ProjectPageTests(SignInCluster cluster, ConsoleWorld world, 
         }
 
         var overview = await http.GetStringAsync("", Token);
-        Assert.Matches("Queued runs</dt><dd[^>]*>1<", overview);
-        Assert.Matches("Models</dt><dd[^>]*>1<", overview);
+        var text = WebUtility.HtmlDecode(overview);
+        Assert.Contains($"href=\"runs/{own}.", text);
+        Assert.Contains("· 1 model<", text);
 
         string[] indirect =
         [

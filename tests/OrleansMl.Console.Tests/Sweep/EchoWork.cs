@@ -31,6 +31,9 @@ internal sealed class EchoWork : IWork<EchoWork.Request, EchoWork.Result>
         [Key("The name of a file to store the text in.")]
         public string? File { get; init; }
 
+        [Key("The task's subject, as a script's entry is.")]
+        public string? Entry { get; init; }
+
         [Key("Whether to fail, with the text as the error.")]
         public bool Fail { get; init; }
     }

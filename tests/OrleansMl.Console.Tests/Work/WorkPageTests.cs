@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using OrleansMl.Console.Tests.Operations;
 using OrleansMl.Contracts.Trust;
@@ -63,14 +62,12 @@ public sealed class WorkPageTests(ConsoleWorld world, Browser browser)
     public async Task Imports_are_listed_for_viewers_of_all_models_alone()
     {
         await using var tab = await browser.OpenAsync(world.Silo.Url);
-        await tab.SignInAsync(ConsoleWorld.Key, "/console/work?phase=succeeded");
-        await tab.Page.GetByRole(AriaRole.Link, new() { Name = "import" }).First.ClickAsync();
+        await tab.SignInAsync(ConsoleWorld.Key, "/console/work?phase=succeeded&q=import+moons@1");
+        await tab
+            .Page.GetByRole(AriaRole.Link, new() { Name = "Import moons@1", Exact = true })
+            .First.ClickAsync();
 
-        // Other tests import into the same silo, so the newest import varies.
-        await Expect(tab.Page.Locator(".bar"))
-            .ToContainTextAsync(
-                new Regex(@"\(100%\), [\d,]+ rows", RegexOptions.None, TimeSpan.FromSeconds(1))
-            );
+        await Expect(tab.Page.Locator(".bar")).ToContainTextAsync("(100%), 400 rows");
 
         var (_, secret) = await world.CreateKeyAsync(AccessRole.Reader, ConsoleWorld.Model);
         await using var limited = await browser.OpenAsync(world.Silo.Url);
