@@ -14,7 +14,28 @@ public sealed class FlowSweep(SweepSite site, Browser browser)
             new("flows/{p}.flow?run={flowRun}", "error"),
         ];
 
-    public static async Task SeedAsync(SweepProject project)
+    [Fact]
+    public async Task A_failed_step_is_red_and_links_to_its_log_and_to_a_retry()
+    {
+        var run = Site.Own.Values["flowRun"];
+
+        var page = await Site.Viewer.OpenAsync($"flows/shop.flow?run={run}");
+
+        Assert.Equal(
+            ["good", "bad"],
+            page.QuerySelectorAll("figure g").Select(step => step.ClassName)
+        );
+        Assert.Equal(
+            $"work/{run}/resume",
+            page.QuerySelector("button[form=retry]")!.GetAttribute("formaction")
+        );
+        var log = await Site.Viewer.OpenAsync(
+            page.QuerySelector("a[href$='#output']")!.GetAttribute("href")!
+        );
+        Assert.Contains(Site.Own.Marker("error"), log.Words());
+    }
+
+    static async Task ISweptArea.SeedAsync(SweepProject project)
     {
         var name = $"{project}.flow";
         await project.Client.Flows.SetAsync(
