@@ -37,6 +37,12 @@ public static class ConsoleEndpoints
     public static void MapOrleansMlConsole(this IEndpointRouteBuilder routes)
     {
         ArgumentNullException.ThrowIfNull(routes);
+        // MLflow's client prints links to the server's root. A browser keeps their fragment when it is redirected.
+        routes
+            .MapGet("/", (HttpContext context) => Page.SeeOther(context, Root))
+            .ExcludeFromDescription()
+            .IsOpen();
+
         var pages = routes
             .MapGroup(Root)
             .WithMetadata(new ConsoleSessionReader(), new ConsoleErrorPage())

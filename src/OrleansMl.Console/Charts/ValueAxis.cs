@@ -5,7 +5,7 @@ namespace OrleansMl.Console.Charts;
 /// <summary>An axis for values that arrive as text. Numbers are placed by size, on a log scale if they are far apart, and anything else by its order.</summary>
 internal sealed class ValueAxis
 {
-    private const double LogRatio = 20;
+    private const double LogRatio = 15;
     private const int MaxCategoryMarks = 8;
 
     private readonly Func<string, double> _place;

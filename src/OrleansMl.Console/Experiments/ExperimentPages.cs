@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Experiments;
+using OrleansMl.Gateway.Mlflow;
 using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Console.Experiments;
@@ -21,6 +22,8 @@ internal static class ExperimentPages
         lists.MapGet("/runs", context => Page.WriteAsync<ExperimentRuns>(context));
         lists.MapGet("/compare", context => Page.WriteAsync<ComparisonPage>(context));
 
+        lists.MapGet("/by-id/{id}", OpenExperimentAsync);
+
         // The API's own routes do not accept the console's session cookie.
         lists.MapGet("/runs.csv", DownloadRunsAsync);
 
@@ -34,6 +37,15 @@ internal static class ExperimentPages
                 Page.WriteAsync<TrackedRunPage>(context, new() { [nameof(TrackedRunPage.Id)] = id })
         );
         run.MapGet("/file", DownloadFileAsync);
+    }
+
+    private static async Task OpenExperimentAsync(string id, HttpContext context)
+    {
+        var experiment = await new TrackingScope(context).ExperimentAsync(id);
+        Page.SeeOther(
+            context,
+            $"{ConsoleEndpoints.Root}/{RunDisplay.ExperimentHref(experiment.Name)}"
+        );
     }
 
     private static async Task DownloadRunsAsync(HttpContext context)

@@ -16,7 +16,7 @@ internal static partial class MetricDirection
 
     // With one of these, the metric is something about a score, and not the score.
     private static readonly HashSet<string> Neutral = Words(
-        "change coef count delta diff difference drop gap improvement norm ratio reduction scale std stddev stderr threshold var variance weight"
+        "change coef count delta diff difference drop gap improvement norm rank ratio reduction scale std stddev stderr threshold time var variance weight"
     );
 
     /// <summary>Returns null if the name does not say.</summary>
@@ -26,8 +26,12 @@ internal static partial class MetricDirection
 
         // The measure comes last: test_error_accuracy is the accuracy of an output named "error".
         var measure = words.FindLast(word => Higher.Contains(word) || Lower.Contains(word));
-        if (measure is null || words.Exists(Neutral.Contains))
+        if (words.Exists(Neutral.Contains))
             return null;
+
+        // scikit-learn's scorers, as in mean_test_score, are always higher for a better model.
+        if (measure is null)
+            return words is [.., "test" or "cv" or "train" or "training", "score"] ? true : null;
 
         // scikit-learn negates its losses, as in neg_log_loss.
         return Higher.Contains(measure) || words.Contains("neg");

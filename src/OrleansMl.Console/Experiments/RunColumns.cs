@@ -24,52 +24,47 @@ internal static class RunColumns
         ];
 
     /// <summary>Returns what the search sorts or filters by, the main scores, and the parameters that vary the most.</summary>
-    public static List<RunColumn> Defaults(RunSelection selection)
-    {
-        var (table, _, search) = selection;
-        var named = search
+    public static List<RunColumn> Defaults(RunSelection selection) =>
+        [
+            .. Named(selection.Search)
+                .Union(
+                    ByRank(selection.Table.Metrics).Take(DefaultsPerKind).Select(RunColumn.Metric)
+                )
+                .Union(Varying(selection.Table.Runs).Take(DefaultsPerKind))
+                // Ordering by name keeps a column in its place when the list is sorted by it.
+                .OrderBy(column => column.Id, StringComparer.Ordinal),
+        ];
+
+    /// <summary>Returns what a search sorts or filters by.</summary>
+    public static IEnumerable<RunColumn> Named(RunQuery search) =>
+        search
             .OrderBy.Select(key => key.Field)
-            .Concat(search.Filter.Select(clause => clause.Field))
+            .Union(search.Filter.Select(clause => clause.Field))
             .Select(ColumnOf)
             .OfType<RunColumn>();
 
-        // Runs of different experiments have different metrics, and each should show a score.
-        var metrics = ByRank(table.Metrics).ToList();
-        var mainScores = table
-            .Runs.Select(run => metrics.Find(run.Metrics.ContainsKey))
-            .OfType<string>()
-            .CountBy(key => key)
-            .OrderByDescending(pair => pair.Value)
-            .Select(pair => pair.Key);
-        var scores = mainScores.Concat(metrics).Distinct().Take(DefaultsPerKind);
-
-        // Ordering by name keeps a column in its place when the list is sorted by it.
-        return
-        [
-            .. named
-                .Concat(scores.Select(RunColumn.Metric))
-                .Concat(Varying(table).Take(DefaultsPerKind))
-                .Distinct()
-                .OrderBy(column => column.Id, StringComparer.Ordinal),
-        ];
-    }
-
-    /// <summary>Orders metrics with the main held-out scores first.</summary>
+    /// <summary>Orders metrics with the main held-out scores first, and those that are not scores last.</summary>
     public static IEnumerable<string> ByRank(IEnumerable<string> metrics) =>
-        metrics.OrderBy(RunTables.Rank).ThenBy(key => key, StringComparer.Ordinal);
+        metrics
+            .OrderBy(key => RunTables.Rank(key).IsCurve)
+            .ThenBy(key => MetricDirection.HigherIsBetter(key) is null)
+            .ThenBy(key => key.Contains("train", StringComparison.Ordinal))
+            .ThenBy(RunTables.Rank)
+            .ThenBy(key => key, StringComparer.Ordinal);
 
     /// <summary>Returns the parameters that differ, those with the most distinct values first.</summary>
-    public static IEnumerable<RunColumn> Varying(ExperimentRunTable table) =>
-        table
-            .DifferingParams.Except(Labels)
-            .OrderByDescending(key =>
-                table
-                    .Runs.Select(run => run.Params.GetValueOrDefault(key))
-                    .OfType<string>()
-                    .Distinct()
-                    .Count()
+    public static IEnumerable<RunColumn> Varying(IReadOnlyList<ExperimentRun> runs) =>
+        runs.SelectMany(run => run.Params)
+            .GroupBy(pair => pair.Key, pair => pair.Value)
+            .Select(values =>
+                (values.Key, Distinct: values.Distinct().Count(), Runs: values.Count())
             )
-            .Select(RunColumn.Param);
+            .Where(each =>
+                (each.Distinct > 1 || each.Runs < runs.Count) && !Labels.Contains(each.Key)
+            )
+            .OrderByDescending(each => (each.Distinct, each.Runs))
+            .ThenBy(each => each.Key, StringComparer.Ordinal)
+            .Select(each => RunColumn.Param(each.Key));
 
     public static IEnumerable<string> Keys<T>(
         IEnumerable<ExperimentRun> runs,

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
@@ -6,7 +7,7 @@ using OrleansMl.Contracts.Work;
 namespace OrleansMl.Core.Tracking.Mirroring;
 
 /// <summary>Describes a training run as a tracked run.</summary>
-public static class MirroredTraining
+public static partial class MirroredTraining
 {
     /// <summary>The series of metric points that are learning curves. The other series repeat the final scores.</summary>
     public static IReadOnlyList<string> CurveSeries { get; } = ["step", "train", "validation"];
@@ -41,7 +42,7 @@ public static class MirroredTraining
         return new MirroredRun
         {
             Id = MirroredRunIds.OfTrainingRun(run.Id.Value),
-            Name = run.Id.Value,
+            Name = NameOf(run.Id.Value, run.Spec.Name),
             User = run.Spec.SubmittedBy,
             Status = MirroredRun.StatusOf((WorkPhase)run.Phase),
             StartedAt = run.SubmittedAt,
@@ -63,6 +64,10 @@ public static class MirroredTraining
             Datasets = [InputOf(run.Spec.Dataset)],
         };
     }
+
+    /// <summary>Returns the ID that a person chose, or else the configuration's name with the end of the ID, which tells repeated runs apart.</summary>
+    public static string NameOf(string id, string name) =>
+        GeneratedId().IsMatch(id) ? $"{name}-{id[^4..]}" : id;
 
     /// <summary>Returns the scores of a run's model, such as <c>test_accuracy</c>.</summary>
     internal static IReadOnlyList<TrackedMetric> ScoresOf(TrainingRunSnapshot run) =>
@@ -106,6 +111,10 @@ public static class MirroredTraining
         warnings is { Count: > 0 }
             ? string.Join('\n', warnings.Select(warning => warning.Message))
             : null;
+
+    // The form of the IDs that the client library generates, after a project's prefix.
+    [GeneratedRegex(@"(?:^|\.)[0-7][0-9a-z]{25}$", RegexOptions.NonBacktracking)]
+    private static partial Regex GeneratedId();
 
     // Points carry only the training time. Counting it from the first attempt gives a point the same timestamp whenever it is copied.
     private static DateTimeOffset TimeOf(TrainingRunSnapshot run, MetricPoint point) =>

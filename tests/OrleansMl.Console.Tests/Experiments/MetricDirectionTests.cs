@@ -1,0 +1,21 @@
+using OrleansMl.Console.Experiments;
+
+namespace OrleansMl.Console.Tests.Experiments;
+
+public sealed class MetricDirectionTests
+{
+    [Theory]
+    [InlineData("val_loss", false)]
+    [InlineData("eval/RMSE", false)]
+    [InlineData("validationAccuracy", true)]
+    [InlineData("test_error_accuracy", true)]
+    [InlineData("neg_log_loss", true)]
+    [InlineData("mean_test_score", true)]
+    [InlineData("brier_score", false)]
+    [InlineData("rank_test_score", null)]
+    [InlineData("accuracy_std", null)]
+    [InlineData("learning_rate", null)]
+    [InlineData("glossary_size", null)]
+    public void A_direction_is_given_only_where_the_name_tells_it(string metric, bool? expected) =>
+        Assert.Equal(expected, MetricDirection.HigherIsBetter(metric));
+}
