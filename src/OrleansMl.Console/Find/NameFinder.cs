@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Console.Experiments;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
@@ -43,7 +44,7 @@ internal sealed class NameFinder(HttpContext context, NameQuery query)
                 .VisibleTo(_viewer)
                 .Select(place => new NameMatch("page", place.Title, place.Href)),
         ];
-        foreach (var source in CatalogSource.All.Where(source => MayOpen(source.List)))
+        foreach (var source in CatalogSource.All.Where(source => MayOpen(source.RequiredPage)))
             candidates.AddRange(await ReadCatalogAsync(source));
         if (MayOpen("topics"))
             candidates.AddRange(await ReadTopicsAsync());
@@ -83,7 +84,7 @@ internal sealed class NameFinder(HttpContext context, NameQuery query)
             );
         IsTruncated |= rows.Count == MaxCatalogRows;
         return rows.OrderByDescending(row => row.CreatedAt)
-            .Select(source.Describe)
+            .Select(row => source.Describe(row, _viewer))
             .Where(row => row.Model is null || _viewer.Models.Permit(row.Model))
             .Select(row => row.Match);
     }
@@ -121,17 +122,13 @@ internal sealed class NameFinder(HttpContext context, NameQuery query)
             .Values.Select(experiment => new NameMatch(
                 "experiment",
                 experiment.Name,
-                $"experiments/runs?experiment={Uri.EscapeDataString(experiment.Name)}"
+                RunDisplay.ExperimentHref(experiment.Name)
             )
             {
                 CreatedAt = DateTimeOffset.FromUnixTimeMilliseconds(experiment.CreationTime),
             })
             .Concat(
-                runs.Select(run => new NameMatch(
-                    "run",
-                    run.Name,
-                    $"experiments/runs/{Uri.EscapeDataString(run.Id)}"
-                )
+                runs.Select(run => new NameMatch("run", run.Name, RunDisplay.TrackedHref(run.Id))
                 {
                     Detail = experiments[run.ExperimentId].Name,
                 })

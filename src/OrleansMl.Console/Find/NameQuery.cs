@@ -23,7 +23,7 @@ internal sealed partial class NameQuery(string text)
     /// <summary>Returns 0 for the name that was typed, 1 for a name that starts with it, and otherwise 2. A project's prefix is optional.</summary>
     public int Rank(string name)
     {
-        var unqualified = name[(name.IndexOf('.', StringComparison.Ordinal) + 1)..];
+        var unqualified = ProjectPrefix().Replace(name, "");
         if (name.Equals(Text, AnyCase) || unqualified.Equals(Text, AnyCase))
             return 0;
         return name.StartsWith(Text, AnyCase) || unqualified.StartsWith(Text, AnyCase) ? 1 : 2;
@@ -31,6 +31,9 @@ internal sealed partial class NameQuery(string text)
 
     [GeneratedRegex(@"[^\s\p{Cc}]+")]
     private static partial Regex Word();
+
+    [GeneratedRegex(@"^[^\s.]+\.")]
+    private static partial Regex ProjectPrefix();
 
     [GeneratedRegex("[A-Za-z0-9._-]+")]
     private static partial Regex PlainPart();

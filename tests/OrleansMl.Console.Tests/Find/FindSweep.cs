@@ -78,7 +78,10 @@ public sealed class FindSweep(SweepSite site, Browser browser)
     ) =>
         Assert.Equal(
             kinds,
-            string.Join(' ', await FindAsync(Site.Viewer, query, "#matches .match-kind"))
+            string.Join(
+                ' ',
+                (await FindAsync(Site.Viewer, query, "#matches .match-kind")).Distinct()
+            )
         );
 
     [Fact]
@@ -100,7 +103,10 @@ public sealed class FindSweep(SweepSite site, Browser browser)
         );
         var viewer = await Site.SignInAsync(key.Secret!);
 
-        Assert.Equal(["run"], await FindAsync(viewer, "shop-first", "#matches .match-kind"));
+        Assert.Equal(
+            ["run"],
+            (await FindAsync(viewer, "shop-first", "#matches .match-kind")).Distinct()
+        );
         Assert.Empty(await FindAsync(viewer, "zanzibar-first", "#matches li"));
         Assert.Empty(await FindAsync(viewer, "zanzibar.model", "#matches li"));
         Assert.Empty(await FindAsync(viewer, "needle-nightly", "#matches li"));

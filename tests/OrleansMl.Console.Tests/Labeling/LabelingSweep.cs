@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Console.Tests.Operations;
 using OrleansMl.Console.Tests.Sweep;
 using OrleansMl.Services.Labeling;
+using static Microsoft.Playwright.Assertions;
 
 namespace OrleansMl.Console.Tests.Labeling;
 
@@ -21,7 +22,7 @@ public sealed class LabelingSweep(SweepSite site, Browser browser)
             new("labelings/{p}.labels/export") { IsDownload = true },
         ];
 
-    public static async Task SeedAsync(SweepProject project)
+    static async Task ISweptArea.SeedAsync(SweepProject project)
     {
         var name = $"{project}.labels";
         await project.Client.Labelings.SaveAsync(
@@ -47,5 +48,18 @@ public sealed class LabelingSweep(SweepSite site, Browser browser)
         await project
             .Services.GetRequiredService<LabelingVotes>()
             .GetAsync(labeling, progress: null, project.Token);
+    }
+
+    [Fact]
+    public async Task Typing_in_the_search_field_labels_no_row()
+    {
+        var page = (await Site.GetTabAsync(Browser, Site.Viewer)).Page;
+        await page.GotoAsync($"{Site.Console}labelings/shop.labels/label");
+        await Expect(page.Locator("#row-title")).ToHaveTextAsync("Row 1");
+
+        await page.Keyboard.TypeAsync("/1s");
+
+        await Expect(page.GetByLabel("Search by name")).ToHaveValueAsync("1s");
+        await Expect(page.Locator("#row-title")).ToHaveTextAsync("Row 1");
     }
 }
