@@ -56,6 +56,8 @@ public static class ConsoleServiceCollectionExtensions
         AddOverview(services);
         services.AddSingleton<RunReader>();
         services.AddSingleton<ModelReader>();
+        services.AddSingleton<ModelListReader>();
+        services.AddSingleton<Models.Trying.FormPredictions>();
         services.AddSingleton<ActivityReader>();
         services.AddSingleton<FederatedReader>();
         services.AddSingleton<WorkReader>();

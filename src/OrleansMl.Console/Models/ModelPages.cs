@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
+using OrleansMl.Console.Models.Trying;
 using OrleansMl.Console.Trust;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
@@ -15,6 +16,11 @@ namespace OrleansMl.Console.Models;
 /// <summary>The pages of models.</summary>
 internal static class ModelPages
 {
+    private const string TryRoute = "/models/{model}/versions/{version:int}/try";
+
+    // ASP.NET Core's limit for one field; an image of 224 × 224 pixels takes a third of it.
+    private const int MaxTryBytes = 4 << 20;
+
     public static void Map(RouteGroupBuilder pages)
     {
         pages.MapGet("/models", context => Page.WriteAsync<ModelList>(context)).FiltersByProject();
@@ -41,6 +47,20 @@ internal static class ModelPages
             .Needs(Permission.Read, ModelScope.Route);
         pages
             .MapGet(
+                TryRoute,
+                (string model, int version, HttpContext context) =>
+                    WriteTryAsync(model, version, submitted: null, context)
+            )
+            .Needs(Permission.Predict, ModelScope.Route);
+        pages
+            .MapPost(
+                TryRoute,
+                async (string model, int version, HttpContext context) =>
+                    await WriteTryAsync(model, version, await ConsoleForm.ReadAsync(context, MaxTryBytes), context)
+            )
+            .Needs(Permission.Predict, ModelScope.Route);
+        pages
+            .MapGet(
                 "/models/{model}/alias",
                 (string model, HttpContext context) =>
                     Page.WriteAsync<MoveAlias>(context, new() { [nameof(MoveAlias.Model)] = model })
@@ -55,6 +75,22 @@ internal static class ModelPages
             .Needs(Permission.Operate, ModelScope.Route)
             .Audited("model.review.decide", "model", "model");
     }
+
+    private static Task WriteTryAsync(
+        string model,
+        int version,
+        IFormCollection? submitted,
+        HttpContext context
+    ) =>
+        Page.WriteAsync<TryView>(
+            context,
+            new()
+            {
+                [nameof(TryView.Model)] = model,
+                [nameof(TryView.Version)] = version,
+                [nameof(TryView.Submitted)] = submitted,
+            }
+        );
 
     private static async Task DecideAsync(string model, ModelReader models, HttpContext context)
     {

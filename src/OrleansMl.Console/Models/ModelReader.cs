@@ -100,31 +100,56 @@ internal sealed class ModelReader(
     public Task<ModelHistory> ReadHistoryAsync(string model, CancellationToken cancellationToken) =>
         HistoryReading.ReadAsync(grains, model, HistoryReading.Usual, cancellationToken);
 
-    /// <summary>Returns a model with its traffic and alerts, which are not shared with other projects.</summary>
-    public async Task<ModelMetricsSample> ReadAsync(
+    /// <summary>Returns the version that serves requests which name none; null if it cannot be served.</summary>
+    public async Task<ModelVersionSnapshot?> FindServedAsync(
+        ModelSnapshot model,
+        CancellationToken cancellationToken
+    ) =>
+        ModelRoutes.NumberOf(model, "") is var version && model.IsServable(version)
+            ? await grains.GetGrain<IModelGrain>(model.Name).GetVersionAsync(version, cancellationToken)
+            : null;
+
+    /// <summary>Requires that a viewer may see a model's traffic and alerts, which are not shared with other projects.</summary>
+    public void RequireOwner(Caller viewer, string model) =>
+        policy.RequireRead(viewer, ResourceKind.Model, model, ClientScope.Key, ownerOnly: true);
+
+    /// <summary>Returns a model's monitoring; null if it is not monitored.</summary>
+    public async Task<(WatchPolicy Policy, WatchSnapshot Watch, IReadOnlyList<AlertSnapshot> Alerts)?> ReadMonitoringAsync(
         Caller viewer,
-        string name,
+        string model,
         CancellationToken cancellationToken
     )
     {
-        policy.RequireRead(viewer, ResourceKind.Model, name, ownerOnly: true);
-        var model = await FindAsync(viewer, name, cancellationToken);
+        RequireOwner(viewer, model);
+        if ((await routes.GetAsync(model, cancellationToken)).Serving.Policy.Watch is not { } watch)
+            return null;
+
+        var grain = grains.GetGrain<IModelWatchGrain>(model);
+        try
+        {
+            return (watch, await grain.GetAsync(cancellationToken), await grain.GetAlertsAsync(cancellationToken));
+        }
+        catch (NotFoundException)
+        {
+            // Monitoring was switched on or off a moment ago, and one silo does not know yet.
+            return null;
+        }
+    }
+
+    /// <summary>Returns a model's current traffic. The caller has checked <see cref="RequireOwner"/>.</summary>
+    public async Task<ModelMetricsSample> ReadAsync(string name, CancellationToken cancellationToken)
+    {
         var serving = await grains.GetGrain<IModelServingGrain>(name).GetAsync(cancellationToken);
         var counted = statistics.ListAsync(name, cancellationToken);
         var index = residency.IndexAsync(cancellationToken);
         var traffic = serving.Policy.Traffic is null
             ? null
             : grains.GetGrain<IModelTrafficGrain>(name).GetAsync(cancellationToken);
-        var alerts = serving.Policy.Watch is null
-            ? null
-            : grains.GetGrain<IModelWatchGrain>(name).GetAlertsAsync(cancellationToken);
         return new ModelMetricsSample(
-            model,
             serving,
             await counted,
             traffic is null ? null : await traffic,
             [.. (await index).Where(residence => residence.Version.Name == name)],
-            alerts is null ? null : await alerts,
             time.GetTimestamp()
         );
     }

@@ -12,12 +12,12 @@ internal static class ConsoleForm
     private const string TokenHeader = "RequestVerificationToken";
     private const long MaxBytes = 64 << 10;
 
-    public static async Task<IFormCollection> ReadAsync(HttpContext context)
+    public static async Task<IFormCollection> ReadAsync(HttpContext context, long maxBytes = MaxBytes)
     {
         if (!context.Request.HasFormContentType)
             throw RequestException.UnsupportedMediaType(context.Request.ContentType, "a form");
-        if (context.Request.ContentLength is null or > MaxBytes)
-            throw RequestException.Invalid($"The form is larger than {MaxBytes} bytes.");
+        if (context.Request.ContentLength is not { } length || length > maxBytes)
+            throw RequestException.Invalid($"The form is larger than {maxBytes} bytes.");
         await RequireTokenAsync(context);
         return await context.Request.ReadFormAsync(context.RequestAborted);
     }

@@ -24,7 +24,6 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
         await world.PredictAsync(7);
 
         await Expect(tab.Page.Locator("#requests")).Not.ToHaveTextAsync(before);
-        await Expect(tab.Page.Locator("#rates-title")).ToBeVisibleAsync();
         var served = tab.Page.Locator("section", new() { HasText = "Traffic by version" });
         await Expect(served).ToContainTextAsync("moons@1");
         await Expect(served).ToContainTextAsync("silo-1");
@@ -48,7 +47,7 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
                     .Locator("tbody")
             )
             .ToContainTextAsync("output");
-        await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Lineage" }).ClickAsync();
+        await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Lineage", Exact = true }).ClickAsync();
         await Expect(tab.Page.Locator("section").First).ToContainTextAsync("moons.csv");
         await Expect(tab.Page.Locator("section").First).ToContainTextAsync("data/moons@1");
         await tab.Page.GoBackAsync();
@@ -108,6 +107,32 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
         var cell = table.Locator("tbody tr").First.Locator("td").Nth(3);
         await Expect(cell).ToHaveTextAsync("0.6");
         await Expect(cell).ToHaveClassAsync("num h0");
+        Assert.Empty(tab.Sins);
+    }
+
+    [Fact]
+    public async Task An_image_file_becomes_the_pixels_of_the_models_input()
+    {
+        // One pixel with the color (200, 100, 50).
+        const string png = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGM4kWIEAANWAV/oF4RSAAAAAElFTkSuQmCC";
+        var image = Tensor("image") with { Datatype = "UINT8", Shape = [-1, 5, 6, 3] };
+        await world
+            .Silo.Services.GetRequiredService<IGrainFactory>()
+            .GetGrain<IModelGrain>("sees")
+            .RegisterVersionAsync(
+                Version(1) with { Signature = new() { Inputs = [image], Outputs = [Tensor("risk")] } },
+                TestContext.Current.CancellationToken
+            );
+
+        await using var tab = await browser.OpenAsync(world.Silo.Url);
+        await tab.SignInAsync(ConsoleWorld.Key, "/console/models/sees/versions/1/try");
+        await Expect(tab.Page.Locator("canvas")).ToHaveAttributeAsync("width", "6");
+        await tab.Page.GetByLabel("Image file for image").SetInputFilesAsync(
+            new FilePayload { Name = "a.png", MimeType = "image/png", Buffer = Convert.FromBase64String(png) });
+
+        var row = $"[{string.Join(',', Enumerable.Repeat("[200,100,50]", 6))}]";
+        await Expect(tab.Page.Locator("textarea")).ToHaveValueAsync($"[{string.Join(',', Enumerable.Repeat(row, 5))}]");
+        await Expect(tab.Page.Locator("canvas")).ToBeVisibleAsync();
         Assert.Empty(tab.Sins);
     }
 
@@ -189,12 +214,12 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
         {
             await using var tab = await browser.OpenAsync(world.Silo.Url);
             await tab.SignInAsync(ConsoleWorld.Key, "/console/models");
-            await tab.Page.GetByLabel("Name starts with").FillAsync("many-");
-            await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Search" }).ClickAsync();
+            await tab.Page.GetByLabel("Name contains").FillAsync("ANY-");
+            await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Apply" }).ClickAsync();
             await Expect(tab.Page.Locator("tbody tr")).ToHaveCountAsync(20);
             await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Older" }).ClickAsync();
             await Expect(tab.Page)
-                .ToHaveURLAsync(world.Silo.Url + "/console/models?prefix=many-&offset=20");
+                .ToHaveURLAsync(world.Silo.Url + "/console/models?q=ANY-&show=&offset=20");
             await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Older" }).ClickAsync();
             await Expect(tab.Page.Locator("tbody tr")).ToHaveCountAsync(5);
             await Expect(tab.Page.GetByRole(AriaRole.Link, new() { Name = "Older" }))

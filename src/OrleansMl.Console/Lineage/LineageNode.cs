@@ -1,0 +1,70 @@
+using OrleansMl.Contracts.Lineage;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Services.Lineage;
+
+namespace OrleansMl.Console.Lineage;
+
+/// <summary>A box of the lineage graph.</summary>
+/// <param name="Id">Its name in the lineage.</param>
+/// <param name="Title">The name to show.</param>
+/// <param name="Caption">Its kind, and the operation that produced it.</param>
+/// <param name="Href">Its page; null if it has none.</param>
+/// <param name="Inputs">The nodes that it was made from.</param>
+internal sealed record LineageNode(
+    string Id,
+    string Title,
+    string Caption,
+    string? Href,
+    IReadOnlyList<string> Inputs
+)
+{
+    /// <summary>Stands for a resource that the viewer may not read.</summary>
+    public const string Hidden = "another project";
+
+    private const string FilePrefix = "file/";
+
+    /// <summary>Returns the nodes of some steps. A step's files become one node, and resources that the viewer may not read have no name.</summary>
+    public static List<LineageNode> Of(IReadOnlyList<Derivation> steps, Func<string, bool> mayRead)
+    {
+        var nodes = new Dictionary<string, LineageNode>();
+        foreach (var step in steps)
+        {
+            var files = step.Inputs.Where(IsFile).ToList();
+            List<string> inputs = [.. step.Inputs.Where(input => !IsFile(input)).Distinct()];
+            if (files.Count > 0)
+            {
+                var id = string.Join(' ', files);
+                var names = step.Sources is { Count: > 0 } sources
+                    ? string.Join(", ", sources.Select(source => source.Name))
+                    : "imported data";
+                nodes.TryAdd(id, new(id, names, files.Count == 1 ? "file" : $"{files.Count} files", null, []));
+                inputs.Add(id);
+            }
+
+            var node = Describe(step.Made, mayRead);
+            nodes[step.Made] = node with { Caption = $"{node.Caption} · {step.Operation}", Inputs = inputs };
+        }
+
+        foreach (var input in nodes.Values.SelectMany(node => node.Inputs).ToList())
+            nodes.TryAdd(input, Describe(input, mayRead));
+        return [.. nodes.Values];
+    }
+
+    private static bool IsFile(string id) => id.StartsWith(FilePrefix, StringComparison.Ordinal);
+
+    private static LineageNode Describe(string id, Func<string, bool> mayRead)
+    {
+        var title = id[(id.IndexOf('/', StringComparison.Ordinal) + 1)..];
+        var version = title[(title.LastIndexOf('@') + 1)..];
+        var (kind, href) = LineageNodeIds.ResourceOf(id) switch
+        {
+            (ResourceKind.Dataset, var name) => ("dataset", $"datasets/{name}?version={version}"),
+            (ResourceKind.Model, var name) => ("model", $"models/{name}/versions/{version}"),
+            (ResourceKind.FeatureView, var name) => ("feature view", $"features/{name}"),
+            (ResourceKind.Labeling, var name) => (id.Split('/')[0].Replace('-', ' '), $"labelings/{name}"),
+            (ResourceKind.Task, var name) => ("task", $"work/{name}"),
+            _ => (id.Split('/')[0], (string?)null),
+        };
+        return mayRead(id) ? new(id, title, kind, href, []) : new(id, Hidden, kind, null, []);
+    }
+}

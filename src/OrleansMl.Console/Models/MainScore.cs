@@ -1,0 +1,64 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.Metrics;
+
+namespace OrleansMl.Console.Models;
+
+/// <summary>The one score that stands for a version.</summary>
+/// <param name="Metric">The metric's name.</param>
+/// <param name="Evaluation">The evaluation that it comes from.</param>
+public sealed record MainScore(string Metric, Evaluation Evaluation)
+{
+    private static readonly string[] Splits = ["test", "validation", "cross_validation", "train"];
+
+    /// <summary>The score.</summary>
+    public double Value => Evaluation.Metrics[Metric];
+
+    /// <summary>The score of a model that ignores its inputs; null if it was not measured.</summary>
+    public double? Baseline => Evaluation.Baseline.TryGetValue(Metric, out var score) ? score : null;
+
+    /// <summary>Whether every output is significantly better than its baseline; null if that was not tested.</summary>
+    public bool? BeatsBaseline =>
+        Evaluation.BeatsBaseline.Count == 0 ? null : Evaluation.BeatsBaseline.Values.All(beats => beats);
+
+    /// <summary>The split and the metric in words, such as "test ROC AUC".</summary>
+    public string Title => $"{Evaluation.Split.Replace('_', '-')} {NameOf(Metric)}";
+
+    /// <summary>Returns the score on the best held-out split; null if the version has no scores.</summary>
+    public static MainScore? Of(ModelVersionSnapshot version)
+    {
+        ArgumentNullException.ThrowIfNull(version);
+        var evaluation = Splits
+            .SelectMany(split => version.Evaluations.Where(each => each.Split == split))
+            .FirstOrDefault(each => each.Metrics.Count > 0);
+        if (evaluation is null)
+            return null;
+
+        string[] preferred =
+        [
+            MetricNames.MicroF1,
+            MetricNames.Pinball,
+            ModelHistories.Of(version.Id.Name, [version]).Metric,
+            .. evaluation.Metrics.Keys.OrderBy(metric => metric == MetricNames.Loss),
+        ];
+        return new(preferred.First(evaluation.Metrics.ContainsKey), evaluation);
+    }
+
+    /// <summary>Returns a metric's name as people write it.</summary>
+    public static string NameOf(string metric)
+    {
+        ArgumentNullException.ThrowIfNull(metric);
+        var words = metric
+            .Split('_')
+            .Select(word =>
+                word switch
+                {
+                    "r2" => "R²",
+                    "roc" or "auc" or "pr" or "f1" or "mae" or "rmse" => word.ToUpperInvariant(),
+                    _ => word,
+                }
+            );
+        return string.Join(' ', words);
+    }
+}
