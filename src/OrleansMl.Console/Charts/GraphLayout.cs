@@ -32,7 +32,11 @@ internal sealed class GraphLayout
 
         int Column(string name) =>
             isCompact && needs[name].Count == 0
-                ? nodes.Where(node => node.Needs.Contains(name)).Select(node => Depth(node.Name) - 1).DefaultIfEmpty().Min()
+                ? nodes
+                    .Where(node => node.Needs.Contains(name))
+                    .Select(node => Depth(node.Name) - 1)
+                    .DefaultIfEmpty()
+                    .Min()
                 : Depth(name);
 
         int Depth(string name)

@@ -37,12 +37,19 @@ internal sealed record LineageNode(
                 var names = step.Sources is { Count: > 0 } sources
                     ? string.Join(", ", sources.Select(source => source.Name))
                     : "imported data";
-                nodes.TryAdd(id, new(id, names, files.Count == 1 ? "file" : $"{files.Count} files", null, []));
+                nodes.TryAdd(
+                    id,
+                    new(id, names, files.Count == 1 ? "file" : $"{files.Count} files", null, [])
+                );
                 inputs.Add(id);
             }
 
             var node = Describe(step.Made, mayRead);
-            nodes[step.Made] = node with { Caption = $"{node.Caption} · {step.Operation}", Inputs = inputs };
+            nodes[step.Made] = node with
+            {
+                Caption = $"{node.Caption} · {step.Operation}",
+                Inputs = inputs,
+            };
         }
 
         foreach (var input in nodes.Values.SelectMany(node => node.Inputs).ToList())
@@ -61,7 +68,10 @@ internal sealed record LineageNode(
             (ResourceKind.Dataset, var name) => ("dataset", $"datasets/{name}?version={version}"),
             (ResourceKind.Model, var name) => ("model", $"models/{name}/versions/{version}"),
             (ResourceKind.FeatureView, var name) => ("feature view", $"features/{name}"),
-            (ResourceKind.Labeling, var name) => (id.Split('/')[0].Replace('-', ' '), $"labelings/{name}"),
+            (ResourceKind.Labeling, var name) => (
+                id.Split('/')[0].Replace('-', ' '),
+                $"labelings/{name}"
+            ),
             (ResourceKind.Task, var name) => ("task", $"work/{name}"),
             _ => (id.Split('/')[0], (string?)null),
         };

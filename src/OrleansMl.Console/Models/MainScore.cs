@@ -16,11 +16,14 @@ public sealed record MainScore(string Metric, Evaluation Evaluation)
     public double Value => Evaluation.Metrics[Metric];
 
     /// <summary>The score of a model that ignores its inputs; null if it was not measured.</summary>
-    public double? Baseline => Evaluation.Baseline.TryGetValue(Metric, out var score) ? score : null;
+    public double? Baseline =>
+        Evaluation.Baseline.TryGetValue(Metric, out var score) ? score : null;
 
     /// <summary>Whether every output is significantly better than its baseline; null if that was not tested.</summary>
     public bool? BeatsBaseline =>
-        Evaluation.BeatsBaseline.Count == 0 ? null : Evaluation.BeatsBaseline.Values.All(beats => beats);
+        Evaluation.BeatsBaseline.Count == 0
+            ? null
+            : Evaluation.BeatsBaseline.Values.All(beats => beats);
 
     /// <summary>The split and the metric in words, such as "test ROC AUC".</summary>
     public string Title => $"{Evaluation.Split.Replace('_', '-')} {NameOf(Metric)}";

@@ -41,9 +41,15 @@ internal sealed class ModelListReader(
     };
 
     /// <summary>Returns the viewer's models with their health and traffic, but without scores.</summary>
-    public async Task<List<ModelRow>> ReadAsync(Caller viewer, string? prefix, CancellationToken cancellationToken)
+    public async Task<List<ModelRow>> ReadAsync(
+        Caller viewer,
+        string? prefix,
+        CancellationToken cancellationToken
+    )
     {
-        var active = (await activity.ReadAsync(viewer, cancellationToken)).ToDictionary(each => each.Model);
+        var active = (await activity.ReadAsync(viewer, cancellationToken)).ToDictionary(each =>
+            each.Model
+        );
         var traffic = (
             await history.ListAsync(viewer, HistoryScope.Model, HistoryRange.Day, cancellationToken)
         ).ToDictionary(each => each.Name);
@@ -106,7 +112,10 @@ internal sealed class ModelListReader(
         );
     }
 
-    private Task<ModelRow[]> AddScoresAsync(IReadOnlyList<ModelRow> rows, CancellationToken cancellationToken) =>
+    private Task<ModelRow[]> AddScoresAsync(
+        IReadOnlyList<ModelRow> rows,
+        CancellationToken cancellationToken
+    ) =>
         Task.WhenAll(
             rows.Select(async row =>
                 row is { Score: null, Served: > 0 }

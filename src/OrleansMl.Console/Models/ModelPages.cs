@@ -56,7 +56,12 @@ internal static class ModelPages
             .MapPost(
                 TryRoute,
                 async (string model, int version, HttpContext context) =>
-                    await WriteTryAsync(model, version, await ConsoleForm.ReadAsync(context, MaxTryBytes), context)
+                    await WriteTryAsync(
+                        model,
+                        version,
+                        await ConsoleForm.ReadAsync(context, MaxTryBytes),
+                        context
+                    )
             )
             .Needs(Permission.Predict, ModelScope.Route);
         pages

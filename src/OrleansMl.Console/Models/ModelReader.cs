@@ -106,7 +106,9 @@ internal sealed class ModelReader(
         CancellationToken cancellationToken
     ) =>
         ModelRoutes.NumberOf(model, "") is var version && model.IsServable(version)
-            ? await grains.GetGrain<IModelGrain>(model.Name).GetVersionAsync(version, cancellationToken)
+            ? await grains
+                .GetGrain<IModelGrain>(model.Name)
+                .GetVersionAsync(version, cancellationToken)
             : null;
 
     /// <summary>Requires that a viewer may see a model's traffic and alerts, which are not shared with other projects.</summary>
@@ -114,11 +116,11 @@ internal sealed class ModelReader(
         policy.RequireRead(viewer, ResourceKind.Model, model, ClientScope.Key, ownerOnly: true);
 
     /// <summary>Returns a model's monitoring; null if it is not monitored.</summary>
-    public async Task<(WatchPolicy Policy, WatchSnapshot Watch, IReadOnlyList<AlertSnapshot> Alerts)?> ReadMonitoringAsync(
-        Caller viewer,
-        string model,
-        CancellationToken cancellationToken
-    )
+    public async Task<(
+        WatchPolicy Policy,
+        WatchSnapshot Watch,
+        IReadOnlyList<AlertSnapshot> Alerts
+    )?> ReadMonitoringAsync(Caller viewer, string model, CancellationToken cancellationToken)
     {
         RequireOwner(viewer, model);
         if ((await routes.GetAsync(model, cancellationToken)).Serving.Policy.Watch is not { } watch)
@@ -127,7 +129,11 @@ internal sealed class ModelReader(
         var grain = grains.GetGrain<IModelWatchGrain>(model);
         try
         {
-            return (watch, await grain.GetAsync(cancellationToken), await grain.GetAlertsAsync(cancellationToken));
+            return (
+                watch,
+                await grain.GetAsync(cancellationToken),
+                await grain.GetAlertsAsync(cancellationToken)
+            );
         }
         catch (NotFoundException)
         {
@@ -137,7 +143,10 @@ internal sealed class ModelReader(
     }
 
     /// <summary>Returns a model's current traffic. The caller has checked <see cref="RequireOwner"/>.</summary>
-    public async Task<ModelMetricsSample> ReadAsync(string name, CancellationToken cancellationToken)
+    public async Task<ModelMetricsSample> ReadAsync(
+        string name,
+        CancellationToken cancellationToken
+    )
     {
         var serving = await grains.GetGrain<IModelServingGrain>(name).GetAsync(cancellationToken);
         var counted = statistics.ListAsync(name, cancellationToken);

@@ -12,7 +12,10 @@ internal static class ConsoleForm
     private const string TokenHeader = "RequestVerificationToken";
     private const long MaxBytes = 64 << 10;
 
-    public static async Task<IFormCollection> ReadAsync(HttpContext context, long maxBytes = MaxBytes)
+    public static async Task<IFormCollection> ReadAsync(
+        HttpContext context,
+        long maxBytes = MaxBytes
+    )
     {
         if (!context.Request.HasFormContentType)
             throw RequestException.UnsupportedMediaType(context.Request.ContentType, "a form");

@@ -19,8 +19,14 @@ public sealed class CallSnippetsTests
         );
 
         const string text = "\"\\\\\\n\\u000d\\u2028😀\"";
-        Assert.Contains($"\"a\\\"b\": {text},\n    \"gap\": None,\n    \"list\": [True, 1.5],", call.Python);
-        Assert.Contains($"[\"a\\\"b\"] = {text},\n    [\"gap\"] = null,\n    [\"list\"] = new object?[] {{ true, 1.5 }},", call.CSharp);
+        Assert.Contains(
+            $"\"a\\\"b\": {text},\n    \"gap\": None,\n    \"list\": [True, 1.5],",
+            call.Python
+        );
+        Assert.Contains(
+            $"[\"a\\\"b\"] = {text},\n    [\"gap\"] = null,\n    [\"list\"] = new object?[] {{ true, 1.5 }},",
+            call.CSharp
+        );
     }
 
     [Fact]
@@ -28,7 +34,10 @@ public sealed class CallSnippetsTests
     {
         var call = Of(new() { ["text"] = new string('x', 5_000) });
 
-        Assert.All([call.Curl, call.Python, call.CSharp], code => Assert.Contains(CallSnippets.FileName, code));
+        Assert.All(
+            [call.Curl, call.Python, call.CSharp],
+            code => Assert.Contains(CallSnippets.FileName, code)
+        );
         Assert.DoesNotContain("xxx", call.Curl + call.Python + call.CSharp);
     }
 

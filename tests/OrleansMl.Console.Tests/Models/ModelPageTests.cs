@@ -47,7 +47,9 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
                     .Locator("tbody")
             )
             .ToContainTextAsync("output");
-        await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Lineage", Exact = true }).ClickAsync();
+        await tab
+            .Page.GetByRole(AriaRole.Link, new() { Name = "Lineage", Exact = true })
+            .ClickAsync();
         await Expect(tab.Page.Locator("section").First).ToContainTextAsync("moons.csv");
         await Expect(tab.Page.Locator("section").First).ToContainTextAsync("data/moons@1");
         await tab.Page.GoBackAsync();
@@ -114,24 +116,37 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
     public async Task An_image_file_becomes_the_pixels_of_the_models_input()
     {
         // One pixel with the color (200, 100, 50).
-        const string png = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGM4kWIEAANWAV/oF4RSAAAAAElFTkSuQmCC";
+        const string png =
+            "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGM4kWIEAANWAV/oF4RSAAAAAElFTkSuQmCC";
         var image = Tensor("image") with { Datatype = "UINT8", Shape = [-1, 5, 6, 3] };
         await world
             .Silo.Services.GetRequiredService<IGrainFactory>()
             .GetGrain<IModelGrain>("sees")
             .RegisterVersionAsync(
-                Version(1) with { Signature = new() { Inputs = [image], Outputs = [Tensor("risk")] } },
+                Version(1) with
+                {
+                    Signature = new() { Inputs = [image], Outputs = [Tensor("risk")] },
+                },
                 TestContext.Current.CancellationToken
             );
 
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync(ConsoleWorld.Key, "/console/models/sees/versions/1/try");
         await Expect(tab.Page.Locator("canvas")).ToHaveAttributeAsync("width", "6");
-        await tab.Page.GetByLabel("Image file for image").SetInputFilesAsync(
-            new FilePayload { Name = "a.png", MimeType = "image/png", Buffer = Convert.FromBase64String(png) });
+        await tab
+            .Page.GetByLabel("Image file for image")
+            .SetInputFilesAsync(
+                new FilePayload
+                {
+                    Name = "a.png",
+                    MimeType = "image/png",
+                    Buffer = Convert.FromBase64String(png),
+                }
+            );
 
         var row = $"[{string.Join(',', Enumerable.Repeat("[200,100,50]", 6))}]";
-        await Expect(tab.Page.Locator("textarea")).ToHaveValueAsync($"[{string.Join(',', Enumerable.Repeat(row, 5))}]");
+        await Expect(tab.Page.Locator("textarea"))
+            .ToHaveValueAsync($"[{string.Join(',', Enumerable.Repeat(row, 5))}]");
         await Expect(tab.Page.Locator("canvas")).ToBeVisibleAsync();
         Assert.Empty(tab.Sins);
     }

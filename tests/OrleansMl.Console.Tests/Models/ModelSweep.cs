@@ -24,7 +24,13 @@ public sealed class ModelSweep(SweepSite site, Browser browser)
             new("models"),
             new("models/{p}.monitored?input=note", "cell", "reason"),
             new("models/{p}.monitored/versions/1", "class", "column"),
-            new("models/{p}.monitored/versions/1/try?predict=true&in.x=3&in.{column}={typed}", "column", "cell", "class", "typed"),
+            new(
+                "models/{p}.monitored/versions/1/try?predict=true&in.x=3&in.{column}={typed}",
+                "column",
+                "cell",
+                "class",
+                "typed"
+            ),
             new("models/{p}.monitored/alias?alias=champion&version=1"),
             new("lineage/model/{p}.monitored@1"),
         ];
@@ -53,18 +59,33 @@ public sealed class ModelSweep(SweepSite site, Browser browser)
         var run = await client.Runs.WaitAsync(id, project.Token);
         Assert.True(run.Phase == TrainingRunPhase.Succeeded, run.Error);
 
-        await PutAsync("aliases/challenger", new { version = 1, reason = project.Hostile("reason") });
+        await PutAsync(
+            "aliases/challenger",
+            new { version = 1, reason = project.Hostile("reason") }
+        );
         await PutAsync("serving", new { policy = new { watch = new { } } });
-        var row = new Dictionary<string, object?> { ["x"] = null, ["note"] = project.Hostile("cell") };
-        await client.Model(model).PredictAsync([.. Enumerable.Repeat(row, SeededRows)], project.Token);
+        var row = new Dictionary<string, object?>
+        {
+            ["x"] = null,
+            ["note"] = project.Hostile("cell"),
+        };
+        await client
+            .Model(model)
+            .PredictAsync([.. Enumerable.Repeat(row, SeededRows)], project.Token);
 
         // Only the viewer's own pages must show the alert.
         if (model == Model)
-            await WaitAsync(async () => (await client.Models.GetAlertsAsync(model, project.Token)).Count > 0);
+            await WaitAsync(async () =>
+                (await client.Models.GetAlertsAsync(model, project.Token)).Count > 0
+            );
 
         async Task PutAsync(string path, object body)
         {
-            using var response = await project.Http.PutAsJsonAsync($"api/v1/models/{model}/{path}", body, project.Token);
+            using var response = await project.Http.PutAsJsonAsync(
+                $"api/v1/models/{model}/{path}",
+                body,
+                project.Token
+            );
             response.EnsureSuccessStatusCode();
         }
     }
@@ -77,13 +98,25 @@ public sealed class ModelSweep(SweepSite site, Browser browser)
 
         // The list's health is read every few seconds.
         IElement? row = null;
-        await WaitAsync(async () => (row = (await GetAsync("models?show=attention&sort=-score&q=MONITORED")).QuerySelector("tbody tr")) is not null);
+        await WaitAsync(async () =>
+            (
+                row = (
+                    await GetAsync("models?show=attention&sort=-score&q=MONITORED")
+                ).QuerySelector("tbody tr")
+            )
+                is not null
+        );
 
         Assert.Contains("1 input has unusually many missing values (x).", row!.TextContent);
         Assert.Equal($"{accuracy:0.####}", row.QuerySelector(".num strong")!.TextContent);
-        Assert.Null((await GetAsync("models?show=attention&q=shop.model")).QuerySelector("tbody tr"));
+        Assert.Null(
+            (await GetAsync("models?show=attention&q=shop.model")).QuerySelector("tbody tr")
+        );
         var first = (await GetAsync($"models/{Model}")).QuerySelector(".model-inputs tbody tr")!;
-        Assert.Equal(["x", "missing", "100%", "0%"], first.Children.Take(4).Select(cell => cell.TextContent.Trim()));
+        Assert.Equal(
+            ["x", "missing", "100%", "0%"],
+            first.Children.Take(4).Select(cell => cell.TextContent.Trim())
+        );
     }
 
     [Fact]
@@ -97,18 +130,31 @@ public sealed class ModelSweep(SweepSite site, Browser browser)
             new ProcessStartInfo("sh", ["-c", $"{curl} --silent --noproxy '*'"])
             {
                 RedirectStandardOutput = true,
+                UseShellExecute = false,
                 Environment = { ["OML_API_KEY"] = ConsoleWorld.Key },
             }
         )!;
-        var prediction = JsonNode.Parse(await shell.StandardOutput.ReadToEndAsync(Token))!["predictions"]![0]!;
+        var prediction = JsonNode.Parse(await shell.StandardOutput.ReadToEndAsync(Token))![
+            "predictions"
+        ]![0]!;
 
-        Assert.Equal((string?)prediction["label"], page.QuerySelector(".try-answer strong")!.TextContent);
+        Assert.Equal(
+            (string?)prediction["label"],
+            page.QuerySelector(".try-answer strong")!.TextContent
+        );
         Assert.Contains($"never saw '{text}'", (string?)prediction["notes"]![0]);
         Assert.Equal("x", page.QuerySelector(".contributions tbody th")!.TextContent);
 
         // Requests are counted in order, so the form's would be there by now.
         var rows = 0L;
-        await WaitAsync(async () => (rows = (await Site.Own.Client.Models.GetWatchAsync(Model, Token)).Versions[0].Total.Rows) > SeededRows);
+        await WaitAsync(async () =>
+            (
+                rows = (await Site.Own.Client.Models.GetWatchAsync(Model, Token))
+                    .Versions[0]
+                    .Total
+                    .Rows
+            ) > SeededRows
+        );
         Assert.Equal(SeededRows + 1, rows);
     }
 
@@ -128,10 +174,18 @@ public sealed class ModelSweep(SweepSite site, Browser browser)
     [Fact]
     public async Task A_shared_model_shows_neither_its_dataset_nor_an_example_from_it()
     {
-        Assert.NotEqual("", (await GetAsync(Try)).QuerySelector<IHtmlInputElement>("[name='in.x']")!.Value);
+        Assert.NotEqual(
+            "",
+            (await GetAsync(Try)).QuerySelector<IHtmlInputElement>("[name='in.x']")!.Value
+        );
 
         var projects = Site.Own.Client.Projects;
-        var share = new ProjectShare { Kind = ResourceKind.Model, Name = $"{Site.Other}.monitored", With = Site.Own.Name };
+        var share = new ProjectShare
+        {
+            Kind = ResourceKind.Model,
+            Name = $"{Site.Other}.monitored",
+            With = Site.Own.Name,
+        };
         await projects.ShareAsync(share, Token);
         try
         {
@@ -139,7 +193,10 @@ public sealed class ModelSweep(SweepSite site, Browser browser)
             var lineage = await GetAsync($"lineage/model/{share.Name}@1");
 
             Assert.Equal("", form.QuerySelector<IHtmlInputElement>("[name='in.x']")!.Value);
-            Assert.DoesNotContain($"{Site.Other}.rows", form.Body!.OuterHtml + lineage.Body!.OuterHtml);
+            Assert.DoesNotContain(
+                $"{Site.Other}.rows",
+                form.Body!.OuterHtml + lineage.Body!.OuterHtml
+            );
             Assert.Contains("another project", lineage.QuerySelector(".lineage")!.TextContent);
         }
         finally
@@ -174,10 +231,16 @@ public sealed class ModelSweep(SweepSite site, Browser browser)
 
     private async Task<IHtmlDocument> SubmitAsync(params (string Name, string Value)[] values)
     {
-        var token = (await GetAsync(Try)).QuerySelector<IHtmlInputElement>("main input[type=hidden]")!;
-        using var form = new FormUrlEncodedContent(values.Append((Name: token.Name!, token.Value)).ToDictionary());
+        var token = (await GetAsync(Try)).QuerySelector<IHtmlInputElement>(
+            "main input[type=hidden]"
+        )!;
+        using var form = new FormUrlEncodedContent(
+            values.Append((Name: token.Name!, token.Value)).ToDictionary()
+        );
         using var response = await Site.Viewer.PostAsync(Try, form, Token);
-        return PageMarkup.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(Token));
+        return PageMarkup.Parse(
+            await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(Token)
+        );
     }
 
     private async Task<HttpClient> SignInAsync(AccessRole role, string project)
@@ -187,7 +250,10 @@ public sealed class ModelSweep(SweepSite site, Browser browser)
             {
                 Name = "model-reader",
                 Roles = [],
-                ProjectRoles = new Dictionary<string, IReadOnlyList<AccessRole>> { [project] = [role] },
+                ProjectRoles = new Dictionary<string, IReadOnlyList<AccessRole>>
+                {
+                    [project] = [role],
+                },
             },
             Token
         );

@@ -12,7 +12,12 @@ namespace OrleansMl.Console.Models.Trying;
 /// <param name="version">The version to call.</param>
 /// <param name="row">The values by column.</param>
 /// <param name="needsKey">Whether the cluster requires an API key.</param>
-public sealed class CallSnippets(string gateway, ModelVersionId version, JsonObject row, bool needsKey)
+public sealed class CallSnippets(
+    string gateway,
+    ModelVersionId version,
+    JsonObject row,
+    bool needsKey
+)
 {
     /// <summary>The file from which the snippets read a large request.</summary>
     public const string FileName = "request.json";
@@ -50,7 +55,9 @@ public sealed class CallSnippets(string gateway, ModelVersionId version, JsonObj
     {
         get
         {
-            var values = row.Select(cell => $"{Indent}{Quote(cell.Key)}: {PythonValue(cell.Value)},\n");
+            var values = row.Select(cell =>
+                $"{Indent}{Quote(cell.Key)}: {PythonValue(cell.Value)},\n"
+            );
             var rows = UsesFile
                 ? $"with open(\"{FileName}\", encoding=\"utf-8\") as file:\n{Indent}row = json.load(file)[\"instances\"][0]"
                 : $"row = {{\n{string.Concat(values)}}}";
@@ -69,7 +76,9 @@ public sealed class CallSnippets(string gateway, ModelVersionId version, JsonObj
     {
         get
         {
-            var values = row.Select(cell => $"{Indent}[{Quote(cell.Key)}] = {CSharpValue(cell.Value)},\n");
+            var values = row.Select(cell =>
+                $"{Indent}[{Quote(cell.Key)}] = {CSharpValue(cell.Value)},\n"
+            );
             var rows = UsesFile
                 ? $"var row = JsonNode.Parse(File.ReadAllText(\"{FileName}\"))![\"instances\"]![0]\n{Indent}.Deserialize<Dictionary<string, object?>>()!;"
                 : $"var row = new Dictionary<string, object?>\n{{\n{string.Concat(values)}}};";

@@ -40,9 +40,13 @@ internal static class ExampleValues
                 "1" => "true",
                 _ => frequent,
             },
-            (FieldKind.Category, _) when !field.Input.Values.Contains(frequent) => field.Input.Values[0],
+            (FieldKind.Category, _) when !field.Input.Values.Contains(frequent) => field
+                .Input
+                .Values[0],
             (FieldKind.Date, { } median) => DatasetDates.Format((long)median),
-            (FieldKind.Number or FieldKind.Integral, { } median) when !field.IsKey => Format(median),
+            (FieldKind.Number or FieldKind.Integral, { } median) when !field.IsKey => Format(
+                median
+            ),
             _ => frequent,
         };
     }

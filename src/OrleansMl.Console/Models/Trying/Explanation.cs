@@ -30,14 +30,20 @@ public sealed record Explanation(
     }
 
     /// <summary>Reads the additional outputs of an explained prediction.</summary>
-    internal static Explanation Of(Prediction prediction, ModelSignature signature, IEnumerable<TensorSignature> inputs)
+    internal static Explanation Of(
+        Prediction prediction,
+        ModelSignature signature,
+        IEnumerable<TensorSignature> inputs
+    )
     {
         var outputs = prediction.Outputs;
         var contributions = inputs
             .Where(input =>
                 outputs.GetValueOrDefault(Prefix + input.Name).ValueKind is JsonValueKind.Array
             )
-            .SelectMany(input => Flatten(input.Column ?? input.Name, outputs[Prefix + input.Name], []))
+            .SelectMany(input =>
+                Flatten(input.Column ?? input.Name, outputs[Prefix + input.Name], [])
+            )
             .OrderByDescending(contribution => Math.Abs(contribution.Value));
         return new(
             Describe(signature, (int)Last("target")),
@@ -71,10 +77,17 @@ public sealed record Explanation(
     private static double Number(JsonElement value) =>
         value.ValueKind is JsonValueKind.Number ? value.GetDouble() : double.NaN;
 
-    private static IEnumerable<(string Name, double Value)> Flatten(string name, JsonElement value, int[] index)
+    private static IEnumerable<(string Name, double Value)> Flatten(
+        string name,
+        JsonElement value,
+        int[] index
+    )
     {
         if (value.ValueKind is not JsonValueKind.Array)
-            return [(index.Length == 0 ? name : $"{name}[{string.Join(", ", index)}]", Number(value))];
+            return
+            [
+                (index.Length == 0 ? name : $"{name}[{string.Join(", ", index)}]", Number(value)),
+            ];
 
         var isSingle = value.GetArrayLength() == 1;
         return value

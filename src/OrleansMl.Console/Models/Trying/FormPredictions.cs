@@ -29,11 +29,17 @@ internal sealed class FormPredictions(
 
     /// <summary>Returns the prediction for a request of one row, explained if the model allows it.</summary>
     /// <exception cref="InvalidInputException">The row does not fit the model.</exception>
-    public async Task<TryResult> PredictAsync(ModelVersionSnapshot version, byte[] body, HttpContext context)
+    public async Task<TryResult> PredictAsync(
+        ModelVersionSnapshot version,
+        byte[] body,
+        HttpContext context
+    )
     {
         var signature = await signatures.GetAsync(version.Id, context.RequestAborted);
         var obstacle = FindObstacle(version);
-        ExplanationBaseline[] baselines = obstacle is null ? [ExplanationBaseline.Mean, ExplanationBaseline.Zero] : [];
+        ExplanationBaseline[] baselines = obstacle is null
+            ? [ExplanationBaseline.Mean, ExplanationBaseline.Zero]
+            : [];
         foreach (var baseline in baselines)
         {
             var explain = new ExplanationRequest
@@ -48,7 +54,11 @@ internal sealed class FormPredictions(
                 var response = await CallAsync(version.Id, body, explain, context);
                 return new(
                     response,
-                    Explanation.Of(response.Predictions[0], signature, PackedInputs.Expand(signature).Inputs),
+                    Explanation.Of(
+                        response.Predictions[0],
+                        signature,
+                        PackedInputs.Expand(signature).Inputs
+                    ),
                     baseline is ExplanationBaseline.Zero,
                     null
                 );
@@ -62,7 +72,12 @@ internal sealed class FormPredictions(
             }
         }
 
-        return new(await CallAsync(version.Id, body, explain: null, context), null, false, obstacle);
+        return new(
+            await CallAsync(version.Id, body, explain: null, context),
+            null,
+            false,
+            obstacle
+        );
     }
 
     private static string? FindObstacle(ModelVersionSnapshot version)
@@ -82,7 +97,9 @@ internal sealed class FormPredictions(
         var features = signature.Inputs.Sum(input =>
             input.Shape.Count > 3
                 ? ImagePatches
-                : input.Shape.Skip(1).Aggregate(1.0, (product, size) => product * (size < 0 ? ImagePatches : size))
+                : input
+                    .Shape.Skip(1)
+                    .Aggregate(1.0, (product, size) => product * (size < 0 ? ImagePatches : size))
         );
 
         // Permutations are sampled in pairs.
@@ -109,12 +126,7 @@ internal sealed class FormPredictions(
         var signature = await signatures.GetAsync(version, cancellationToken);
 
         // The memory is left to the collector, since a batch may still read it after a failure.
-        var parsed = InstanceReader.Read(
-            body,
-            callers,
-            maxInstances: 1,
-            new TensorMemory()
-        );
+        var parsed = InstanceReader.Read(body, callers, maxInstances: 1, new TensorMemory());
         var request = new InferenceRequest
         {
             Inputs = parsed.Inputs,
@@ -127,7 +139,10 @@ internal sealed class FormPredictions(
         {
             var json = new ArrayBufferWriter<byte>();
             PredictionWriter.Write(json, response, signature, parsed.Unseen);
-            return JsonSerializer.Deserialize<PredictionResponse>(json.WrittenSpan, ContractsJson.Options)!;
+            return JsonSerializer.Deserialize<PredictionResponse>(
+                json.WrittenSpan,
+                ContractsJson.Options
+            )!;
         }
         finally
         {

@@ -69,8 +69,12 @@ public sealed record InputField(TensorSignature Input, FieldKind Kind, bool IsKe
 
         return Kind switch
         {
-            FieldKind.Text => JsonValue.Create(text.Replace("\r\n", "\n", StringComparison.Ordinal)),
-            FieldKind.Category when Input.Datatype == "BYTES" => JsonValue.Create(FindCategory(text)),
+            FieldKind.Text => JsonValue.Create(
+                text.Replace("\r\n", "\n", StringComparison.Ordinal)
+            ),
+            FieldKind.Category when Input.Datatype == "BYTES" => JsonValue.Create(
+                FindCategory(text)
+            ),
             FieldKind.Boolean => bool.TryParse(text, out var truth)
                 ? JsonValue.Create(truth)
                 : throw Invalid("true or false", text),
@@ -113,7 +117,9 @@ public sealed record InputField(TensorSignature Input, FieldKind Kind, bool IsKe
 
     private JsonValue ParseNumber(string text)
     {
-        if (long.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var integer))
+        if (
+            long.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var integer)
+        )
             return JsonValue.Create(integer);
         if (Kind is FieldKind.Integral)
             throw Invalid("an integer", text);
@@ -146,5 +152,7 @@ public sealed record InputField(TensorSignature Input, FieldKind Kind, bool IsKe
     }
 
     private static InvalidInputException Invalid(string expected, string text) =>
-        new($"Expected {expected}, got '{(text.Length > MaxShown ? $"{text[..MaxShown]}…" : text)}'.");
+        new(
+            $"Expected {expected}, got '{(text.Length > MaxShown ? $"{text[..MaxShown]}…" : text)}'."
+        );
 }
