@@ -47,14 +47,34 @@ internal sealed record LineageNode(
             var node = Describe(step.Made, mayRead);
             nodes[step.Made] = node with
             {
-                Caption = $"{node.Caption} · {step.Operation}",
+                Caption = node.Caption.EndsWith(step.Operation, StringComparison.Ordinal)
+                    ? node.Caption
+                    : $"{node.Caption} · {step.Operation}",
                 Inputs = inputs,
             };
         }
 
         foreach (var input in nodes.Values.SelectMany(node => node.Inputs).ToList())
             nodes.TryAdd(input, Describe(input, mayRead));
-        return [.. nodes.Values];
+
+        // A join names both a feature view and the view's dataset; one path to that dataset is enough.
+        return
+        [
+            .. nodes.Values.Select(node =>
+                node with
+                {
+                    Inputs =
+                    [
+                        .. node.Inputs.Except(
+                            node.Inputs.Where(input =>
+                                    input.StartsWith("feature/", StringComparison.Ordinal)
+                                )
+                                .SelectMany(view => nodes[view].Inputs)
+                        ),
+                    ],
+                }
+            ),
+        ];
     }
 
     private static bool IsFile(string id) => id.StartsWith(FilePrefix, StringComparison.Ordinal);

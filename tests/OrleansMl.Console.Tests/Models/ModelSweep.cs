@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
+using System.Text;
 using System.Text.Json.Nodes;
 using AngleSharp.Dom;
 using AngleSharp.Html.Dom;
@@ -64,14 +65,20 @@ public sealed class ModelSweep(SweepSite site, Browser browser)
             new { version = 1, reason = project.Hostile("reason") }
         );
         await PutAsync("serving", new { policy = new { watch = new { } } });
-        var row = new Dictionary<string, object?>
-        {
-            ["x"] = null,
-            ["note"] = project.Hostile("cell"),
-        };
-        await client
-            .Model(model)
-            .PredictAsync([.. Enumerable.Repeat(row, SeededRows)], project.Token);
+
+        // The server imputes the empty cells, since training saw none.
+        var rows = string.Concat(Enumerable.Repeat($",{project.Csv("cell")}\n", SeededRows));
+        using var file = new StringContent(
+            $"x,{project.Csv("column")}\n{rows}",
+            Encoding.UTF8,
+            "text/csv"
+        );
+        using var scored = await project.Http.PostAsync(
+            $"api/v1/models/{model}/predict/file?name=rows.csv",
+            file,
+            project.Token
+        );
+        Assert.Contains("imputed", await scored.Content.ReadAsStringAsync(project.Token));
 
         // Only the viewer's own pages must show the alert.
         if (model == Model)

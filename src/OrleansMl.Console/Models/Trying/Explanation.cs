@@ -69,6 +69,8 @@ public sealed record Explanation(
             || (IsProbability(output) && signature.Outputs.Count(IsProbability) == 1);
         if (hasClasses && isSingle && labels.Count == 2)
             return $"the probability of {labels[1]}";
+        if (hasClasses && isSingle && signature.Task == "binary")
+            return "the probability of true";
         if (hasClasses && !isSingle && target < labels.Count)
             return $"the probability of {labels[target]}";
         return isSingle ? output.Name : $"{output.Name}[{target}]";
