@@ -24,6 +24,9 @@ internal sealed class HistoryReader(
     // A large read is kept for longer, which limits the refreshes of each key to about 1% of a core.
     private const int RowsPerCachedSecond = 1_000;
     private const int MaxMarks = 500;
+
+    // Every read checks that its subjects still exist. For long lists, the result of the check is shared briefly.
+    private const int MaxUncachedLookup = 50;
     private static readonly TimeSpan LookupLifetime = TimeSpan.FromSeconds(2);
 
     private readonly HistoryCache<
@@ -40,11 +43,6 @@ internal sealed class HistoryReader(
         time,
         (_, age) => age < LookupLifetime
     );
-
-    private readonly HistoryCache<
-        (string, long Generation, long Revision),
-        IReadOnlyList<HistoryMark>
-    > _marks = new(time, (_, age) => age < LookupLifetime);
 
     /// <summary>Checks whether a caller may read a subject's history. That of a shared model belongs to its owner.</summary>
     public bool MayRead(Caller viewer, HistoryScope scope, string name) =>
@@ -79,11 +77,7 @@ internal sealed class HistoryReader(
         if (scope is not (HistoryScope.Model or HistoryScope.Inputs))
             return history;
 
-        var events = await _marks.GetAsync(
-            (name, generation, recorder.Revision),
-            () => marks.ReadAsync(name, CancellationToken.None),
-            cancellationToken
-        );
+        var events = await marks.ReadAsync(name, cancellationToken);
         return history with
         {
             Marks = [.. events.Where(mark => mark.At >= history.From).TakeLast(MaxMarks)],
@@ -102,8 +96,7 @@ internal sealed class HistoryReader(
         var loaded = await LoadAsync(stored, null, range, cancellationToken);
         var names = loaded.Histories.Keys.Select(subject => subject.Name);
 
-        // Only models need a query.
-        var current = stored is HistoryScope.Model or HistoryScope.Inputs
+        var current = loaded.Histories.Count > MaxUncachedLookup
             ? await _current.GetAsync(
                 loaded,
                 () => generations.FindAsync(stored, names, CancellationToken.None),

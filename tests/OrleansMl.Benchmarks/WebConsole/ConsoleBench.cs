@@ -13,6 +13,7 @@ internal static class ConsoleBench
         var parts = new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal);
         parts["experiments"] = ExperimentsPart.RunAsync;
         parts["open-pages"] = OpenPagesPart.RunAsync;
+        parts["history"] = HistoryPart.RunAsync;
         return ReportsBench.RunPartsAsync(parts, options, cancellationToken);
     }
 }

@@ -10,6 +10,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Grains.Tests.Datasets;
+using OrleansMl.Grains.Tests.History;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Services.Serving.Prediction;
@@ -29,6 +30,8 @@ internal sealed class WatchedCluster : IAsyncDisposable
     public GrainCluster Cluster { get; }
 
     public Ports Port { get; }
+
+    public required BatchLog History { get; init; }
 
     public IModelWatchGrain Watch => Cluster.Grains.GetGrain<IModelWatchGrain>("churn");
 
@@ -59,11 +62,13 @@ internal sealed class WatchedCluster : IAsyncDisposable
     )
     {
         var ports = new Ports();
+        var history = new BatchLog();
         var cluster = await GrainCluster.StartAsync(
             services =>
             {
                 services.AddSingleton<IEventPublisher>(ports);
                 services.AddSingleton<IDatasetShardWriter>(ports);
+                services.AddSingleton(provider => history.CreateRecorder(provider.GetRequiredService<TimeProvider>()));
                 if (configure is not null)
                     services.Configure(configure);
             },
@@ -73,7 +78,7 @@ internal sealed class WatchedCluster : IAsyncDisposable
                     .Select(_ => new TestSilo("gateway,serve,train", ["cpu:0"])),
             ]
         );
-        var watched = new WatchedCluster(cluster, ports) { _traffic = traffic };
+        var watched = new WatchedCluster(cluster, ports) { _traffic = traffic, History = history };
         await cluster
             .Dataset("numbers")
             .CommitAsync(

@@ -1,0 +1,103 @@
+using OrleansMl.Benchmarks.Operations;
+using OrleansMl.Benchmarks.Serving;
+using OrleansMl.Client;
+using OrleansMl.Contracts.History;
+
+namespace OrleansMl.Benchmarks.WebConsole;
+
+/// <summary>Measures what the history of metrics costs: two silos, with it on and off, serve the same load in turns.</summary>
+internal static class HistoryPart
+{
+    private const string Model = "small";
+    private const int Callers = 64;
+    private const int WarmUps = 3;
+    private const double Limit = 1.02;
+
+    // A round lasts a few seconds, so at the default period the median would hide the rounds that contain a sample.
+    private const int Oversampling = 15;
+
+    public static async Task<IReadOnlyList<BenchRow>> RunAsync(
+        BenchOptions options,
+        string folder,
+        CancellationToken cancellationToken
+    )
+    {
+        var file = Path.Combine(folder, "small.onnx");
+        ServingModels.Write(file, hidden: 128, classes: 10);
+        await using var on = await StartAsync("--OrleansMl:History:SamplePeriod=00:00:01", cancellationToken);
+        await using var off = await StartAsync("--OrleansMl:History:Enabled=false", cancellationToken);
+        foreach (var silo in new[] { on, off })
+        {
+            using var client = new OrleansMlClient(silo.Url.ToString());
+            await client.Models.ImportAsync(Model, file, cancellationToken: cancellationToken);
+            for (var window = 0; window < WarmUps * options.Scale; window++)
+                await LoadAsync(silo, folder, cancellationToken);
+        }
+
+        var (with, without) = (new List<double>(), new List<double>());
+        for (var round = 0; round < options.Rounds; round++)
+        {
+            // The order alternates, so that a change in the machine's speed affects both.
+            foreach (var silo in round % 2 == 0 ? new[] { on, off } : [off, on])
+                (silo == on ? with : without).Add(await LoadAsync(silo, folder, cancellationToken));
+        }
+
+        await RequireRecordedAsync(on, cancellationToken);
+        return
+        [
+            BenchRow.Against(
+                "history on / off: CPU per prediction",
+                "µs",
+                with,
+                without,
+                largerIsBetter: false,
+                $"sampled {Oversampling} times as often as by default",
+                Limit
+            ),
+            await MeasureIdleAsync(on, off, TimeSpan.FromSeconds(Math.Max(2, 60 * options.Scale)), cancellationToken),
+        ];
+    }
+
+    private static Task<BenchSilo> StartAsync(string setting, CancellationToken cancellationToken) =>
+        BenchSilo.StartAsync(["gateway", "serve"], cancellationToken, setting);
+
+    private static async Task<double> LoadAsync(BenchSilo silo, string folder, CancellationToken cancellationToken)
+    {
+        var figures = await ServingBench.LoadAsync(
+            [silo.Url],
+            [silo.ProcessId],
+            Callers,
+            ServingBench.OneRow,
+            folder,
+            cancellationToken
+        );
+        return figures.Processor;
+    }
+
+    private static async Task RequireRecordedAsync(BenchSilo silo, CancellationToken cancellationToken)
+    {
+        using var client = new OrleansMlClient(silo.Url.ToString());
+        var histories = await client.HistoryAsync(HistoryScope.Model, Model, cancellationToken: cancellationToken);
+        if (histories[0].Find(HistoryMetrics.Requests)?.Overall is not > 0)
+            throw new InvalidOperationException("The silo with history recorded no requests.");
+    }
+
+    private static async Task<BenchRow> MeasureIdleAsync(
+        BenchSilo on,
+        BenchSilo off,
+        TimeSpan duration,
+        CancellationToken cancellationToken
+    )
+    {
+        var before = on.ProcessorTime - off.ProcessorTime;
+        await Task.Delay(duration, TimeProvider.System, cancellationToken);
+        var extra = on.ProcessorTime - off.ProcessorTime - before;
+        return BenchRow.Below(
+            "history: added CPU of an idle silo",
+            "% of a core",
+            [100 * (extra / duration) / Oversampling],
+            0.5,
+            "scaled to the default sample period"
+        );
+    }
+}
