@@ -14,7 +14,7 @@ internal static class HistoryFormat
             : unit switch
             {
                 HistoryUnit.PerSecond => $"{Rounded(number)}/s",
-                HistoryUnit.Seconds => DisplayFormat.Seconds(number),
+                HistoryUnit.Seconds => DisplayFormat.Seconds(TwoDigits(number)),
                 HistoryUnit.Fraction when number is > 0 and < 1e-4 => "<0.01%",
                 HistoryUnit.Fraction => DisplayFormat.Share(number),
                 HistoryUnit.Bytes => DisplayFormat.Bytes((long)number),
@@ -52,6 +52,10 @@ internal static class HistoryFormat
             HistoryMetrics.StoredBytes => "stored",
             _ => metric.Replace('_', ' '),
         };
+
+    // Percentiles are accurate to 10%, so more digits would mislead.
+    private static double TwoDigits(double number) =>
+        double.Parse(number.ToString("G2", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
 
     private static string Rounded(double number) =>
         number switch

@@ -7,22 +7,24 @@ namespace OrleansMl.Core.History;
 /// <param name="Range">The range whose resolution applies.</param>
 /// <param name="Step">The step's number.</param>
 /// <param name="Until">The end of the newest sample in the step.</param>
-/// <param name="Values">The measurements.</param>
+/// <param name="Data">The measurements in their stored form, which takes a tenth of the memory.</param>
 public sealed record HistoryRow(
     HistorySubject Subject,
     HistoryRange Range,
     long Step,
     DateTimeOffset Until,
-    HistoryValues Values
+    ReadOnlyMemory<byte> Data
 )
 {
+    /// <summary>Decodes the measurements.</summary>
+    public HistoryValues ReadValues() => HistoryValues.FromBytes(Data.ToArray());
+
     /// <summary>Combines two rows of the same subject and step.</summary>
     public HistoryRow Merge(HistoryRow other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        var values = new HistoryValues();
-        values.Add(Values);
-        values.Add(other.Values);
-        return this with { Until = Until > other.Until ? Until : other.Until, Values = values };
+        var values = ReadValues();
+        values.Add(other.ReadValues());
+        return this with { Until = Until > other.Until ? Until : other.Until, Data = values.ToBytes() };
     }
 }

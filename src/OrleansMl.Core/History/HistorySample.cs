@@ -32,7 +32,7 @@ public sealed record HistorySample(
 
                 var values = new HistoryValues();
                 values.Add(Values, fraction);
-                yield return new HistoryRow(subject, resolution.Range, step, To, values);
+                yield return new HistoryRow(subject, resolution.Range, step, To, values.ToBytes());
             }
         }
     }

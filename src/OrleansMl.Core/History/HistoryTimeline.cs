@@ -76,8 +76,9 @@ public sealed class HistoryTimeline
         var overall = new HistoryValues();
         foreach (var row in rows.Where(IsInRange))
         {
-            steps[row.Step - _first] = row.Values;
-            overall.Add(row.Values);
+            var values = row.ReadValues();
+            steps[row.Step - _first] = values;
+            overall.Add(values);
         }
 
         var series = Measurements(steps, overall);

@@ -16,16 +16,19 @@ internal sealed class ProjectUsageSource(
     IClusterUpgrade upgrade,
     IClusterMembershipService membership,
     ILocalSiloDetails here,
-    IHostApplicationLifetime lifetime
+    IHostApplicationLifetime lifetime,
+    TimeProvider time
 ) : IHistorySource
 {
-    // Measuring the storage lists all artifact references.
-    private static readonly TimeSpan StoragePeriod = TimeSpan.FromMinutes(5);
+    // Measuring the storage lists all artifact references, so the pause after a measurement grows with its duration.
+    private const int StoragePauseFactor = 1_000;
+    private static readonly TimeSpan MaxStoragePause = TimeSpan.FromMinutes(10);
 
     private Dictionary<string, ComputeUsage> _previous = [];
     private DateTimeOffset _previousAt;
     private Task<Dictionary<string, long>>? _measuring;
     private DateTimeOffset _measuredAt;
+    private TimeSpan _storagePause;
     private Dictionary<string, long> _storedBytes = [];
 
     public async Task<IReadOnlyList<HistorySample>> SampleAsync(
@@ -100,7 +103,7 @@ internal sealed class ProjectUsageSource(
     /// <summary>Measures in the background, since the first measurement of a large object store can take minutes.</summary>
     private async Task RefreshStoredBytesAsync(DateTimeOffset now)
     {
-        if (_measuring is null && (now - _measuredAt).Duration() >= StoragePeriod)
+        if (_measuring is null && (now - _measuredAt).Duration() >= _storagePause)
             (_measuring, _measuredAt) = (MeasureStorageAsync(lifetime.ApplicationStopping), now);
         if (_measuring is not { IsCompleted: true } finished)
             return;
@@ -113,9 +116,15 @@ internal sealed class ProjectUsageSource(
         CancellationToken cancellationToken
     )
     {
+        var started = time.GetTimestamp();
+        _storagePause = MaxStoragePause;
+
         Dictionary<string, long> sizes = [];
         foreach (var project in projects.Names)
             sizes[project] = await storage.GetStoredBytesAsync(project, cancellationToken);
+
+        var pause = StoragePauseFactor * time.GetElapsedTime(started);
+        _storagePause = pause < MaxStoragePause ? pause : MaxStoragePause;
         return sizes;
     }
 

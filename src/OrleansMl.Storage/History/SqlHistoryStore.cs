@@ -152,7 +152,7 @@ internal sealed class SqlHistoryStore(Database database) : IHistoryStore
                 ("name", row.Subject.Name),
                 ("generation", row.Subject.Generation),
                 ("until", row.Until.UtcTicks),
-                ("data", row.Values.ToBytes()),
+                ("data", row.Data.ToArray()),
             ];
     }
 
@@ -162,6 +162,6 @@ internal sealed class SqlHistoryStore(Database database) : IHistoryStore
             range,
             row.GetInt64(2),
             new DateTimeOffset(row.GetInt64(3), TimeSpan.Zero),
-            HistoryValues.FromBytes(row.GetFieldValue<byte[]>(4))
+            row.GetFieldValue<byte[]>(4)
         );
 }

@@ -27,8 +27,7 @@ public sealed class InputHistoryTests
         var drift = history.Find(HistoryMetrics.Drift, "x")!.Values.OfType<double>().ToList();
         Assert.Equal(2, drift.Count);
         Assert.All(drift, psi => Assert.Equal(input.Measures[WatchMeasure.Psi], psi, 1e-9));
-        Assert.NotEqual(0, input.Missing);
-        Assert.Equal((double)input.Missing / (input.Count + input.Missing), history.Find(HistoryMetrics.Missing, "x")!.Latest!.Value, 1e-9);
+        Assert.Equal(0.25, history.Find(HistoryMetrics.Missing, "x")!.Latest!.Value, 1e-9);
         Assert.Equal(24, history.Find(HistoryMetrics.Rows)!.Overall!.Value, 1e-9);
     }
 }

@@ -27,8 +27,8 @@ public abstract class HistoryStoreContract(DatabaseProvider provider, PostgresSe
         foreach (var range in Enum.GetValues<HistoryRange>())
         {
             var row = Assert.Single(await Store.ReadAsync(HistoryScope.Model, "churn", range, Start, Token));
-            Assert.Equal(3 * 5, row.Values.Total(HistoryField.Requests));
-            Assert.Equal(0.25, row.Values.Mean(HistoryField.Drift, "größe\0"));
+            Assert.Equal(3 * 5, row.ReadValues().Total(HistoryField.Requests));
+            Assert.Equal(0.25, row.ReadValues().Mean(HistoryField.Drift, "größe\0"));
         }
     }
 
@@ -89,7 +89,7 @@ public abstract class HistoryStoreContract(DatabaseProvider provider, PostgresSe
 
     private async Task<double?> RequestsAsync(HistoryRange range, DateTimeOffset now) =>
         (await Store.ReadAsync(HistoryScope.Model, "churn", range, now, Token)).Sum(row =>
-            row.Values.Total(HistoryField.Requests)
+            row.ReadValues().Total(HistoryField.Requests)
         );
 
     private async Task<long> CountRowsAsync() =>
