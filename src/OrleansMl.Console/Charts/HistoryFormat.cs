@@ -55,7 +55,10 @@ internal static class HistoryFormat
 
     // Percentiles are accurate to 10%, so more digits would mislead.
     private static double TwoDigits(double number) =>
-        double.Parse(number.ToString("G2", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
+        double.Parse(
+            number.ToString("G2", CultureInfo.InvariantCulture),
+            CultureInfo.InvariantCulture
+        );
 
     private static string Rounded(double number) =>
         number switch

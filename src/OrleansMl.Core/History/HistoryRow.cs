@@ -25,6 +25,10 @@ public sealed record HistoryRow(
         ArgumentNullException.ThrowIfNull(other);
         var values = ReadValues();
         values.Add(other.ReadValues());
-        return this with { Until = Until > other.Until ? Until : other.Until, Data = values.ToBytes() };
+        return this with
+        {
+            Until = Until > other.Until ? Until : other.Until,
+            Data = values.ToBytes(),
+        };
     }
 }

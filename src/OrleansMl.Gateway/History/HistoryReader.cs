@@ -96,13 +96,14 @@ internal sealed class HistoryReader(
         var loaded = await LoadAsync(stored, null, range, cancellationToken);
         var names = loaded.Histories.Keys.Select(subject => subject.Name);
 
-        var current = loaded.Histories.Count > MaxUncachedLookup
-            ? await _current.GetAsync(
-                loaded,
-                () => generations.FindAsync(stored, names, CancellationToken.None),
-                cancellationToken
-            )
-            : await generations.FindAsync(stored, names, cancellationToken);
+        var current =
+            loaded.Histories.Count > MaxUncachedLookup
+                ? await _current.GetAsync(
+                    loaded,
+                    () => generations.FindAsync(stored, names, CancellationToken.None),
+                    cancellationToken
+                )
+                : await generations.FindAsync(stored, names, cancellationToken);
         MetricHistory[] visible =
         [
             .. loaded

@@ -13,8 +13,8 @@ internal static class HistoryPart
     private const int WarmUps = 3;
     private const double Limit = 1.02;
 
-    // A round lasts a few seconds, so at the default period the median would hide the rounds that contain a sample.
-    private const int Oversampling = 15;
+    // Together they last one sample period, so that every round pays for a sample.
+    private const int WindowsPerRound = 6;
 
     public static async Task<IReadOnlyList<BenchRow>> RunAsync(
         BenchOptions options,
@@ -24,8 +24,14 @@ internal static class HistoryPart
     {
         var file = Path.Combine(folder, "small.onnx");
         ServingModels.Write(file, hidden: 128, classes: 10);
-        await using var on = await StartAsync("--OrleansMl:History:SamplePeriod=00:00:01", cancellationToken);
-        await using var off = await StartAsync("--OrleansMl:History:Enabled=false", cancellationToken);
+        await using var on = await StartAsync(
+            "--OrleansMl:History:Enabled=true",
+            cancellationToken
+        );
+        await using var off = await StartAsync(
+            "--OrleansMl:History:Enabled=false",
+            cancellationToken
+        );
         foreach (var silo in new[] { on, off })
         {
             using var client = new OrleansMlClient(silo.Url.ToString());
@@ -37,11 +43,23 @@ internal static class HistoryPart
         var (with, without) = (new List<double>(), new List<double>());
         for (var round = 0; round < options.Rounds; round++)
         {
-            // The order alternates, so that a change in the machine's speed affects both.
-            foreach (var silo in round % 2 == 0 ? new[] { on, off } : [off, on])
-                (silo == on ? with : without).Add(await LoadAsync(silo, folder, cancellationToken));
+            var windows = new List<(BenchSilo Silo, double Cost)>();
+            for (var window = 0; window < WindowsPerRound * options.Scale; window++)
+            {
+                // The order alternates, so that a change in the machine's speed affects both.
+                foreach (var silo in window % 2 == 0 ? new[] { on, off } : [off, on])
+                    windows.Add((silo, await LoadAsync(silo, folder, cancellationToken)));
+            }
+            with.Add(windows.Where(each => each.Silo == on).Average(each => each.Cost));
+            without.Add(windows.Where(each => each.Silo == off).Average(each => each.Cost));
         }
 
+        var idle = await MeasureIdleAsync(
+            on,
+            off,
+            TimeSpan.FromSeconds(Math.Max(20, 60 * options.Scale)),
+            cancellationToken
+        );
         await RequireRecordedAsync(on, cancellationToken);
         return
         [
@@ -51,17 +69,22 @@ internal static class HistoryPart
                 with,
                 without,
                 largerIsBetter: false,
-                $"sampled {Oversampling} times as often as by default",
-                Limit
+                limit: Limit
             ),
-            await MeasureIdleAsync(on, off, TimeSpan.FromSeconds(Math.Max(2, 60 * options.Scale)), cancellationToken),
+            idle,
         ];
     }
 
-    private static Task<BenchSilo> StartAsync(string setting, CancellationToken cancellationToken) =>
-        BenchSilo.StartAsync(["gateway", "serve"], cancellationToken, setting);
+    private static Task<BenchSilo> StartAsync(
+        string setting,
+        CancellationToken cancellationToken
+    ) => BenchSilo.StartAsync(["gateway", "serve"], cancellationToken, setting);
 
-    private static async Task<double> LoadAsync(BenchSilo silo, string folder, CancellationToken cancellationToken)
+    private static async Task<double> LoadAsync(
+        BenchSilo silo,
+        string folder,
+        CancellationToken cancellationToken
+    )
     {
         var figures = await ServingBench.LoadAsync(
             [silo.Url],
@@ -74,10 +97,17 @@ internal static class HistoryPart
         return figures.Processor;
     }
 
-    private static async Task RequireRecordedAsync(BenchSilo silo, CancellationToken cancellationToken)
+    private static async Task RequireRecordedAsync(
+        BenchSilo silo,
+        CancellationToken cancellationToken
+    )
     {
         using var client = new OrleansMlClient(silo.Url.ToString());
-        var histories = await client.HistoryAsync(HistoryScope.Model, Model, cancellationToken: cancellationToken);
+        var histories = await client.HistoryAsync(
+            HistoryScope.Model,
+            Model,
+            cancellationToken: cancellationToken
+        );
         if (histories[0].Find(HistoryMetrics.Requests)?.Overall is not > 0)
             throw new InvalidOperationException("The silo with history recorded no requests.");
     }
@@ -95,9 +125,8 @@ internal static class HistoryPart
         return BenchRow.Below(
             "history: added CPU of an idle silo",
             "% of a core",
-            [100 * (extra / duration) / Oversampling],
-            0.5,
-            "scaled to the default sample period"
+            [100 * (extra / duration)],
+            0.5
         );
     }
 }

@@ -19,11 +19,24 @@ public sealed class TimeChartTests
     {
         var chart = await RenderAsync(0, 0.5, null, 1);
 
-        Assert.Equal("M0 1000L1 1000L3 500H4M6 0L7 0H8", chart.QuerySelector("path.line")!.GetAttribute("d"));
-        Assert.Equal("50%", chart.QuerySelectorAll("text").Single(text => text.TextContent == "12:15").GetAttribute("x"));
+        Assert.Equal(
+            "M0 1000L1 1000L3 500H4M6 0L7 0H8",
+            chart.QuerySelector("path.line")!.GetAttribute("d")
+        );
+        Assert.Equal(
+            "50%",
+            chart
+                .QuerySelectorAll("text")
+                .Single(text => text.TextContent == "12:15")
+                .GetAttribute("x")
+        );
         Assert.Equal("25%", chart.QuerySelector("g.mark line")!.GetAttribute("x1"));
         Assert.Equal($"Mar 2, 12:14 UTC {Hostile}", chart.QuerySelector("li")!.TextContent);
-        Assert.Contains(Hostile, chart.QuerySelector(".legend")!.TextContent, StringComparison.Ordinal);
+        Assert.Contains(
+            Hostile,
+            chart.QuerySelector(".legend")!.TextContent,
+            StringComparison.Ordinal
+        );
         Assert.Null(chart.QuerySelector("img, image"));
     }
 
@@ -46,7 +59,16 @@ public sealed class TimeChartTests
             From = Start,
             StepSeconds = 60,
             Steps = values.Length,
-            Series = [new() { Metric = HistoryMetrics.Missing, Label = Hostile, Unit = HistoryUnit.Fraction, Values = values }],
+            Series =
+            [
+                new()
+                {
+                    Metric = HistoryMetrics.Missing,
+                    Label = Hostile,
+                    Unit = HistoryUnit.Fraction,
+                    Values = values,
+                },
+            ],
             Marks = [new(Start.AddMinutes(1), HistoryMarkKind.Alert, Hostile)],
         };
         var parameters = new Dictionary<string, object?>
@@ -60,8 +82,15 @@ public sealed class TimeChartTests
         await using var services = new ServiceCollection().BuildServiceProvider();
         await using var renderer = new HtmlRenderer(services, NullLoggerFactory.Instance);
         var html = await renderer.Dispatcher.InvokeAsync(async () =>
-            (await renderer.RenderComponentAsync<TimeChart>(ParameterView.FromDictionary(parameters))).ToHtmlString()
+            (
+                await renderer.RenderComponentAsync<TimeChart>(
+                    ParameterView.FromDictionary(parameters)
+                )
+            ).ToHtmlString()
         );
-        return await new HtmlParser().ParseDocumentAsync(html, TestContext.Current.CancellationToken);
+        return await new HtmlParser().ParseDocumentAsync(
+            html,
+            TestContext.Current.CancellationToken
+        );
     }
 }

@@ -30,10 +30,23 @@ internal sealed class BatchLog : IHistoryStore
         );
 
     /// <summary>Returns a subject's history as a reader would derive it from the batches.</summary>
-    public MetricHistory Derive(HistoryScope scope, string name, HistoryRange range, DateTimeOffset now) =>
-        new HistoryTimeline(range, now, Rows(HistoryScope.Cluster, "", range)).Build(scope, name, Rows(scope, name, range));
+    public MetricHistory Derive(
+        HistoryScope scope,
+        string name,
+        HistoryRange range,
+        DateTimeOffset now
+    ) =>
+        new HistoryTimeline(range, now, Rows(HistoryScope.Cluster, "", range)).Build(
+            scope,
+            name,
+            Rows(scope, name, range)
+        );
 
-    public Task<IReadOnlyList<HistorySubject>> AddAsync(HistoryBatch batch, int maxSubjects, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<HistorySubject>> AddAsync(
+        HistoryBatch batch,
+        int maxSubjects,
+        CancellationToken cancellationToken
+    )
     {
         _batches.TryAdd((batch.Writer, batch.Sequence), batch);
         return LosesResponses
@@ -41,13 +54,24 @@ internal sealed class BatchLog : IHistoryStore
             : Task.FromResult<IReadOnlyList<HistorySubject>>([]);
     }
 
-    public Task<IReadOnlyDictionary<string, long>> FindModelsAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<string, long>>(names.ToDictionary(name => name, _ => ModelsCreatedAt.UtcTicks));
+    public Task<IReadOnlyDictionary<string, long>> FindModelsAsync(
+        IReadOnlyCollection<string> names,
+        CancellationToken cancellationToken
+    ) =>
+        Task.FromResult<IReadOnlyDictionary<string, long>>(
+            names.ToDictionary(name => name, _ => ModelsCreatedAt.UtcTicks)
+        );
 
-    public Task<IReadOnlyList<HistoryRow>> ReadAsync(HistoryScope scope, string? name, HistoryRange range, DateTimeOffset now, CancellationToken cancellationToken) =>
+    public Task<IReadOnlyList<HistoryRow>> ReadAsync(
+        HistoryScope scope,
+        string? name,
+        HistoryRange range,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    ) => throw new NotSupportedException();
+
+    public Task<int> CountAsync(HistoryScope scope, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
-
-    public Task<int> CountAsync(HistoryScope scope, CancellationToken cancellationToken) => throw new NotSupportedException();
 
     private IEnumerable<HistoryRow> Rows(HistoryScope scope, string name, HistoryRange range) =>
         _batches

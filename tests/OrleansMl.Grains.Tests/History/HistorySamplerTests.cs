@@ -13,7 +13,9 @@ namespace OrleansMl.Grains.Tests.History;
 
 public sealed class HistorySamplerTests
 {
-    private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 3, 2, 12, 0, 0, TimeSpan.Zero));
+    private readonly FakeTimeProvider _time = new(
+        new DateTimeOffset(2026, 3, 2, 12, 0, 0, TimeSpan.Zero)
+    );
     private readonly BatchLog _log = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -54,8 +56,14 @@ public sealed class HistorySamplerTests
         _time.Advance(TimeSpan.FromSeconds(5));
         await restarted.Sampler.StopAsync(Token);
 
-        Assert.Equal([null, 6, 0, null, 2], Read().Find(HistoryMetrics.Requests)!.Values.TakeLast(5));
-        Assert.Equal(2, Read().Find(HistoryMetrics.LatencyP50)!.Values.Count(value => value is not null));
+        Assert.Equal(
+            [null, 6, 0, null, 2],
+            Read().Find(HistoryMetrics.Requests)!.Values.TakeLast(5)
+        );
+        Assert.Equal(
+            2,
+            Read().Find(HistoryMetrics.LatencyP50)!.Values.Count(value => value is not null)
+        );
     }
 
     [Fact]

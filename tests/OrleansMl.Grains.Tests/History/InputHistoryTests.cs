@@ -13,8 +13,17 @@ public sealed class InputHistoryTests
     [Fact]
     public async Task A_closed_window_gives_its_drift_and_missing_values_to_every_minute_that_it_spans()
     {
-        var signature = TestModels.Signature with { Inputs = [TestModels.Signature.Inputs[0] with { AllowsMissing = true }] };
-        await using var watched = await WatchedCluster.StartAsync(WatchedCluster.Policy with { WindowSeconds = 120 }, signature: signature);
+        var signature = TestModels.Signature with
+        {
+            Inputs = [TestModels.Signature.Inputs[0] with { AllowsMissing = true }],
+        };
+        await using var watched = await WatchedCluster.StartAsync(
+            WatchedCluster.Policy with
+            {
+                WindowSeconds = 120,
+            },
+            signature: signature
+        );
         var recorder = watched.Services().GetRequiredService<HistoryRecorder>();
         await watched.CallAsync([.. Enumerable.Repeat(9f, 18), .. Enumerable.Repeat(float.NaN, 6)]);
         await watched.ReportAsync();
@@ -22,8 +31,15 @@ public sealed class InputHistoryTests
         await watched.CloseAsync(() => Task.FromResult(recorder.HasPending));
         await recorder.FlushAsync(GrainCluster.Cancel);
 
-        var input = (await watched.Watch.GetAsync(GrainCluster.Cancel)).Versions[0].Total.Features[0];
-        var history = watched.History.Derive(HistoryScope.Inputs, "churn", HistoryRange.Hour, watched.Cluster.Time.GetUtcNow());
+        var input = (await watched.Watch.GetAsync(GrainCluster.Cancel)).Versions[0].Total.Features[
+            0
+        ];
+        var history = watched.History.Derive(
+            HistoryScope.Inputs,
+            "churn",
+            HistoryRange.Hour,
+            watched.Cluster.Time.GetUtcNow()
+        );
         var drift = history.Find(HistoryMetrics.Drift, "x")!.Values.OfType<double>().ToList();
         Assert.Equal(2, drift.Count);
         Assert.All(drift, psi => Assert.Equal(input.Measures[WatchMeasure.Psi], psi, 1e-9));

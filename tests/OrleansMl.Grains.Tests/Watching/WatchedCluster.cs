@@ -68,7 +68,9 @@ internal sealed class WatchedCluster : IAsyncDisposable
             {
                 services.AddSingleton<IEventPublisher>(ports);
                 services.AddSingleton<IDatasetShardWriter>(ports);
-                services.AddSingleton(provider => history.CreateRecorder(provider.GetRequiredService<TimeProvider>()));
+                services.AddSingleton(provider =>
+                    history.CreateRecorder(provider.GetRequiredService<TimeProvider>())
+                );
                 if (configure is not null)
                     services.Configure(configure);
             },

@@ -25,21 +25,34 @@ public sealed class HistoryRouteTests(ProjectSilo silo) : IClassFixture<ProjectS
         await silo.Admin.Models.MoveAliasAsync("a.own", "staging", 1, cancellationToken: Token);
         await SampleAsync();
         using var reader = silo.ClientOf(await silo.CreateKeyAsync("a", AccessRole.Reader));
-        using var limited = silo.ClientOf(await silo.CreateKeyAsync("a", AccessRole.Reader, "a.own"));
+        using var limited = silo.ClientOf(
+            await silo.CreateKeyAsync("a", AccessRole.Reader, "a.own")
+        );
 
         var own = Assert.Single(await ReadAsync(reader, HistoryScope.Model, "a.own"));
         Assert.Equal(3, Requests(own));
         Assert.True(own.Find(HistoryMetrics.LatencyP99)!.Overall > 0);
-        Assert.Contains(own.Marks, mark => mark is { Kind: HistoryMarkKind.Version, Text: "Version 1 registered" });
+        Assert.Contains(
+            own.Marks,
+            mark => mark is { Kind: HistoryMarkKind.Version, Text: "Version 1 registered" }
+        );
         Assert.Equal("Alias staging set to version 1", own.Marks[^1].Text);
 
-        Assert.Equal(["a.own", "a.second"], (await ReadAsync(reader, HistoryScope.Model)).Select(each => each.Name));
+        Assert.Equal(
+            ["a.own", "a.second"],
+            (await ReadAsync(reader, HistoryScope.Model)).Select(each => each.Name)
+        );
         Assert.Equal("a", Assert.Single(await ReadAsync(reader, HistoryScope.Project)).Name);
         Assert.Equal(4, Requests(Assert.Single(await ReadAsync(reader, HistoryScope.Cluster))));
         Assert.Equal("a.own", Assert.Single(await ReadAsync(limited, HistoryScope.Model)).Name);
         Assert.Empty(Assert.Single(await ReadAsync(limited, HistoryScope.Cluster)).Series);
 
-        await RejectedAsync(HttpStatusCode.Forbidden, reader, HistoryScope.Model, ProjectSilo.Shared);
+        await RejectedAsync(
+            HttpStatusCode.Forbidden,
+            reader,
+            HistoryScope.Model,
+            ProjectSilo.Shared
+        );
         await RejectedAsync(HttpStatusCode.Forbidden, reader, HistoryScope.Inputs, "b.absent");
         await RejectedAsync(HttpStatusCode.Forbidden, reader, HistoryScope.Project, "b");
         await RejectedAsync(HttpStatusCode.Forbidden, limited, HistoryScope.Model, "a.second");
@@ -54,20 +67,34 @@ public sealed class HistoryRouteTests(ProjectSilo silo) : IClassFixture<ProjectS
         await ServeAsync("c.x", requests: 4);
         await silo.Admin.Models.MoveAliasAsync("c.x", "former", 1, cancellationToken: Token);
         await SampleAsync();
-        Assert.Equal(4, Requests((await ReadAsync(silo.Admin, HistoryScope.Model)).Single(each => each.Name == "c.x")));
+        Assert.Equal(
+            4,
+            Requests(
+                (await ReadAsync(silo.Admin, HistoryScope.Model)).Single(each => each.Name == "c.x")
+            )
+        );
         Assert.Equal(4, Requests((await ReadAsync(silo.Admin, HistoryScope.Project, "c"))[0]));
 
-        await silo.Silo.Services.GetRequiredService<IGrainFactory>().GetGrain<IModelGrain>("c.x").DeleteAsync(null, "test", Token);
+        await silo
+            .Silo.Services.GetRequiredService<IGrainFactory>()
+            .GetGrain<IModelGrain>("c.x")
+            .DeleteAsync(null, "test", Token);
         await RejectedAsync(HttpStatusCode.NotFound, silo.Admin, HistoryScope.Model, "c.x");
         await silo.Admin.Projects.DeleteAsync("c", Token);
         await silo.Admin.Projects.CreateAsync(new ProjectRequest { Name = "c" }, Token);
         await ServeAsync("c.x", requests: 0);
 
-        Assert.DoesNotContain(await ReadAsync(silo.Admin, HistoryScope.Model), each => each.Name == "c.x");
+        Assert.DoesNotContain(
+            await ReadAsync(silo.Admin, HistoryScope.Model),
+            each => each.Name == "c.x"
+        );
         Assert.Equal(0, Requests((await ReadAsync(silo.Admin, HistoryScope.Project, "c"))[0]));
         var successor = (await ReadAsync(silo.Admin, HistoryScope.Model, "c.x"))[0];
         Assert.Equal(0, Requests(successor));
-        Assert.DoesNotContain(successor.Marks, mark => mark.Text.Contains("former", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            successor.Marks,
+            mark => mark.Text.Contains("former", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -78,18 +105,38 @@ public sealed class HistoryRouteTests(ProjectSilo silo) : IClassFixture<ProjectS
         var resources = Assert.Single(await ReadAsync(silo.Admin, HistoryScope.Silo));
         Assert.InRange(resources.Find(HistoryMetrics.Memory)!.Latest!.Value, 1e-6, 1);
         Assert.InRange(resources.Find(HistoryMetrics.Disk)!.Latest!.Value, 0, 1);
-        Assert.Equal(0, (await ReadAsync(silo.Admin, HistoryScope.Cluster))[0].Find(HistoryMetrics.QueuedTasks)!.Latest);
+        Assert.Equal(
+            0,
+            (await ReadAsync(silo.Admin, HistoryScope.Cluster))[0]
+                .Find(HistoryMetrics.QueuedTasks)!
+                .Latest
+        );
     }
 
-    private static double? Requests(MetricHistory history) => history.Find(HistoryMetrics.Requests)?.Overall;
+    private static double? Requests(MetricHistory history) =>
+        history.Find(HistoryMetrics.Requests)?.Overall;
 
-    private static Task<IReadOnlyList<MetricHistory>> ReadAsync(OrleansMlClient client, HistoryScope scope, string? name = null) =>
-        client.HistoryAsync(scope, name, HistoryRange.Day, Token);
+    private static Task<IReadOnlyList<MetricHistory>> ReadAsync(
+        OrleansMlClient client,
+        HistoryScope scope,
+        string? name = null
+    ) => client.HistoryAsync(scope, name, HistoryRange.Day, Token);
 
-    private static async Task RejectedAsync(HttpStatusCode status, OrleansMlClient client, HistoryScope scope, string name) =>
-        Assert.Equal(status, (await Assert.ThrowsAsync<OrleansMlException>(() => ReadAsync(client, scope, name))).Status);
+    private static async Task RejectedAsync(
+        HttpStatusCode status,
+        OrleansMlClient client,
+        HistoryScope scope,
+        string name
+    ) =>
+        Assert.Equal(
+            status,
+            (
+                await Assert.ThrowsAsync<OrleansMlException>(() => ReadAsync(client, scope, name))
+            ).Status
+        );
 
-    private Task SampleAsync() => silo.Silo.Services.GetRequiredService<HistorySampler>().SampleAsync(Token);
+    private Task SampleAsync() =>
+        silo.Silo.Services.GetRequiredService<HistorySampler>().SampleAsync(Token);
 
     private async Task ServeAsync(string model, int requests)
     {
@@ -102,7 +149,9 @@ public sealed class HistoryRouteTests(ProjectSilo silo) : IClassFixture<ProjectS
         for (var i = 0; i < requests; i++)
             await PostAsync(
                 $"/v2/models/{model}/infer",
-                Encoding.UTF8.GetBytes("""{"inputs":[{"name":"x","datatype":"FP32","shape":[1],"data":[1]}]}""")
+                Encoding.UTF8.GetBytes(
+                    """{"inputs":[{"name":"x","datatype":"FP32","shape":[1],"data":[1]}]}"""
+                )
             );
     }
 

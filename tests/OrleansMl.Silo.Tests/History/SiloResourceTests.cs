@@ -59,7 +59,9 @@ public sealed class SiloResourceTests : IDisposable
     private async Task<HistoryValues> SampleAsync(SiloResourceSource source)
     {
         var now = _time.GetUtcNow();
-        return Assert.Single(await source.SampleAsync(now, now, TestContext.Current.CancellationToken)).Values;
+        return Assert
+            .Single(await source.SampleAsync(now, now, TestContext.Current.CancellationToken))
+            .Values;
     }
 
     private void Write(string file, string text)

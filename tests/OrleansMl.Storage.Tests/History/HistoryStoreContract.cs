@@ -26,7 +26,9 @@ public abstract class HistoryStoreContract(DatabaseProvider provider, PostgresSe
 
         foreach (var range in Enum.GetValues<HistoryRange>())
         {
-            var row = Assert.Single(await Store.ReadAsync(HistoryScope.Model, "churn", range, Start, Token));
+            var row = Assert.Single(
+                await Store.ReadAsync(HistoryScope.Model, "churn", range, Start, Token)
+            );
             Assert.Equal(3 * 5, row.ReadValues().Total(HistoryField.Requests));
             Assert.Equal(0.25, row.ReadValues().Mean(HistoryField.Drift, "größe\0"));
         }
@@ -38,8 +40,11 @@ public abstract class HistoryStoreContract(DatabaseProvider provider, PostgresSe
         foreach (var hour in new[] { 0, 1, 2 })
         {
             var end = Start.AddMinutes((60 * hour) + 59);
-            var rows = Enumerable.Range(0, 60).SelectMany(ago => Batch("churn", end.AddMinutes(-ago)).Rows);
-            var merged = rows.GroupBy(row => (row.Range, row.Step)).Select(same => same.Aggregate((a, b) => a.Merge(b)));
+            var rows = Enumerable
+                .Range(0, 60)
+                .SelectMany(ago => Batch("churn", end.AddMinutes(-ago)).Rows);
+            var merged = rows.GroupBy(row => (row.Range, row.Step))
+                .Select(same => same.Aggregate((a, b) => a.Merge(b)));
             await Store.AddAsync(Batch("churn", end) with { Rows = [.. merged] }, 10, Token);
         }
 
@@ -68,7 +73,10 @@ public abstract class HistoryStoreContract(DatabaseProvider provider, PostgresSe
         Assert.Equal(5, await RequestsAsync(HistoryRange.Day, later));
 
         await Store.AddAsync(Batch("second", later.AddMinutes(1)), 2, Token);
-        Assert.Equal("third", Assert.Single(await Store.AddAsync(Batch("third", later), 2, Token)).Name);
+        Assert.Equal(
+            "third",
+            Assert.Single(await Store.AddAsync(Batch("third", later), 2, Token)).Name
+        );
 
         var idle = later.AddDays(2);
         Assert.Empty(await Store.AddAsync(Batch("third", idle), 2, Token));
@@ -82,9 +90,16 @@ public abstract class HistoryStoreContract(DatabaseProvider provider, PostgresSe
 
     private HistoryBatch Batch(string model, DateTimeOffset at, long generation = 1)
     {
-        var values = new HistoryValues().Count(HistoryField.Requests, 5).Measure(HistoryField.Drift, 0.25, "größe\0");
+        var values = new HistoryValues()
+            .Count(HistoryField.Requests, 5)
+            .Measure(HistoryField.Drift, 0.25, "größe\0");
         var sample = new HistorySample(HistoryScope.Model, model, at, at, values);
-        return new("silo", Interlocked.Increment(ref _sequence), at, [.. sample.ToRows(generation, at)]);
+        return new(
+            "silo",
+            Interlocked.Increment(ref _sequence),
+            at,
+            [.. sample.ToRows(generation, at)]
+        );
     }
 
     private async Task<double?> RequestsAsync(HistoryRange range, DateTimeOffset now) =>
@@ -93,5 +108,9 @@ public abstract class HistoryStoreContract(DatabaseProvider provider, PostgresSe
         );
 
     private async Task<long> CountRowsAsync() =>
-        (long)(await Get<Database>().ScalarAsync("count", "SELECT count(*) FROM oml_history", Token))!;
+        (long)
+            (
+                await Get<Database>()
+                    .ScalarAsync("count", "SELECT count(*) FROM oml_history", Token)
+            )!;
 }
