@@ -24,16 +24,19 @@ internal static class RunColumns
         ];
 
     /// <summary>Returns what the search sorts or filters by, the main scores, and the parameters that vary the most.</summary>
-    public static List<RunColumn> Defaults(RunSelection selection) =>
+    public static List<RunColumn> Defaults(RunSelection selection)
+    {
+        // What the search names comes last, so that a column keeps its place when the list is sorted by it.
+        var scores = ByRank(selection.Table.Metrics).Take(DefaultsPerKind).Select(RunColumn.Metric);
+        var parameters = Varying(selection.Table.Runs).Take(DefaultsPerKind);
+        return
         [
-            .. Named(selection.Search)
-                .Union(
-                    ByRank(selection.Table.Metrics).Take(DefaultsPerKind).Select(RunColumn.Metric)
-                )
-                .Union(Varying(selection.Table.Runs).Take(DefaultsPerKind))
-                // Ordering by name keeps a column in its place when the list is sorted by it.
-                .OrderBy(column => column.Id, StringComparer.Ordinal),
+            .. scores
+                .Union(parameters.OrderBy(column => column.Key, StringComparer.Ordinal))
+                .Union(Named(selection.Search))
+                .OrderBy(column => column.Kind, StringComparer.Ordinal),
         ];
+    }
 
     /// <summary>Returns what a search sorts or filters by.</summary>
     public static IEnumerable<RunColumn> Named(RunQuery search) =>
