@@ -68,7 +68,7 @@
 
     // Resolves to the response's text. Unlike fetch, XMLHttpRequest reports the progress of an upload.
     async function upload(path, commandId, signal, onText) {
-        const name = byId("dataset").value.trim();
+        const name = byId("dataset-name").value.trim();
         if (!/[^.]/.test(name))
             throw new Error("Enter a name for the dataset.");
         const address = `datasets/${encodeURIComponent(name)}/import`;
@@ -160,10 +160,10 @@
 
     function suggestName() {
         const [file] = byId("files").files;
-        if (!file || byId("dataset").value !== suggestedName)
+        if (!file || byId("dataset-name").value !== suggestedName)
             return;
         const stem = file.name.split(".")[0].toLowerCase().replace(/[^a-z0-9_]+/g, "-").replace(/^[-_]+|-+$/g, "");
-        byId("dataset").value = suggestedName = (form.dataset.prefix ?? "") + (stem.slice(0, 60) || "data");
+        byId("dataset-name").value = suggestedName = (form.dataset.prefix ?? "") + (stem.slice(0, 60) || "data");
     }
 
     form.addEventListener("change", (event) => {

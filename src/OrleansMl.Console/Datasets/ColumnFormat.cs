@@ -27,6 +27,10 @@ internal static class ColumnFormat
                 "N0",
                 CultureInfo.InvariantCulture
             ),
+            { } medium when Math.Abs(medium) is >= 10 and < 1e6 => medium.ToString(
+                "0.##",
+                CultureInfo.InvariantCulture
+            ),
             _ => DisplayFormat.Number(value),
         };
 

@@ -31,19 +31,8 @@ internal static class Histogram
         var (low, high) = ChooseRange(filled);
         var step = isDate ? DateStep(high - low) : NumberStep(low, high, isInteger);
 
-        var first = Math.Floor(low / step);
-        var count = (int)(Math.Floor(high / step) - first) + 1;
-        // Decimal rounding makes 3 × 0.1 the same number as a cell that reads 0.3.
-        double[] edges =
-        [
-            .. Enumerable
-                .Range(0, count + 1)
-                .Select(i => isDate ? (first + i) * step : Round((first + i) * step)),
-        ];
-        if (edges[^1] <= high)
-            edges = [.. edges, Round(edges[^1] + step)];
-        if (edges[0] > low)
-            (edges, first) = ([Round(edges[0] - step), .. edges], first - 1);
+        var edges = isDate ? DateEdges(low, high, step) : NumberEdges(low, high, step);
+        var (first, count) = (Math.Round(edges[0] / step), edges.Length - 1);
 
         var isSingle = isInteger && step == 1;
         var marks = new ChartScale([edges[0], edges[^1]], 0, 1, TargetBins);
@@ -116,6 +105,35 @@ internal static class Histogram
 
         // Differences of larger numbers would overflow.
         return (Math.Clamp(min, -1e300, 1e300), Math.Clamp(max, -1e300, 1e300));
+    }
+
+    private static double[] DateEdges(double low, double high, double step)
+    {
+        var unit = Math.Min(step, Day);
+        var start = Math.Floor(low / unit) * unit;
+        return
+        [
+            .. Enumerable
+                .Range(0, (int)((high - start) / step) + 2)
+                .Select(i => start + (i * step)),
+        ];
+    }
+
+    // Decimal rounding makes 3 × 0.1 the same number as a cell that reads 0.3. The spare edges allow for the division's rounding.
+    private static double[] NumberEdges(double low, double high, double step)
+    {
+        var first = Math.Floor(low / step) - 1;
+        double[] edges =
+        [
+            .. Enumerable
+                .Range(0, (int)((high - low) / step) + 5)
+                .Select(i => Round((first + i) * step)),
+        ];
+        return edges[
+            Array.FindLastIndex(edges, edge => edge <= low)..(
+                Array.FindIndex(edges, edge => edge > high) + 1
+            )
+        ];
     }
 
     private static double NumberStep(double low, double high, bool isInteger)
