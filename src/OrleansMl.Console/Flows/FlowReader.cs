@@ -3,6 +3,8 @@ using Orleans;
 using OrleansMl.Console.Trust;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Flows;
+using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Flows;
@@ -52,7 +54,27 @@ internal sealed class FlowReader(IGrainFactory grains, AccessPolicy policy)
         var steps = (task?.Result ?? task?.Checkpoint) is { } json
             ? JsonSerializer.Deserialize<FlowRun>(json, ContractsJson.Options)
             : null;
+        if (steps is not null)
+            steps = steps with
+            {
+                Steps = await Task.WhenAll(steps.Steps.Select(step => VerifyAsync(step, cancellationToken))),
+            };
         return (snapshot, plan, task, steps);
+    }
+
+    // A step that failed to submit its task has an execution ID, but there is no page to link to.
+    private async Task<FlowStep> VerifyAsync(FlowStep step, CancellationToken cancellationToken)
+    {
+        if (step.Phase is not FlowStepPhase.Failed || step.ExecutionId?.Split('/') is not [var kind, var id])
+            return step;
+
+        object? execution = kind switch
+        {
+            "run" => await grains.GetGrain<ITrainingRunGrain>(id).GetAsync(cancellationToken),
+            "job" => await grains.GetGrain<IInferenceJobGrain>(id).GetAsync(cancellationToken),
+            _ => await grains.GetGrain<IWorkGrain>(id).GetAsync(cancellationToken),
+        };
+        return execution is null ? step with { ExecutionId = null } : step;
     }
 
     /// <summary>Runs it now.</summary>
