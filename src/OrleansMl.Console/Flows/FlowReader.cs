@@ -57,7 +57,9 @@ internal sealed class FlowReader(IGrainFactory grains, AccessPolicy policy)
         if (steps is not null)
             steps = steps with
             {
-                Steps = await Task.WhenAll(steps.Steps.Select(step => VerifyAsync(step, cancellationToken))),
+                Steps = await Task.WhenAll(
+                    steps.Steps.Select(step => VerifyAsync(step, cancellationToken))
+                ),
             };
         return (snapshot, plan, task, steps);
     }
@@ -65,7 +67,10 @@ internal sealed class FlowReader(IGrainFactory grains, AccessPolicy policy)
     // A step that failed to submit its task has an execution ID, but there is no page to link to.
     private async Task<FlowStep> VerifyAsync(FlowStep step, CancellationToken cancellationToken)
     {
-        if (step.Phase is not FlowStepPhase.Failed || step.ExecutionId?.Split('/') is not [var kind, var id])
+        if (
+            step.Phase is not FlowStepPhase.Failed
+            || step.ExecutionId?.Split('/') is not [var kind, var id]
+        )
             return step;
 
         object? execution = kind switch

@@ -14,6 +14,9 @@ internal static class AuditEndpoints
 {
     private const int DefaultLimit = 100;
 
+    private static readonly string Outcomes = string.Join(", ", Enum.GetNames<AuditOutcome>())
+        .ToLowerInvariant();
+
     public static void Map(IEndpointRouteBuilder routes) =>
         routes
             .MapGet("/api/v1/audit", ListAsync)
@@ -27,10 +30,7 @@ internal static class AuditEndpoints
             .TakesQuery("action", "Only this action, such as model.alias.move.")
             .TakesQuery("subject", "Only actions on this subject, such as model/fashion.")
             .TakesQuery("request", "Only actions of the request with this ID.")
-            .TakesQuery(
-                "outcome",
-                "Only records with this outcome: asked, done, refused or failed."
-            )
+            .TakesQuery("outcome", $"Only records with this outcome: {Outcomes}.")
             .TakesQuery("from", "Only from this time on, ISO 8601.")
             .TakesQuery("to", "Only before this time, ISO 8601.")
             .TakesQuery(
@@ -129,8 +129,6 @@ internal static class AuditEndpoints
             text.All(char.IsAsciiLetter)
             && Enum.TryParse<AuditOutcome>(text, ignoreCase: true, out var outcome)
             ? outcome
-            : throw RequestException.Invalid(
-                $"outcome: expected asked, done, refused or failed, got '{text}'."
-            );
+            : throw RequestException.Invalid($"outcome: expected one of {Outcomes}, got '{text}'.");
     }
 }
