@@ -144,7 +144,7 @@ internal static class OpenPagesPart
 
         static string Config(int epochs, int batchSize) =>
             $$"""
-                name: {{Model}}
+                model: {{Model}}
                 dataset: {{Model}}@1
                 input_features: [{ name: x, type: number }]
                 output_features: [{ name: side, type: category }]
