@@ -3,7 +3,7 @@ using System.Text;
 
 namespace OrleansMl.Benchmarks.WebConsole;
 
-/// <summary>Writes and reads SignalR's binary messages, with the part of MessagePack that a Blazor circuit uses.</summary>
+/// <summary>Reads and writes SignalR's binary messages, with the part of MessagePack that a Blazor circuit uses.</summary>
 internal static class HubMessages
 {
     /// <summary>The value that stands for a message's headers, which are always empty.</summary>

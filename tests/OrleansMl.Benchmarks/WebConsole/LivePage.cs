@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 namespace OrleansMl.Benchmarks.WebConsole;
 
 /// <summary>
-/// A signed-in visitor of a live page. It exchanges the same messages with the silo as a visible browser tab does, but draws nothing,
+/// A signed-in viewer of a live page. It exchanges the same messages with the silo as a visible browser tab does, but draws nothing,
 /// so a hundred of them leave the CPU to the silo.
 /// </summary>
 internal sealed partial class LivePage : IAsyncDisposable

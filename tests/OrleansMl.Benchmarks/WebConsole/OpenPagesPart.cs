@@ -37,7 +37,7 @@ internal static class OpenPagesPart
         );
         await TrainAsync(client, folder, token);
 
-        var window = TimeSpan.FromSeconds(Math.Max(24, 48 * options.Scale));
+        var window = TimeSpan.FromSeconds(Math.Max(20, 60 * options.Scale));
         var (costs, baselines, periods) = (
             new List<double>(),
             new List<double>(),
