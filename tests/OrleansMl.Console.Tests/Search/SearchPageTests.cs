@@ -27,7 +27,7 @@ public sealed class SearchPageTests(ConsoleWorld world, Browser browser)
         await Expect(tab.Page.Locator("section[aria-labelledby=leaderboard]"))
             .ToContainTextAsync("constant baseline");
         await Expect(tab.Page.GetByRole(AriaRole.Figure)).Not.ToHaveCountAsync(0);
-        await Expect(tab.Page.Locator("dl.facts").First.GetByRole(AriaRole.Link))
+        await Expect(tab.Page.Locator("dl.facts a[href^='models/']"))
             .ToHaveTextAsync($"{ConsoleWorld.Model}-side@1");
         Assert.Empty(await AxeRun.CheckAsync(tab.Page));
         Assert.Empty(tab.Sins);

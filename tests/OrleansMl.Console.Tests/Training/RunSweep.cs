@@ -81,7 +81,7 @@ public sealed class RunSweep(SweepSite site, Browser browser)
             .QuerySelectorAll("[data-points]");
         Assert.Equal(["12", "12"], curves.Select(curve => curve.GetAttribute("data-points")));
         Assert.Matches(
-            @"trees\.num_iterations\s*12\b",
+            @"trees\.num_iterations\s*12(?!\d)",
             page.QuerySelector(".run-settings")!.TextContent
         );
     }
