@@ -19,7 +19,7 @@ internal static class DatasetExportCommand
         var dataset = DatasetCommand.Dataset(command);
         var file = command.Argument<string>(
             "FILE",
-            "The file to write. It is created or replaced only when the export is complete."
+            "The file to write. The file is created or replaced only after the export is complete."
         );
         var format = command.Option<string?>(
             "--format",

@@ -24,7 +24,7 @@ internal static class DatasetPrivacyCommand
         );
         var dataset = command.Argument<string>(
             "DATASET",
-            "The dataset's name. It need not exist yet."
+            "The dataset's name. You can set a budget before you import the dataset."
         );
         var file = command.Option<string?>(
             "--set FILE",
@@ -36,15 +36,15 @@ internal static class DatasetPrivacyCommand
         );
         var delta = command.Option<double?>(
             "--delta",
-            "The total delta budget for all training runs on the dataset. Initial default: 0.0001."
+            "The total delta budget for all training runs on the dataset. If never set, it defaults to 0.0001."
         );
         var rows = command.Option<long?>(
             "--rows",
-            "The approximate number of training rows, treated as public. Initial default: the true count, rounded to one significant digit."
+            "The approximate number of training rows. Differential privacy does not protect this number. If never set, it is the actual row count, rounded to one significant digit."
         );
         var lift = command.Option<bool>(
             "--lift",
-            "Make the dataset's rows readable again. The record of spent privacy budget is kept."
+            "Make the dataset non-private, so that its rows can be read again. The privacy budget already spent is not reset."
         );
         return command.Runs(async session =>
         {

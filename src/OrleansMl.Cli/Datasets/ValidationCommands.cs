@@ -59,7 +59,7 @@ internal static class ValidationCommands
     {
         var command = new Command(
             "validate",
-            "Validate a version's new rows against the earlier rows; exit 1 on a blocking anomaly."
+            "Validate a dataset version's new rows against the earlier rows. Exit with code 1 on a blocking anomaly."
         ).Examples(
             "oml dataset validate parcels@2",
             "oml dataset validate march --against parcels"
@@ -71,7 +71,7 @@ internal static class ValidationCommands
         );
         var mark = command.Option<bool>(
             "--mark",
-            "Block the version if a blocking anomaly is found; otherwise mark the version as passed."
+            "Record the result on the dataset version: blocked if validation finds a blocking anomaly, otherwise passed."
         );
         return command.Runs(async session =>
         {
@@ -104,7 +104,7 @@ internal static class ValidationCommands
         SetsVerdict(
             new Command(
                 "block",
-                "Block a dataset version, so that the latest version no longer includes its rows."
+                "Block a dataset version, which removes the rows that it added from the latest version."
             ).Examples("oml dataset block parcels@2 --reason 'the scale was broken'"),
             isBlocked: true
         );
@@ -112,7 +112,7 @@ internal static class ValidationCommands
     public static Command Unblock() =>
         Unblock(
             "unblock",
-            "Unblock a dataset version, so that the latest version includes its rows."
+            "Unblock a dataset version, which restores its rows to the latest version."
         );
 
     public static Command Bless() => Unblock("bless", "The earlier name of unblock.");

@@ -37,7 +37,7 @@ internal static class ExperimentCommand
     {
         var command = new Command(
             "runs",
-            "List runs with their metrics and the parameters in which they differ."
+            "List runs with their metrics and the parameters that differ between runs."
         );
         var experiments = command.Argument<string[]>(
             "EXPERIMENTS",
@@ -116,7 +116,7 @@ internal static class ExperimentCommand
         );
         var runs = command.Argument<string[]>(
             "RUNS",
-            "The IDs or names of 1 to 50 runs. For one run, all parameters are shown.",
+            "The IDs or names of 1 to 50 runs. If you give only one run, all of its parameters are shown.",
             new ArgumentArity(1, 50)
         );
         var experiments = command.Option<string[]>(

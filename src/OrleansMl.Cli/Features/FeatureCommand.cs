@@ -15,7 +15,7 @@ internal static class FeatureCommand
     public static Command Build() =>
         new Command(
             "feature",
-            "Save, find, read and delete feature views. A view provides the same feature values, by key and time, to training and serving."
+            "Save, find, read and delete feature views. A feature view looks up features by entity key and time, so training and serving get the same values."
         )
         {
             Save(),

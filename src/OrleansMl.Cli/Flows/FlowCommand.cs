@@ -110,7 +110,7 @@ internal static class FlowCommand
         var run = command.Argument<string>("RUN", "The run's id.");
         var print = command.Option<bool>(
             "--print",
-            "Print the flow for editing instead of saving it."
+            "Print the flow's definition without saving it, so that you can edit it first."
         );
         command.Examples(
             $"oml flow from-run {Example} run-1",
@@ -247,7 +247,7 @@ internal static class FlowCommand
     {
         var command = new Command(
             "backfill",
-            "Backfill a flow over past dataset versions or schedule times, and watch it."
+            "Run a flow for past dataset versions or past scheduled times, and watch the progress."
         );
         var name = Name(command);
         var dataset = command.Option<string?>(

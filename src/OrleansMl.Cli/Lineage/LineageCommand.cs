@@ -19,7 +19,7 @@ internal static class LineageCommand
         );
         var from = command.Option<bool>(
             "--from",
-            "Show what was derived from the version. Default: show the version's sources."
+            "Show what was derived from the version. By default, the command shows what the version was created from."
         );
         command.Examples(
             "oml lineage fashion@7",

@@ -59,7 +59,7 @@ internal static class RepositoryCommands
         );
         var model = command.Argument<string?>(
             "MODEL",
-            "The model, as name or name@reference. Default: all versions that received requests.",
+            "The model, as name or name@reference. Default: all model versions that have received requests.",
             arity: ArgumentArity.ZeroOrOne
         );
         command.Examples("oml model stats", "oml model stats fashion@champion");
@@ -79,7 +79,7 @@ internal static class RepositoryCommands
     private static Argument<string> Model(Command command) =>
         command.Argument<string>(
             "MODEL",
-            "The model, as name or name@reference. A name alone selects the served version."
+            "The model, as name or name@reference. If you give only a name, the served version is used."
         );
 
     private static void Table(CliSession session, IReadOnlyList<VersionStatistics> statistics) =>

@@ -25,7 +25,7 @@ internal static class ServingCommand
         );
         var force = command.Option<bool>(
             "--force",
-            "Replace the policy even if a serving silo can't load a version."
+            "Replace the policy even if a serving silo can't load one of the policy's model versions."
         );
         command.Examples(
             "oml model serving fashion > policy.json",

@@ -51,7 +51,7 @@ internal static class TrafficCommand
     {
         var command = new Command(
             "set",
-            "Replace only the traffic section of the model's serving policy. The versions are loaded on all serving silos before the change applies."
+            "Replace only the traffic section of the model's serving policy. Before the change applies, all serving silos load the model versions that the section uses."
         );
         var model = Model(command);
         var split = command.Option<string[]>(
@@ -64,7 +64,7 @@ internal static class TrafficCommand
         );
         var none = command.Option<bool>(
             "--none",
-            "Remove the traffic section. The model then serves its champion, or its latest version if it has no champion."
+            "Remove the traffic section. Requests then go to the model's champion, or to the latest version if there is no champion."
         );
         var force = command.Option<bool>(
             "--force",
@@ -140,7 +140,7 @@ internal static class TrafficCommand
         var model = Model(command);
         var reason = command.Option<string?>(
             "--reason",
-            "The reason for this action. It is recorded in the alias history."
+            "The reason for this action. The reason is recorded in the history of the model's aliases."
         );
         command.Examples($"oml model traffic {name} fashion --reason 'looks fine'");
         return command.Shows(

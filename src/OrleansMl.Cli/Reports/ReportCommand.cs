@@ -15,7 +15,7 @@ internal static class ReportCommand
     {
         var command = new Command(
             "report",
-            "Report on a model version: findings, performance, debugging, interpretability, robustness and privacy. Without options, the stored report is shown."
+            "Report on a model version: findings, performance, debugging, interpretability, robustness and privacy. Without options, this command shows the version's stored report."
         );
         var model = command.Argument<string>(
             "MODEL",
@@ -30,7 +30,7 @@ internal static class ReportCommand
             "--export DIR",
             "Also write the report's tables and per-row values, such as SHAP values and losses, as CSV files."
         );
-        var again = command.Option<bool>("--again", "Compute the report even if it is stored.");
+        var again = command.Option<bool>("--again", "Compute the report again, even if a stored report exists.");
         var html = command.Option<string?>(
             "--html FILE",
             "Also save the report as one self-contained HTML file with plots."

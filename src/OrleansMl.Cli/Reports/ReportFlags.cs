@@ -25,7 +25,7 @@ internal static class ReportFlags
         );
         var split = command.Option<string?>(
             "--split",
-            "The split to evaluate on. Default: the held-out rows of the training dataset, or all rows of another dataset."
+            "The split to evaluate on. Default: the held-out rows if you evaluate on the training dataset, otherwise all rows."
         );
         split.AcceptOnlyFromAmong("test", "validation", "train", "all");
         var groups = command.Option<string[]>(

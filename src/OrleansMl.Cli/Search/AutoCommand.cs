@@ -50,7 +50,7 @@ internal static class AutoCommand
         );
         var seed = command.Option(
             "--seed",
-            "Random seed. The same seed produces the same trials.",
+            "Random seed. The same seed produces the same search trials.",
             otherwise: 42L
         );
         var save = command.Option<string?>(

@@ -112,7 +112,7 @@ internal static class SearchCommand
     private static Command Best()
     {
         var (command, id) = (
-            new Command("best", "Write the configuration or parameters that a search chose."),
+            new Command("best", "Output the best configuration or parameters that a search found."),
             default(Argument<string>)
         );
         id = command.Argument<string>("SEARCH", "The search's id.");

@@ -17,7 +17,7 @@ internal static class EvaluateCommand
         );
         var model = command.Argument<string>(
             "MODEL",
-            "The model, as name or name@reference. Without a reference, the champion is used. If there is no champion, the newest version is used."
+            "The model, as name or name@reference. If you give only a name, the champion version is used. If there is no champion, the newest version is used."
         );
         var file = command.Argument<string?>(
             "FILE",
@@ -30,7 +30,7 @@ internal static class EvaluateCommand
         );
         var split = command.Option(
             "--split",
-            "The split to evaluate. Results are compared with the accuracy that training reported for this split.",
+            "The split to evaluate. The measured accuracy is compared with the accuracy that training reported for this split.",
             otherwise: "test"
         );
         split.AcceptOnlyFromAmong("train", "validation", "test");
@@ -62,7 +62,7 @@ internal static class EvaluateCommand
         });
         var check = command.Option<bool>(
             "--check",
-            "Exit with code 1 if the scores differ from those reported by training. The accuracy must match exactly."
+            "Exit with code 1 if the scores differ from those reported by training. The check allows no difference in accuracy."
         );
         var minimum = command.Option<double?>(
             "--min-accuracy 0…1",

@@ -14,7 +14,7 @@ internal static class FeedbackCommand
     {
         var command = new Command(
             "feedback",
-            "Report the actual outcomes of predictions. Each prediction accepts one outcome."
+            "Report the actual outcomes of predictions. Only one outcome is recorded per prediction."
         );
         var model = command.Argument<string>("MODEL", "The model's name.");
         var prediction = command.Option<string?>(

@@ -53,7 +53,7 @@ internal static class PredictCommand
         );
         var baseline = command.Option(
             "--baseline",
-            "The reference value that --explain substitutes for a feature: the training mean, or zero.",
+            "The baseline that --explain compares each feature value with: the feature's training mean, or zero.",
             otherwise: "mean"
         );
         baseline.AcceptOnlyFromAmong("mean", "zero");

@@ -32,7 +32,7 @@ internal static class TrainCommand
         );
         var reuse = command.Option<bool>(
             "--reuse",
-            "Reuse an earlier run with the same configuration and data, if there is one, instead of training again."
+            "If an earlier run has the same configuration and data, reuse that run instead of training again."
         );
         var check = command.Option<bool>(
             "--check",

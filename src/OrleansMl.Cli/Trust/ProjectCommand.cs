@@ -157,7 +157,7 @@ internal static class ProjectCommand
     {
         var kind = command.Argument<string>(
             "KIND",
-            "dataset, feature-view, labeling, model or topic."
+            "The kind of resource: dataset, feature-view, labeling, model or topic."
         );
         kind.AcceptOnlyFromAmong([.. ResourceKinds.Shareable.Keys]);
         var name = command.Argument<string>("NAME", "The resource's name, without a version.");

@@ -87,7 +87,7 @@ internal static class WorkCommand
     {
         var command = new Command(
             "submit",
-            "Submit a custom task. The task's kind must be registered on your silos."
+            "Submit a custom task. The C# class that implements this kind of task must be registered on your silos."
         );
         var kind = command.Argument<string>("KIND", "The kind of task.");
         var file = command.Argument<string>(
@@ -112,7 +112,7 @@ internal static class WorkCommand
         );
         var accelerator = command.Option<string?>(
             "--accelerator",
-            "Run the task on a training silo, in a compute slot that has this accelerator. Default: a slot dedicated to this kind of task."
+            "Run the task on a training silo, in a compute slot that has this accelerator. By default, the task runs in a slot dedicated to tasks of its kind."
         );
         accelerator.AcceptOnlyFromAmong("auto", "cpu", "cuda");
         var slots = command.Option(

@@ -51,7 +51,7 @@ public sealed record RunColumn(string Kind, string Key)
         return ids.Count <= limit
             ? ids.ConvertAll(id => Parse(id, parameter))
             : throw new InvalidInputException(
-                $"{parameter}: expected at most {limit}, got {ids.Count}. Go back and select fewer."
+                $"{parameter}: expected at most {limit} columns, got {ids.Count}. Go back and select fewer."
             );
     }
 

@@ -89,7 +89,7 @@ internal static class LabelingPages
         var request =
             DocumentJson.Read<LabelChangeRequest>(
                 System.Text.Encoding.UTF8.GetBytes(form["request"].ToString())
-            ) ?? throw RequestException.Invalid("request: expected changes, got null.");
+            ) ?? throw RequestException.Invalid("request: expected label changes, got null.");
         var receipt = await ManualLabelEndpoints.StoreAsync(labeling, request, manual, context);
         return Json(context, receipt);
     }

@@ -81,7 +81,7 @@ public static partial class CodeArchive
         catch (Exception error) when (error is InvalidDataException or NotSupportedException)
         {
             throw new InvalidInputException(
-                $"Expected a ZIP file, or a single file with its name in '?name='. {error.Message}",
+                $"Expected a ZIP file, or a single file named by the query parameter 'name'. {error.Message}",
                 error
             );
         }

@@ -31,7 +31,7 @@ public static class DatasetSchemas
                 var got =
                     added.FirstOrDefault(c => c.Name == expected.Name)
                     ?? throw new InvalidInputException(
-                        $"Cannot append to {parent.Id}: expected a column '{expected.Name}' ({Describe(expected)}), got only {Names(added)}."
+                        $"Cannot append to {parent.Id}: expected a column '{expected.Name}' ({Describe(expected)}), but the new rows have only {Names(added)}."
                     );
                 if (Widens(expected, got))
                     return Widen(parent, expected) with

@@ -81,7 +81,7 @@ public sealed class SplitAssigner
             );
         if (policy.Time is not null && policy.Time == policy.Group)
             throw new InvalidInputException(
-                $"splits: expected different time and group columns, got '{policy.Time}' for both. You do not need a group column to keep rows with equal times in the same split."
+                $"splits: expected different time and group columns, got '{policy.Time}' for both. Remove the group column: rows with equal times already stay in the same split."
             );
     }
 

@@ -70,7 +70,7 @@ public static class EventChecks
         Ranges(spec);
         if (string.IsNullOrEmpty(spec.Start))
             throw new InvalidInputException(
-                "start: expected earliest, latest, a timestamp or positions, got nothing."
+                "start: expected earliest, latest, a timestamp or partition positions, got an empty value."
             );
     }
 

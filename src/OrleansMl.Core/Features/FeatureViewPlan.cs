@@ -132,7 +132,7 @@ public sealed record FeatureViewPlan
             && mentioned.FirstOrDefault(column => column.Kind is ColumnKind.Vector) is { } vector
         )
             throw new InvalidInputException(
-                $"Column '{vector.Name}' of {table} holds vectors, and a view with a topic cannot read vector columns. Put this column in a separate view that reads only the dataset."
+                $"Column '{vector.Name}' of {table} holds vectors, and a view with a topic cannot read vector columns. Put this column in a separate feature view that has no topic."
             );
         return new FeatureViewPlan
         {

@@ -34,7 +34,7 @@ internal static class ProtobufFields
                 ReadVarint(stream);
         }
         if (stream.Position != messageEnd)
-            throw new InvalidDataException($"a message extends past its end at byte {messageEnd}.");
+            throw new InvalidDataException($"a protobuf message extends past its declared end at byte {messageEnd}.");
     }
 
     /// <summary>A whole number, from here.</summary>
@@ -51,7 +51,7 @@ internal static class ProtobufFields
                 return (long)value;
         }
         throw new InvalidDataException(
-            $"the number before byte {stream.Position} is not terminated."
+            $"the protobuf varint before byte {stream.Position} is too long."
         );
     }
 

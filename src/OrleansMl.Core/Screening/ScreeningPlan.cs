@@ -116,7 +116,7 @@ public sealed record ScreeningPlan(
             );
         if (dataset.Rows * classes > MaxPredictions)
             throw new InvalidInputException(
-                $"Screening supports at most {MaxPredictions:N0} rows × classes, but {dataset.Id} has {dataset.Rows:N0} rows and {classes:N0} classes. Split the dataset and screen each part."
+                $"Screening requires rows × classes to be at most {MaxPredictions:N0}, but {dataset.Id} has {dataset.Rows:N0} rows and {classes:N0} classes. Split the dataset and screen each part."
             );
     }
 

@@ -34,7 +34,7 @@ public static class ConditionCheck
 
         if (errors.Count > 0)
             throw new InvalidInputException(
-                $"Correct the conditions in the dataset's expectations. {string.Join(' ', errors)}"
+                $"The dataset's expectations contain invalid conditions. {string.Join(' ', errors)}"
             );
     }
 }

@@ -12,7 +12,7 @@ public static class WatchCounts
         ArgumentNullException.ThrowIfNull(b);
         if (a.Features.Count != b.Features.Count)
             throw new ArgumentException(
-                $"Expected {a.Features.Count} inputs and outputs, got {b.Features.Count}.",
+                $"Expected statistics for {a.Features.Count} monitored inputs and outputs, got {b.Features.Count}.",
                 nameof(b)
             );
         return new WindowCounts

@@ -57,7 +57,7 @@ internal sealed record IdxPair(IdxFile Images, IdxFile? Labels) : IDisposable
         }
         if (labels.Count > 0)
             throw new InvalidInputException(
-                $"{labels[0].Name}: expected a matching image file, named with 'images' in place of 'labels'; got {Names(images)}."
+                $"{labels[0].Name}: expected a matching image file, whose name has 'images' in place of 'labels'; got {Names(images)}."
             );
         // Training rows first, in whatever order the files were named.
         return [.. pairs.OrderBy(p => DatasetSplits.OfFileName(p.Images.Name) ?? 0)];

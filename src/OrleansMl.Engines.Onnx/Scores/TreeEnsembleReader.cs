@@ -174,7 +174,7 @@ internal sealed class TreeEnsembleReader
         }
         return sorted.Count == parents.Count
             ? sorted
-            : throw new InvalidDataException("a tree has a cycle");
+            : throw new InvalidDataException("a decision tree has a cycle");
     }
 
     private int[] ChildrenOf(int node) => node < 0 ? [] : [_left[node], _right[node]];

@@ -64,7 +64,7 @@ internal sealed partial class OnnxInferenceEngine : IScoreLayerReader
         catch (OnnxRuntimeException error)
         {
             throw new InvalidInputException(
-                $"The model's preprocessing steps cannot be loaded alone: {error.Message}",
+                $"The model's preprocessing steps cannot be loaded separately from the rest of the model: {error.Message}",
                 error
             );
         }

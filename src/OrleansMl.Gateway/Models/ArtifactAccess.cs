@@ -31,7 +31,7 @@ internal static class ArtifactAccess
         );
         if (!isReadable || await IsPrivateAsync(owners, privateDatasets, context.RequestAborted))
             throw new NotFoundException(
-                $"Artifact {artifact} was not found among the files of the caller's projects."
+                $"Artifact {artifact} was not found in the projects that you can read."
             );
     }
 

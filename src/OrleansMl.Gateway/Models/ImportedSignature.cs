@@ -83,7 +83,7 @@ internal static class ImportedSignature
             )
         )
             throw new InvalidInputException(
-                $"label: {labels} labels were given, but no output of the model has {labels} columns: {string.Join(", ", signature.Outputs.Select(output => $"'{output.Name}' [{string.Join(", ", output.Shape)}]"))}."
+                $"label: {labels} class labels were given, but no output of the model has {labels} columns: {string.Join(", ", signature.Outputs.Select(output => $"'{output.Name}' [{string.Join(", ", output.Shape)}]"))}."
             );
     }
 
@@ -93,7 +93,7 @@ internal static class ImportedSignature
         {
             if (!CanMiss(found))
                 throw new InvalidInputException(
-                    $"missing: the input '{name}' is {found.Datatype}, which cannot represent missing values. Missing values require FP16, BF16, FP32 or FP64 (sent as NaN), or BYTES (sent as an empty string)."
+                    $"missing: the input '{name}' has the type {found.Datatype}, which cannot represent missing values. Missing values require FP16, BF16, FP32 or FP64 (sent as NaN), or BYTES (sent as an empty string)."
                 );
         }
         else if (name != All)

@@ -53,7 +53,7 @@ internal static class ImportedTable
                 .Inputs.Any(input => (input.Column ?? input.Name) == target)
         )
             throw new InvalidInputException(
-                $"target: '{target}' is one of the model's input columns."
+                $"target: '{target}' is one of the model's input columns, so it cannot also be the target."
             );
 
         var predicted =
@@ -63,7 +63,7 @@ internal static class ImportedTable
                 output.Shape is [_, var width] && width == signature.ClassLabels.Count
             )
             ?? throw new InvalidInputException(
-                $"target: no output of the model has one value per row to compare with '{target}'. If the model returns class scores, also pass its class labels."
+                $"target: the model cannot be evaluated against '{target}', because no output has one value per row. If the model returns class scores, also pass its class labels."
             );
         return signature with
         {
@@ -103,7 +103,7 @@ internal static class ImportedTable
             List<string> own = [.. columns.Skip(next).Take((int)width)];
             if (name is not null && !own.Contains(name))
                 throw new InvalidInputException(
-                    $"columns: '{name}' matches the input '{input.Name}' by name, but not by position. List the columns in the order of the inputs: {ImportedColumns.Quote(inputs.ConvertAll(other => other.Name))}."
+                    $"columns: '{name}' matches the name of the input '{input.Name}', but is listed in the position of another input. List the columns in the order of the inputs: {ImportedColumns.Quote(inputs.ConvertAll(other => other.Name))}."
                 );
             assigned.Add(ImportedColumns.Assign(input, own));
             next += own.Count;

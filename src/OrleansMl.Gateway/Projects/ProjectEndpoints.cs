@@ -122,14 +122,14 @@ internal static class ProjectEndpoints
     {
         if (await contents.FindPrefixedAsync(name, cancellationToken) is { } resource)
             throw new ConflictException(
-                $"Project '{name}' cannot be created: {resource} belongs to the default project and would move to the new project. Choose another project name."
+                $"Project '{name}' cannot be created: {resource} would move from the default project to the new project, because its name starts with '{name}.'. Choose another project name."
             );
 
         foreach (var kind in new[] { ResourceKind.Flow, ResourceKind.Task })
         {
             if (await contents.ExistsAsync(kind, name, cancellationToken))
                 throw new ConflictException(
-                    $"Project '{name}' cannot be created: the prefix '{name}.' is already used for the task IDs of {kind.Noun()} '{name}' in the default project. Choose another project name."
+                    $"Project '{name}' cannot be created: the default project has the {kind.Noun()} '{name}', whose task IDs already start with '{name}.'. Choose another project name."
                 );
         }
     }

@@ -27,7 +27,7 @@ internal static class ReportAccess
                 .DescribeVersionAsync(id.Version, context.RequestAborted);
             if (dataset?.Policy is not null)
                 throw new AccessRefusedException(
-                    $"The report on {report.Model} shows rows of '{id.Name}', which is now private. Compute a report on another dataset."
+                    $"The report on {report.Model} cannot be shown: it contains rows of dataset '{id.Name}', which is now private. Compute a report on another dataset."
                 );
         }
     }

@@ -35,7 +35,7 @@ internal sealed class BinaryTensors(ReadOnlyMemory<byte> bytes, TensorMemory mem
     {
         if (_rest.Length > 0)
             throw new InvalidInputException(
-                $"{_rest.Length} bytes after the JSON do not belong to any tensor. Each binary input must declare its size in the parameter binary_data_size."
+                $"{_rest.Length} bytes after the request's JSON header do not belong to any tensor. Each binary input must declare its size in the parameter binary_data_size."
             );
     }
 

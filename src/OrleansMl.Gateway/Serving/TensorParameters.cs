@@ -27,7 +27,7 @@ internal readonly record struct TensorParameters(int Classes, bool? IsBinary, lo
                     || classes < 1
                 )
                     throw new InvalidInputException(
-                        $"{where}: expected 'classification' to be a number of classes, 1 or more."
+                        $"{where}: expected the parameter 'classification' to be an integer, 1 or more (the number of top classes to return)."
                     );
                 read = read with { Classes = classes };
             }

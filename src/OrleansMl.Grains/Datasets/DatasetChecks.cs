@@ -49,7 +49,7 @@ internal static class DatasetChecks
 
         if (commit is { ParentShards: not null, AppendTo: null })
             throw new InvalidInputException(
-                $"dataset '{name}': only an append can replace the shards of the parent version."
+                $"dataset '{name}': the commit replaces a parent version's shards, but names no parent version to append to."
             );
         if (commit.NewShards.Count == 0)
             throw new InvalidInputException($"dataset '{name}': the commit contains no shards.");

@@ -108,7 +108,7 @@ internal sealed partial class DatasetGrain
     {
         if ((commit.AppendTo ?? 0) != LatestVersion)
             throw new ConflictException(
-                $"The newest version of dataset '{Name}' is now {LatestVersion}; repeat the command."
+                $"Dataset '{Name}' changed while the command was running. Its newest version is now {LatestVersion}; repeat the command."
             );
 
         // Silos of release 0.2.0 would lose the verdicts of a pending commit, and the import version of shards.

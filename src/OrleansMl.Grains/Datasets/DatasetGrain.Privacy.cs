@@ -39,7 +39,7 @@ internal sealed partial class DatasetGrain
             is true
             ? ReadVersionAsync(version, cancellationToken)
             : throw new AccessRefusedException(
-                $"Run '{run}' has not been charged to the privacy budget of dataset '{Name}'. Submit a new run."
+                $"Run '{run}' cannot read dataset '{Name}', because the run has not been charged to the privacy budget. Submit a new run."
             );
 
     public async Task ChargeAsync(BudgetCharge charge, CancellationToken cancellationToken)
@@ -107,7 +107,7 @@ internal sealed partial class DatasetGrain
         var state = _state.Current;
         if (state.Expectations is not null)
             throw new ConflictException(
-                $"Dataset '{Name}' has expectations, and validation reports would reveal its rows. Remove the expectations with 'oml dataset expect {Name} --nothing', and try again."
+                $"Dataset '{Name}' cannot be made private while it has expectations, because their validation reports would reveal its rows. Remove the expectations with 'oml dataset expect {Name} --nothing', and try again."
             );
 
         HashSet<string> charged = [.. (state.Privacy?.Charges ?? []).Select(c => $"run/{c.Run}")];
@@ -179,7 +179,7 @@ internal sealed partial class DatasetGrain
     {
         if (Policy is not null)
             throw new AccessRefusedException(
-                $"Dataset '{Name}' is private: its rows and statistics are not available to anyone. It can only be trained on with differential privacy; see 'oml dataset privacy {Name}'."
+                $"Dataset '{Name}' is private: its rows and statistics are not available to anyone. The dataset can only be trained on with differential privacy; see 'oml dataset privacy {Name}'."
             );
     }
 

@@ -275,7 +275,7 @@ internal sealed partial class DatasetGrain(
             throw VersionNotFound(appendTo);
         if (appendTo != LatestVersion)
             throw new ConflictException(
-                $"Rows can only be appended to the newest version of dataset '{Name}', which is {LatestVersion}, not {appendTo}; import again."
+                $"Rows can only be appended to the newest version of dataset '{Name}', which is {LatestVersion}, not {appendTo}. Repeat the import to append to the newest version."
             );
 
         return await VersionGrain(appendTo).GetAsync(cancellationToken)

@@ -35,7 +35,7 @@ internal static class ModelChecks
         var bytes = JsonSerializer.SerializeToUtf8Bytes(registration, ContractsJson.Options).Length;
         if (bytes > maxBytes)
             throw new InvalidInputException(
-                $"model '{name}': expected a registration of at most {maxBytes} bytes as JSON, got {bytes}; shorten the model's class labels, scores or configuration."
+                $"model '{name}': expected at most {maxBytes} bytes of version metadata as JSON, got {bytes}; shorten the model's class labels, scores or configuration."
             );
 
         return PromotionPolicy.Parse(registration.PromotionRules);

@@ -33,7 +33,7 @@ internal sealed class ModelVersionGrain(
     {
         if (version.Id.ToString() != this.GetPrimaryKeyString())
             throw new InvalidInputException(
-                $"model version {this.GetPrimaryKeyString()} can't store the record of a different version, {version.Id}."
+                $"expected the record of model version {this.GetPrimaryKeyString()}, got the record of {version.Id}."
             );
 
         if (_state.Current.Version is { } existing)

@@ -271,7 +271,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     {
         if (end.Outcome is AttemptOutcome.Running or AttemptOutcome.Succeeded)
             throw new InvalidInputException(
-                $"{_names.Noun} '{Id}': the outcome cannot be '{end.Outcome}', because the attempt ended without a result."
+                $"{_names.Noun} '{Id}': an attempt that ended without a result cannot have the outcome '{end.Outcome}'."
             );
 
         var course = State.Course;

@@ -33,7 +33,7 @@ public sealed class CodeAccess(
         var owner = string.IsNullOrEmpty(json) ? null : TaskOwner.FromJson(json);
         if (owner?.ToGrant().Has(Permission.RunCode, project) is not true)
             throw new AccessRefusedException(
-                $"'{name}' runs code, which requires one of the roles {RolePermissions.RolesWith(Permission.RunCode)} in project '{project}'. A request can never run code if it uses a task's token or is a cross-origin browser request."
+                $"'{name}' runs code, which requires one of the roles {RolePermissions.RolesWith(Permission.RunCode)} in project '{project}'. Cross-origin browser requests and requests that use a task's token can never run code."
             );
 
         owner.RequireValidKey(keys, time.GetUtcNow());

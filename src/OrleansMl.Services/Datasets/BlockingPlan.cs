@@ -87,7 +87,7 @@ internal sealed class BlockingPlan(
             .SetEquals(_shards.Select(part => part.Import));
         if (NeedsVersion && _shards.Count == 0)
             throw new ConflictException(
-                $"{newest!.Id} still contains the blocked rows. Removing the blocked rows would leave the dataset empty. Delete {newest.Id} first."
+                $"{newest!.Id} still contains the blocked rows. They cannot be removed, because the dataset would then be empty. Delete {newest.Id} first."
             );
     }
 
@@ -235,7 +235,7 @@ internal sealed class BlockingPlan(
     {
         if (dataset.Versions.Any(other => other > version.Id.Version && !_blocked.Contains(other)))
             throw new ConflictException(
-                $"{version.Id} contains {version.Source}. Later versions contain the same rows, so these rows cannot be blocked or unblocked separately."
+                $"{version.Id} contains {version.Source}. Later versions contain the same rows, so this version cannot be blocked or unblocked separately."
             );
     }
 

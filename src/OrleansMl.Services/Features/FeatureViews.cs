@@ -382,7 +382,7 @@ public sealed class FeatureViews(
     {
         if (of.Model is not null)
             throw new InvalidInputException(
-                $"view: {of.Id} contains model predictions and cannot be the source of a derived view. Specify the model itself as the source. Alternatively, use a view that reads a dataset or topic."
+                $"view: {of.Id} contains model predictions and cannot be the source of a derived view. Specify the model itself as the source, or use a view that reads a dataset or topic."
             );
         IReadOnlyList<DatasetColumn> schema =
         [
@@ -407,7 +407,7 @@ public sealed class FeatureViews(
         }
         if (expressions.Count == 0)
             throw new InvalidInputException(
-                $"features: expected at least one feature to compute from {of.Id}."
+                $"features: expected at least one feature to compute from the source view {of.Id}."
             );
         sql.Prepare(schema, expressions).Dispose();
         return new ResolvedFeatureView(id, view)

@@ -107,7 +107,7 @@ internal sealed class ServedFeatures
         }
         if (current is null)
             throw new InvalidInputException(
-                "features: expected one or more views or features, such as carriers or carriers:late_share."
+                "features: expected one or more feature views (such as 'carriers') or features (such as 'carriers:late_share')."
             );
         Close();
         return parts;

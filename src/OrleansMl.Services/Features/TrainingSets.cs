@@ -79,7 +79,7 @@ public sealed class TrainingSets(
             );
         return await FindResultAsync(second, cancellationToken)
             ?? throw new UnavailableException(
-                $"The joined rows of task '{id}' were deleted; try again."
+                $"The result of feature join task '{id}' was deleted; try again."
             );
     }
 

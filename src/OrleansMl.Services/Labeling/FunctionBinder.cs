@@ -43,7 +43,7 @@ public sealed class FunctionBinder(
         };
         if (rule.Vote is { } name && !classes.Names.Contains(name))
             throw new InvalidInputException(
-                $"The function votes for '{name}', which is not one of the classes{NearestName.Hint(name, classes.Names)}"
+                $"The function assigns the label '{name}', which is not one of the classes{NearestName.Hint(name, classes.Names)}"
             );
 
         var vote = rule.Vote is null ? null : classes.Find(rule.Vote);
@@ -112,7 +112,7 @@ public sealed class FunctionBinder(
     {
         if (table.Rows > MaxLookupRows)
             throw new InvalidInputException(
-                $"Expected a lookup dataset of at most {MaxLookupRows:N0} rows, got {table.Rows:N0} in {table.Id}. Keep only the rows that should vote."
+                $"Expected a lookup dataset of at most {MaxLookupRows:N0} rows, got {table.Rows:N0} in {table.Id}. Remove the rows that the labeling function does not need."
             );
 
         List<DatasetColumn> keys =

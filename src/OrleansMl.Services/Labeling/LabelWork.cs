@@ -237,7 +237,7 @@ public sealed class LabelWork(
             && (existing.Origin?.LabelingInputs is null || output == resolved.Dataset.Id.Name)
         )
             throw new InvalidInputException(
-                $"The labeled rows would replace the dataset '{output}', which contains other data. Set another 'output' in labeling '{name}', or delete that dataset."
+                $"The labeled rows would replace the dataset '{output}', which contains other data. Delete that dataset, or set 'output' in labeling '{name}' to another dataset name."
             );
     }
 

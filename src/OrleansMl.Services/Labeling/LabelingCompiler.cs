@@ -75,7 +75,7 @@ public sealed class LabelingCompiler(
             );
         if (output == document.Dataset.Name)
             throw new InvalidInputException(
-                $"output: the labeled rows would replace their source, '{output}'. Choose another dataset."
+                $"output: the labeled rows would replace their source dataset, '{output}'. Choose another output dataset."
             );
     }
 
@@ -87,11 +87,11 @@ public sealed class LabelingCompiler(
     {
         if (!labeling.Key.SequenceEqual(previous.Key))
             throw new ConflictException(
-                $"Labeling '{labeling.Name}' has manual labels that identify their rows by {string.Join(", ", previous.Key.Take(20))}, so its key cannot change. Keep the key columns, or save the document under a new name."
+                $"Labeling '{labeling.Name}' has manual labels that identify their rows by {string.Join(", ", previous.Key.Take(20))}, so its key cannot change. Keep the key columns, or save the labeling under a new name."
             );
         if (labels.Values.Except(labeling.Classes).FirstOrDefault() is { } removed)
             throw new ConflictException(
-                $"Labeling '{labeling.Name}' has manual labels of class '{removed}', so that class cannot be removed. Relabel those rows first, or save the document under a new name."
+                $"Labeling '{labeling.Name}' has manual labels of class '{removed}', so that class cannot be removed. Relabel those rows first, or save the labeling under a new name."
             );
     }
 
@@ -158,7 +158,7 @@ public sealed class LabelingCompiler(
         var parts = reference.Split(':', '@');
         if (parts[0] == user && parts.Length < 3)
             throw new InvalidInputException(
-                $"use: '{reference}' refers to this labeling itself. Name another labeling, or an earlier version such as {user}:FUNCTION@1."
+                $"use: '{reference}' refers to this labeling itself. Specify a function of another labeling, or an earlier version of the function, such as {user}:FUNCTION@1."
             );
 
         var grain = grains.GetGrain<ILabelingGrain>(parts[0]);

@@ -84,7 +84,7 @@ public sealed class Labelings(
                 );
                 if (bound.Columns.Any(column => column.Name == labeling.KnownLabels))
                     throw new InvalidInputException(
-                        $"The function reads '{labeling.KnownLabels}', the column of known labels, so its accuracy would be meaningless. Use other columns."
+                        $"The function reads '{labeling.KnownLabels}', the column of known labels, so the function's measured accuracy would be meaningless. Use other columns."
                     );
 
                 functions.Add(bound);

@@ -188,7 +188,7 @@ public sealed class LimitRegistry(
         cancellationToken.ThrowIfCancellationRequested();
         subject.Refused();
         throw new UnavailableException(
-            $"This silo could not check the usage limits of {subject.Name} with the rest of the cluster. Try again, or use another silo.",
+            $"This silo could not reach the rest of the cluster to check the usage limits of {subject.Name}. Try again, or use another silo.",
             why ?? new TimeoutException()
         )
         {

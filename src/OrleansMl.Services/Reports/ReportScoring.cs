@@ -84,7 +84,7 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
         var (reader, column) = (data.Reader, data.Target.Truth.Name);
         if (data.Evaluated.Count == 0)
             throw new InvalidInputException(
-                $"{context.Dataset!.Id} has no rows with a value in '{column}' in the split '{data.Selection.Split}'."
+                $"{context.Dataset!.Id} has no rows to evaluate: the split '{data.Selection.Split}' has no values in column '{column}'."
             );
         if (reader.Classes.Count > Math.Max(MaxClasses, reader.ModelClassCount))
             throw new InvalidInputException(
@@ -96,7 +96,7 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
             && data.Evaluated.Targets.All(target => target >= reader.ModelClassCount)
         )
             throw new InvalidInputException(
-                $"None of the labels in '{column}' ({Quote(reader.Classes.Skip(reader.ModelClassCount))}) is a class of {context.Version.Id} ({Quote(reader.Classes.Take(reader.ModelClassCount))}). Choose another column (--label), or import the model with --labels."
+                $"None of the labels in '{column}' ({Quote(reader.Classes.Skip(reader.ModelClassCount))}) is a class of {context.Version.Id} ({Quote(reader.Classes.Take(reader.ModelClassCount))}). Choose another label column with --label, or import the model again and list its classes with --labels."
             );
     }
 

@@ -86,7 +86,7 @@ internal sealed class TestTrainings : IAsyncDisposable
         return difference <= Tolerance
             ? Describe(model, $", and match the CPU-trained model within {difference:0.0e0}")
             : throw new DeviceFailureException(
-                $"The model trained on '{device}' differs from the CPU-trained model by {difference:0.0e0} in a predicted probability, expected at most {Tolerance}. Check the GPU and its driver."
+                $"The models trained on '{device}' and on the CPU predict probabilities that differ by up to {difference:0.0e0}; the tolerance is {Tolerance}. Check the GPU and its driver."
             );
     }
 

@@ -128,7 +128,7 @@ internal sealed partial class PeerArtifactStore(
             catch (ArtifactNotFoundException)
             {
                 throw new ArtifactCorruptException(
-                    $"{damaged.Message} No other silo has it.",
+                    $"{damaged.Message} No other silo has a copy of the artifact.",
                     damaged
                 );
             }

@@ -369,7 +369,7 @@ internal sealed class SqlEventLog(
     {
         if (position.Next.Count != partitions)
             throw new InvalidInputException(
-                $"'{position}' is not a valid position in topic '{topic}': expected {partitions} comma-separated numbers, got {position.Next.Count}."
+                $"'{position}' is not a valid position in topic '{topic}': expected {partitions} comma-separated numbers (one per partition), got {position.Next.Count}."
             );
     }
 }

@@ -201,7 +201,7 @@ internal sealed partial class SqlDeviceRegistry(
         );
         return id is null
             ? throw new OverloadedException(
-                $"Cannot add the label set {text}: devices already have {options.MaxLabelSets} distinct label sets. Omit labels that are unique to a device, or increase Storage:Federated:MaxLabelSets."
+                $"Cannot add the device labels {text}: the limit of {options.MaxLabelSets} distinct label combinations has been reached. Omit labels that are unique to a device, or increase Storage:Federated:MaxLabelSets."
             )
             : _labelSets.GetOrAdd(text, Convert.ToInt32(id));
     }

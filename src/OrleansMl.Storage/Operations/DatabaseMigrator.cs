@@ -106,7 +106,7 @@ internal sealed partial class DatabaseMigrator(
             {
                 if (row.Sha256 != migration.Sha256)
                     throw new ConflictException(
-                        $"Migration {migration.Version} ({row.Name}) of the database {database.Location} differs from this build's: expected digest {migration.Sha256}, found {row.Sha256}. Run the build that created the database, or restore a backup."
+                        $"Migration {migration.Version} ({row.Name}) of the database {database.Location} differs from this build's migration: expected digest {migration.Sha256}, found {row.Sha256}. Run the build that created the database, or restore a backup."
                     );
                 if (finish && row.Version < 0)
                     await connection.RunAsync(

@@ -101,7 +101,7 @@ internal sealed partial class SqlTrackingStore
             )
             ?? await FindAsync()
             ?? throw new ConflictException(
-                $"Project '{project}' needs the name '{name}' for its default experiment, but another experiment has it. Rename that experiment."
+                $"Project '{project}' needs the name '{name}' for its default experiment, but another experiment already has that name. Rename that experiment."
             );
 
         async Task<Experiment?> FindAsync() =>

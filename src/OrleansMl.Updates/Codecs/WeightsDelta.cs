@@ -95,7 +95,7 @@ public static class WeightsDelta
             delta.ReadAtLeast(head, head.Length, throwOnEndOfStream: false) < head.Length
             || !head.AsSpan().StartsWith(Magic)
         )
-            throw new InvalidDataException("The delta does not start with a valid header.");
+            throw new InvalidDataException("The weights delta does not start with a valid header.");
         try
         {
             using var packed = new ZLibStream(delta, CompressionMode.Decompress, leaveOpen: true);
@@ -116,7 +116,7 @@ public static class WeightsDelta
         }
         catch (EndOfStreamException error)
         {
-            throw new InvalidDataException("The delta or the old weights are truncated.", error);
+            throw new InvalidDataException("Cannot apply the weights delta: the delta or the previous weights are truncated.", error);
         }
         var hashes = head.AsSpan(Magic.Length);
         Check(old, hashes[..SHA256.HashSizeInBytes], "old");

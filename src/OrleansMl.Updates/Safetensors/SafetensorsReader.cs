@@ -153,7 +153,7 @@ internal static class SafetensorsReader
         }
         if (json.TokenType is not JsonTokenType.EndArray)
             throw new InvalidDataException(
-                $"The array '{what}' has a {json.TokenType} among its numbers. Only integers are allowed."
+                $"The array '{what}' must contain only integers, but contains a JSON token of type {json.TokenType}."
             );
         return numbers;
     }
@@ -189,7 +189,7 @@ internal static class SafetensorsReader
         }
         if (place != bytes)
             throw new InvalidDataException(
-                $"its arrays take {place} bytes, but {bytes} bytes follow the header."
+                $"the header declares {place} bytes of tensor data, but {bytes} bytes follow the header."
             );
     }
 }

@@ -78,7 +78,7 @@ public sealed class RingQuantizer
         var fits = LargestWeight(clients, noise);
         if (maxWeight > fits)
             throw new ArgumentException(
-                $"A ring of {RingBits} bits can't hold the sum of {clients} updates of {Levels} levels with weights up to {maxWeight}: "
+                $"Secure aggregation's ring of {RingBits} bits can't hold the sum of {clients} updates with {Levels} quantization levels and weights up to {maxWeight}: "
                     + (
                         fits > 0
                             ? $"the largest weight that avoids overflow is {fits}. Lower work.max_examples or secure.levels. Alternatively, set ring_bits: 64."

@@ -81,7 +81,7 @@ public static class ShamirShares
                 var distance = place ^ (holders[j] + 1);
                 if (distance == 0)
                     throw new ArgumentException(
-                        $"Holder {holders[i]} is listed twice.",
+                        $"Secret share holder {holders[i]} is listed twice.",
                         nameof(holders)
                     );
                 exponent -= BinaryField16.LogarithmOf(distance);

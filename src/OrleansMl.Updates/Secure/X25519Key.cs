@@ -27,7 +27,7 @@ internal sealed class X25519Key(Key key) : IAgreementKey
         using var secret =
             KeyAgreementAlgorithm.X25519.Agree(key, other!, Exportable)
             ?? throw new InvalidDataException(
-                "A public key has low order: any key agreement with it would produce the same secret."
+                "A public key is unsafe: it has low order, so the shared secret would be predictable."
             );
         return secret.Export(SharedSecretBlobFormat.RawSharedSecret);
     }

@@ -162,7 +162,7 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
             (await Silo.Oml("feature", "publish", "w-planes")).Done().Out
         );
         Assert.Contains(
-            "Each row would read its own values",
+            "The join would leak each row's own label",
             (await Silo.Oml("work", "submit", "training-set", set)).Error
         );
     }

@@ -92,7 +92,7 @@ public sealed class ManualLabelTests(ConsoleWorld world)
             trainer.ManualLabels.ImportAsync("filed", file, null, Token)
         );
         var receipt = await Root.ImportAsync("filed", file, null, Token);
-        Assert.Contains("needs the role operator", denied.Message, StringComparison.Ordinal);
+        Assert.Contains("needs the operator role", denied.Message, StringComparison.Ordinal);
         Assert.Equal(4, receipt.Stored);
         Assert.Contains(
             "Lines left out because their label is empty: 1 (first at line 5).",

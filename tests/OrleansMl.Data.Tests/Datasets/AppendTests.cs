@@ -80,7 +80,7 @@ public sealed class AppendTests : IDisposable
     }
 
     [Theory]
-    [InlineData("a\n1\n", "expected a column 'b' (Text), got only 'a'")]
+    [InlineData("a\n1\n", "expected a column 'b' (Text), but the new rows have only 'a'")]
     [InlineData("a,b,c\n1,x,2\n", "it has no column 'c' (Integer); expected the columns 'a', 'b'")]
     public async Task Appending_other_columns_is_refused_naming_them(string text, string expected)
     {
@@ -95,7 +95,7 @@ public sealed class AppendTests : IDisposable
     {
         var parent = Import.Commit(await RunAsync("a,b\n1.5,x\n", new SplitPolicy()));
         Assert.Contains(
-            "line 2, column 'a': expected the declared kind Number",
+            "line 2, column 'a': the column is declared as Number",
             await _import.RefusalAsync(Request("a,b\nq,x\n", new SplitPolicy(), parent))
         );
         var request = Request("a,b\n1,x\n", new SplitPolicy(), parent) with

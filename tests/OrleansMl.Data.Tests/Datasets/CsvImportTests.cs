@@ -99,7 +99,7 @@ public sealed class CsvImportTests : IDisposable
                 .Kind
         );
         Assert.Contains(
-            "2.csv: column 'b' of 1.csv is missing",
+            "2.csv: column 'b' is missing, but 1.csv has it",
             await _import.RefusalAsync(
                 _import.File("1.csv", "a,b\n1,x\n"),
                 _import.File("2.csv", "a\n2\n")
@@ -129,11 +129,11 @@ public sealed class CsvImportTests : IDisposable
     [InlineData("a,b\n", "Dataset 'd': expected at least one row, got none in t.csv.")]
     [InlineData(
         "a,b\n1,2.5\n2,-inf\n",
-        "t.csv, line 3, column 'b': expected a finite number, got '-inf'. Leave the field empty if the value is missing, or treat this value as missing (missing='-inf')."
+        "t.csv, line 3, column 'b': expected a finite number, got '-inf'. Leave the field empty if the value is missing, or set the import option missing='-inf' to treat such values as missing."
     )]
     [InlineData(
         "a,b\n1,2.5\n2,1e999\n",
-        "t.csv, line 3, column 'b': expected a finite number, got '1e999'. Leave the field empty if the value is missing, or treat this value as missing (missing='1e999')."
+        "t.csv, line 3, column 'b': expected a finite number, got '1e999'. Leave the field empty if the value is missing, or set the import option missing='1e999' to treat such values as missing."
     )]
     [InlineData(
         "__split,b\n1,2\n",
@@ -215,7 +215,7 @@ public sealed class CsvImportTests : IDisposable
         );
         Assert.Contains("got Image", await RefusalAsync("a", ColumnKind.Image));
         Assert.Equal(
-            "t.csv, line 2, column 'a': expected the declared kind Integer, got 'x'. Fix the value, treat it as missing (missing='x'), or set the column's kind to Text.",
+            "t.csv, line 2, column 'a': the column is declared as Integer, got 'x'. Fix the value, treat it as missing (missing='x'), or set the column's kind to Text.",
             await RefusalAsync("a", ColumnKind.Integer)
         );
     }

@@ -19,13 +19,13 @@ internal static class ManualLabelCommands
     {
         var command = new Command(
             "next",
-            "List the rows whose labels would help most (active learning)."
+            "List the rows that would be most useful to label next (active learning)."
         ).Examples("oml label next spam", "oml label next spam --count 50 --output todo.csv");
         var name = Name(command);
         var count = command.Option("--count N", CountText, otherwise: 10);
         var order = command.Option(
             "--order",
-            "How rows are chosen. 'test' draws test rows at random; 'overlap' lists rows that others labeled.",
+            "How rows are chosen. 'test' draws test rows at random; 'overlap' lists rows that other people have labeled, to measure agreement.",
             otherwise: "active"
         );
         order.AcceptOnlyFromAmong([
@@ -59,12 +59,12 @@ internal static class ManualLabelCommands
         var label = command.Argument<string?>("CLASS", "The label.", ArgumentArity.ZeroOrOne);
         var decide = command.Option<bool>(
             "--decide",
-            "Make this label the final review decision, which overrides all other labels of the row."
+            "Make this label the row's final label, overriding all other labels of the row."
         );
-        var skip = command.Option<bool>("--skip", "Do not offer this row to you again.");
+        var skip = command.Option<bool>("--skip", "Skip the row, so that it is no longer suggested to you for labeling.");
         var remove = command.Option<bool>(
             "--remove",
-            "Remove your label or skip; with --decide, remove the review decision."
+            "Remove your label from the row, or undo --skip. With --decide, remove the review decision."
         );
 
         return command.Runs(async session =>
@@ -101,7 +101,7 @@ internal static class ManualLabelCommands
     {
         var command = new Command(
             "review",
-            "List rows whose labels are tied, disputed or probably wrong."
+            "List rows whose manual labels conflict or are probably wrong."
         ).Examples("oml label review spam");
         var name = Name(command);
         var count = command.Option("--count N", CountText, otherwise: 10);
@@ -166,7 +166,7 @@ internal static class ManualLabelCommands
         );
         var skipUnknown = command.Option<bool>(
             "--skip-unknown-rows",
-            "Skip labels whose row is not in the dataset, instead of failing."
+            "If a label's row is not in the dataset, skip the label instead of failing."
         );
         var table = TableFlags.AddTo(command);
 
@@ -196,7 +196,7 @@ internal static class ManualLabelCommands
         var file = command.Argument<string>("FILE", "The file to write.");
         var resolved = command.Option<bool>(
             "--resolved",
-            "Write one final label per row instead of every person's label. Rows with tied labels are omitted."
+            "Write one final label per row instead of every person's label. A row is omitted if its most frequent labels are tied."
         );
 
         return command.Runs(async session =>

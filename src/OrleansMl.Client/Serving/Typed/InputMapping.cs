@@ -56,7 +56,7 @@ internal sealed class InputMapping<TRow>
             var most = input.Shape.Count == 0 ? 1 : input.Shape[0];
             if (most >= 0 && rows.Count != most)
                 throw new InvalidInputException(
-                    $"'{_model.Model}@{_model.Version}' takes {most} rows at a time for the input {ModelText.Of(input)}, but the request has {rows.Count}."
+                    $"'{_model.Model}@{_model.Version}' requires exactly {most} rows per request for the input {ModelText.Of(input)}, but the request has {rows.Count}."
                 );
         }
         return [.. _columns.Select(column => column.Make(rows))];

@@ -26,7 +26,7 @@ public static class DeviceSecrets
             || length != Bytes
         )
             throw new InvalidInputException(
-                $"secret: expected {Bytes} random bytes as base64url without padding, {Base64Url.GetEncodedLength(Bytes)} characters, got {secret?.Length ?? 0} characters."
+                $"secret: expected {Bytes} random bytes as base64url without padding ({Base64Url.GetEncodedLength(Bytes)} characters), got {secret?.Length ?? 0} characters."
             );
         return SHA256.HashData(bytes).AsMemory(0, HashBytes);
     }

@@ -55,7 +55,7 @@ public sealed class LabelValidator(
         return label is null
             ? new LabelEdit(row, annotator, action, null)
             : throw new InvalidInputException(
-                $"expected no label with the action '{action.ToString().ToLowerInvariant()}', got '{RowText.Shorten(label, MaxQuoted)}'."
+                $"the action '{action.ToString().ToLowerInvariant()}' takes no label, got '{RowText.Shorten(label, MaxQuoted)}'."
             );
     }
 

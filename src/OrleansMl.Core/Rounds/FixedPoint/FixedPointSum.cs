@@ -79,7 +79,7 @@ public sealed class FixedPointSum : IDisposable
         foreach (var update in updates.Span)
             if (update.Values.Length != Elements)
                 throw new ArgumentException(
-                    $"An update has {update.Values.Length} values, but the sum has {Elements}.",
+                    $"An update has {update.Values.Length} values, but aggregation expects {Elements}.",
                     nameof(updates)
                 );
         workers.ForEach(
@@ -98,7 +98,7 @@ public sealed class FixedPointSum : IDisposable
         ArgumentNullException.ThrowIfNull(other);
         if (other.Elements != Elements)
             throw new ArgumentException(
-                $"The other sum has {other.Elements} elements, but this one has {Elements}.",
+                $"Cannot combine sums of different lengths: expected {Elements} elements, got {other.Elements}.",
                 nameof(other)
             );
         for (var window = 0; window < _begun.Length; window++)

@@ -130,7 +130,7 @@ public static class ImportedColumns
                 continue;
             if (columns.Count > 1)
                 throw new InvalidInputException(
-                    $"The columns {Quote(columns)} of {table.Name} all match the model's input '{input.Name}'. Rename one, or import the model with --columns."
+                    $"The columns {Quote(columns)} of {table.Name} all match the model's input '{input.Name}'. Rename the columns so that only one matches, or import the model with --columns."
                 );
 
             inputs[i] = Assign(input, columns);

@@ -19,7 +19,7 @@ public sealed class ThompsonSampling : IArmChooser
     {
         _arms = [.. arms];
         if (_arms.Length == 0)
-            throw new ArgumentException("At least one arm is required.", nameof(arms));
+            throw new ArgumentException("Thompson sampling requires at least one arm.", nameof(arms));
         _minShare = minShare;
         Versions = [.. _arms.Select(arm => arm.Version)];
     }

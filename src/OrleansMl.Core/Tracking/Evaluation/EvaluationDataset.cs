@@ -69,7 +69,7 @@ public sealed record EvaluationDataset(
     {
         if (experiments.FirstOrDefault(experiment => experiment.Project != Project) is { } other)
             throw new InvalidInputException(
-                $"Evaluation dataset '{Name}' belongs to project '{Project}', but experiment '{other.Name}' to '{other.Project}'. Create a dataset in each project."
+                $"Evaluation dataset '{Name}' belongs to project '{Project}', but experiment '{other.Name}' belongs to project '{other.Project}'. Create a dataset in each project."
             );
 
         List<long> all = [.. ExperimentIds.Union(experiments.Select(experiment => experiment.Id))];

@@ -28,7 +28,7 @@ public static class EvaluationRecords
     {
         if (node is not JsonObject record || record["inputs"] is not JsonObject)
             throw new InvalidInputException(
-                $"records[{index}]: expected an object whose 'inputs' is an object."
+                $"records[{index}]: expected an object with the field 'inputs', which must also be an object."
             );
 
         foreach (var name in MergedFields)

@@ -232,7 +232,7 @@ public sealed record TrainingConfig : IUsesResources
             )
         )
             throw new InvalidInputException(
-                $"the configuration '{Name}' trains on {Dataset}, got {dataset}."
+                $"the configuration '{Name}' trains on {Dataset}, but the dataset {dataset} was given."
             );
         return new TrainingRunSpec
         {

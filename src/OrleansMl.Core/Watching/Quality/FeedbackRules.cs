@@ -30,7 +30,7 @@ public static class FeedbackRules
         ArgumentNullException.ThrowIfNull(policy);
         if (outcomes.Count is < 1 or > MaxOutcomes)
             throw new InvalidInputException(
-                $"outcomes: expected 1 to {MaxOutcomes}, got {outcomes.Count}."
+                $"outcomes: expected 1 to {MaxOutcomes} outcomes, got {outcomes.Count}."
             );
         List<FeedbackEntry> entries = [];
         List<GroundTruthOutcome> truths = [];
@@ -90,7 +90,7 @@ public static class FeedbackRules
             var at = DateTimeOffset.FromUnixTimeMilliseconds(prediction.Milliseconds);
             if (prediction.Experiment > experiment || at > now + ClockSkew)
                 throw new InvalidInputException(
-                    $"{place}.prediction: {prediction} was not issued by this model: the ID does not belong to an experiment of the model, or its timestamp is in the future."
+                    $"{place}.prediction: {prediction} was not issued by this model: the ID contains an unknown experiment number or a future timestamp."
                 );
             return new FeedbackEntry(
                 outcome.Id ?? prediction.ToString(),
@@ -102,7 +102,7 @@ public static class FeedbackRules
         }
         if (outcome is not { Version: { } version, Id: { } id })
             throw new InvalidInputException(
-                $"{place}: expected a prediction ID, or a version together with an outcome ID."
+                $"{place}: expected a prediction ID, or both a model version and a unique ID for this outcome."
             );
         return version >= 1
             ? new FeedbackEntry(id, version, experiment, value, now)

@@ -106,7 +106,7 @@ internal sealed class JsonRecords(TextReader text, string name, int longest) : I
         {
             if (_end > longest)
                 throw new InvalidInputException(
-                    $"{name}, line {LineAt(0)}: expected objects of at most {longest} bytes (Data:{nameof(DataOptions.MaxRecordLength)}), got a longer one."
+                    $"{name}, line {LineAt(0)}: a JSON object exceeds the limit of {longest} bytes (Data:{nameof(DataOptions.MaxRecordLength)})."
                 );
             Array.Resize(ref _buffer, 2 * _buffer.Length);
         }

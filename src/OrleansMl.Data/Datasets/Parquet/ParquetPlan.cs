@@ -73,7 +73,7 @@ internal sealed class ParquetPlan
                 var column =
                     file.Columns.FirstOrDefault(c => c.Column.Name == s.Name)
                     ?? throw new InvalidInputException(
-                        $"{file.Name}: column '{s.Name}' of {_request.Files[0].Name} is missing. All files must have the same columns."
+                        $"{file.Name}: column '{s.Name}' is missing, but is present in {_request.Files[0].Name}. All files must have the same columns."
                     );
                 return Fit(column, s.Kind) is { } fits && fits.Column.Shape.SequenceEqual(s.Shape)
                     ? fits

@@ -209,14 +209,14 @@ internal sealed class TextSource : IRowSource
             );
         if (isInfinite && kind is (ColumnKind.Number or ColumnKind.Integer))
             return new InvalidInputException(
-                $"{place}: expected a finite number, got '{text}'. Leave the field empty if the value is missing, or treat this value as missing (missing='{text}')."
+                $"{place}: expected a finite number, got '{text}'. Leave the field empty if the value is missing, or set the import option missing='{text}' to treat such values as missing."
             );
         var fits =
             kind == ColumnKind.Integer && NumberText.IsNumber(cell)
                 ? ColumnKind.Number
                 : ColumnKind.Text;
         return new InvalidInputException(
-            $"{place}: expected the declared kind {kind}, got '{text}'. Fix the value, treat it as missing (missing='{text}'), or set the column's kind to {fits}."
+            $"{place}: the column is declared as {kind}, got '{text}'. Fix the value, treat it as missing (missing='{text}'), or set the column's kind to {fits}."
         );
     }
 

@@ -65,7 +65,7 @@ internal static class InferParameters
         return classes >= 1
             ? (int)classes
             : throw new InvalidInputException(
-                $"output '{output}': expected 'classification' to be a number of classes, 1 or more."
+                $"output '{output}': expected the parameter 'classification' to be an integer, 1 or more (the number of top classes to return)."
             );
     }
 

@@ -76,7 +76,7 @@ internal sealed class ModelRepository(
     {
         if (parameter is not "version" && !(parameter is "unload_dependents" && isFalse))
             throw new InvalidInputException(
-                $"failed to load: the parameter '{parameter}' is not supported with this value. To change a model's files, import a new version into the registry. To change its configuration, use /api/v1/models/MODEL/serving. To unload dependent models, unload each one by name."
+                $"failed to load: the parameter '{parameter}' or its value is not supported. To change a model's files, import a new version into the registry. To change its configuration, use /api/v1/models/MODEL/serving. To unload dependent models, unload each one by name."
             );
     }
 
@@ -113,7 +113,7 @@ internal sealed class ModelRepository(
             );
             if (versions.Count > limit)
                 throw new InvalidInputException(
-                    $"The repository has more than {limit} versions, the limit set by {GatewayOptions.Section}:{nameof(GatewayOptions.MaxRepositoryIndex)}. Use the paginated list at /api/v1/models."
+                    $"The model repository has more than {limit} model versions, the limit set by {GatewayOptions.Section}:{nameof(GatewayOptions.MaxRepositoryIndex)}. Use the paginated list at /api/v1/models."
                 );
             if (page.Count < Page)
                 break;

@@ -96,7 +96,7 @@ internal sealed partial class ModelServingGrain(
             && !IsUnchanged(current.Policy.Cache, cache)
         )
             throw new InvalidInputException(
-                $"cache: not supported for pipeline '{Model}', because its predictions change whenever a model in one of its steps changes. Enable caching on the pipeline's models instead."
+                $"cache: not supported for pipeline '{Model}', because cached predictions would become stale when one of its models changes. Enable caching on the pipeline's models instead."
             );
 
         await RequireSameInputsAsync(model, current.Policy, change.Policy, cancellationToken);

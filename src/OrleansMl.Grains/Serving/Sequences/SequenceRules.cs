@@ -29,7 +29,7 @@ internal static class SequenceRules
         {
             if (parameters.SequenceStep > 1)
                 throw new InvalidInputException(
-                    $"{Name(state, request)}: expected sequence_step 1 with sequence_start, got {parameters.SequenceStep}. A request that starts a sequence must be step 1."
+                    $"{Name(state, request)}: expected sequence_step 1 when sequence_start is set, got {parameters.SequenceStep}. A request that starts a sequence must be step 1."
                 );
             return DecideStart(state, request, isRepeat ? applied : null, now);
         }
@@ -38,7 +38,7 @@ internal static class SequenceRules
             return new(SequenceMove.Repeat, applied);
         if (applied is not null)
             throw new ConflictException(
-                $"{Name(state, request)}: step {applied.Step} already used this id or sequence_step, but that request had different content. Give each new request a unique id. A retry must have the same content as the original request."
+                $"{Name(state, request)}: an earlier request (step {applied.Step}) had the same 'id' or 'sequence_step' but different content. Give each new request a unique id. A retry must have the same content as the original request."
             );
 
         if (state.Runs(now))
@@ -78,7 +78,7 @@ internal static class SequenceRules
                 );
             if (!policy.ReturnState && request.Outputs.Contains(state.Output))
                 throw new InvalidInputException(
-                    $"output '{state.Output}' is sequence state, which is not returned. Remove it from the request, or set sequences.returnState."
+                    $"output '{state.Output}' is sequence state, which is not returned by default. Remove it from the request, or set sequences.returnState to true."
                 );
         }
 
@@ -193,7 +193,7 @@ internal static class SequenceRules
             bytes += output.Data.Length;
             if (bytes > policy.MaxStateBytes)
                 throw new InvalidInputException(
-                    $"The request was not applied: the resulting state exceeds {policy.MaxStateBytes} bytes (sequences.maxStateBytes), reaching {bytes} bytes at output '{output.Name}'."
+                    $"The request was not applied: the resulting state exceeds {policy.MaxStateBytes} bytes (sequences.maxStateBytes). Output '{output.Name}' brings the state to {bytes} bytes."
                 );
             next[i] = state with
             {
@@ -237,7 +237,7 @@ internal static class SequenceRules
         catch (InvalidInputException error)
         {
             throw new InvalidInputException(
-                $"The request was not applied: the resulting state is not a valid input for the next step. {error.Message}",
+                $"The request was not applied: the sequence's resulting state is not a valid input for the next step. {error.Message}",
                 error
             );
         }
@@ -256,7 +256,7 @@ internal static class SequenceRules
             var bytes = Bytes(response.Outputs);
             if (bytes > policy.MaxAnswerBytes)
                 throw new InvalidInputException(
-                    $"The request was not applied: its response has {bytes} bytes, but at most {policy.MaxAnswerBytes} can be stored for retries (sequences.maxAnswerBytes). Request fewer outputs, or omit both 'id' and 'sequence_step'."
+                    $"The request was not applied: its response has {bytes} bytes, but at most {policy.MaxAnswerBytes} can be stored for retries (sequences.maxAnswerBytes). Request fewer outputs, or omit both 'id' and 'sequence_step' so that the response is not stored."
                 );
             answers.Add(
                 new AppliedStep

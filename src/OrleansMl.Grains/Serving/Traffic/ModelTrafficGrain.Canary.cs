@@ -37,7 +37,7 @@ internal sealed partial class ModelTrafficGrain
             );
         if (command.Action != CanaryAction.RollBack && status.Phase != CanaryPhase.Running)
             throw new ConflictException(
-                $"The canary of model '{Model}' is {status.Phase}: it can only be rolled back."
+                $"The canary of model '{Model}' is in phase {status.Phase}, so it can only be rolled back."
             );
 
         var move = command.Action switch

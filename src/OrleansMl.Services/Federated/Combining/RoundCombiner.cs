@@ -196,7 +196,7 @@ public static class RoundCombiner
             {
                 if (!float.IsFinite(after[i]))
                     throw new InvalidDataException(
-                        $"Training diverged: '{NameOf(input.Layout, offset + i)}' became {after[i]} in this round. Try a smaller learning rate for the devices or for {strategy.Name}."
+                        $"Training diverged: '{NameOf(input.Layout, offset + i)}' became {after[i]} in this round. Try a smaller learning rate on the devices or in the server's strategy ({strategy.Name})."
                     );
                 var change = (double)after[i] - before[i];
                 squares += change * change;

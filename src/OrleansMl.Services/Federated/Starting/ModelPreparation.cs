@@ -54,7 +54,7 @@ internal sealed class ModelPreparation(
         var plan = await starts.FindPlanAsync(version, cancellationToken);
         if (plan?.Heads.Any(static head => head.Type is FeatureType.Representation) == true)
             throw new InvalidInputException(
-                $"{id} outputs a representation, which can only be trained in the cluster, not on devices. Start from a model that predicts a target."
+                $"{id} outputs a representation (an embedding). Such models can be trained only in the cluster, not on devices. Start from a model that predicts a target."
             );
         var model = new DevicePlanModel
         {

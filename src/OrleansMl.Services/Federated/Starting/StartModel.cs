@@ -63,7 +63,7 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
         );
         if (!same)
             throw new InvalidDataException(
-                $"New weights cannot be written into the model file of {version.Id}, because the file does not match that version's stored weights."
+                $"New weights cannot be written into the model file of {version.Id}, because the file does not match the weights stored separately for that version."
             );
     }
 

@@ -46,7 +46,7 @@ internal static class StartTraining
                     or TrainingRunPhase.Failed
                     or TrainingRunPhase.Cancelled
             } => throw new InvalidInputException(
-                $"training run '{run.Id}' ended in phase {run.Phase} without producing the initial weights. {run.Error}"
+                $"training run '{run.Id}' ended in phase {run.Phase} without producing the initial weights for the federated job. {run.Error}"
             ),
             _ => null,
         };

@@ -108,7 +108,7 @@ internal sealed class LabelWriter(ILabelLog log, LabelLedgers ledgers, ITableRea
         var other = changes.Find(edit => edit.Annotator != options.Caller).Annotator;
         if (other is not null && !options.MayImpersonate)
             throw new AccessRefusedException(
-                $"{options.File} changes labels of '{other}', but you are '{options.Caller}'. Importing labels under other people's names needs the role operator. Remove the column '{LabelColumns.Annotator}' to import the labels under your own name."
+                $"{options.File} changes labels made by '{other}', but you are '{options.Caller}'. Importing labels under other people's names needs the operator role. Remove the column '{LabelColumns.Annotator}' to import the labels under your own name."
             );
 
         if (changes.Count < edits.Count)
@@ -144,7 +144,7 @@ internal sealed class LabelWriter(ILabelLog log, LabelLedgers ledgers, ITableRea
         try
         {
             if (change?.Row is null)
-                throw new InvalidInputException("expected a change with a row, got null.");
+                throw new InvalidInputException("expected a label change that specifies a row, got null.");
 
             var row = validator.FindRow(change.Row) ?? throw validator.UnknownRow(change.Row);
             return validator.ToEdit(row, annotator, change.Action, change.Label);

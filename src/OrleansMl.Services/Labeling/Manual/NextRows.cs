@@ -25,7 +25,7 @@ internal sealed class NextRows(
     )
     {
         if (!Enum.IsDefined(order))
-            throw new InvalidInputException($"order: expected a named order, got {order}.");
+            throw new InvalidInputException($"order: expected active, uncertainty, disagreement, diversity, random, test or overlap, got {order}.");
         count = WorkspaceRows.QueueLimit(workspace, count);
 
         var notes = new List<string>();
@@ -102,7 +102,7 @@ internal sealed class NextRows(
             return order is LabelOrder.Active
                 ? []
                 : throw new InvalidInputException(
-                    $"The order 'disagreement' needs at least 2 labeling functions, but labeling '{workspace.Labeling.Name}' has {functions}. Use the order 'active'."
+                    $"Ordering rows by 'disagreement' needs at least 2 labeling functions, but labeling '{workspace.Labeling.Name}' has {functions}. Use the order 'active'."
                 );
 
         var (ranking, isNew) = await workspace.Turns.RunAsync(

@@ -231,7 +231,7 @@ public sealed class ShapExplainer(
             return classes.Count == 2 ? 1 : null;
         if (classes.Count == 0)
             throw new InvalidInputException(
-                $"class: the output is a single number, so it has no class '{name}'. Remove this option."
+                $"class: the model predicts a number, not classes, so the class '{name}' cannot be explained. Remove this option."
             );
         return classes.IndexOf(name) is >= 0 and var index
             ? index

@@ -70,7 +70,7 @@ internal static partial class SqlLexer
         }
 
         throw new SqlExpressionException(
-            $"the {sql[start]} at character {start + 1} is not closed"
+            $"the opening {sql[start]} at character {start + 1} is not closed"
         );
     }
 

@@ -73,7 +73,7 @@ internal static class DateFunctions
         unit.Value is string name
             ? SqlCalendar.Canonical(name)
             : throw new SqlExpressionException(
-                $"{user} needs a unit in single quotes as its first argument, such as 'day'"
+                $"{user} needs a time unit in single quotes as its first argument, such as 'day'"
             );
 
     private static TypedSql Part(string part, TypedSql value, string user)

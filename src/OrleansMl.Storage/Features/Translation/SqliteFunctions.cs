@@ -30,7 +30,7 @@ internal static class SqliteFunctions
             && format.Contains('{', StringComparison.Ordinal)
         )
             throw new SqlExpressionException(
-                "format() supports printf-style placeholders such as %d, but not {}"
+                "format() supports printf-style placeholders such as %d, but not {} placeholders"
             );
         if (name is "date" or "datetime" or "time" or "julianday" or "unixepoch" or "timediff")
             return DateFunction(name, arguments);

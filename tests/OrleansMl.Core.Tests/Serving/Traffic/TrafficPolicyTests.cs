@@ -193,7 +193,7 @@ public sealed class TrafficPolicyTests
                         Prediction = new PredictionId(2, 6, Now.ToUnixTimeMilliseconds(), 1),
                         Value = 1,
                     },
-                    "does not belong to an experiment"
+                    "contains an unknown experiment number"
                 ),
             }
         )

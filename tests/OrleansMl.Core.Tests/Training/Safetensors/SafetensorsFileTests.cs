@@ -102,7 +102,7 @@ public sealed class SafetensorsFileTests : IDisposable
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":["2"],"data_offsets":[0,8]}}""",
-        "a String among its numbers"
+        "a JSON token of type String"
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1.5],"data_offsets":[0,8]}}""",

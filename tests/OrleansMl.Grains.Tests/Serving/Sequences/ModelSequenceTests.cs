@@ -96,7 +96,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
         var error = await Assert.ThrowsAsync<ConflictException>(() =>
             world.CallAsync(Request("repeated", 4, id: "c", end: true))
         );
-        Assert.Contains("already used this id", error.Message, StringComparison.Ordinal);
+        Assert.Contains("had the same 'id'", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
         await RefusedAsync(
             world,
             Request("s", 1, start: true, step: 2),
-            "sequence_step 1 with sequence_start, got 2"
+            "sequence_step 1 when sequence_start is set, got 2"
         );
         Assert.Equal(1, await world.SumAsync(Request("s", 1, start: true, step: 1)));
         await ConflictAsync(world, Request("s", 4, step: 3), "expected sequence_step 2, got 3");
@@ -139,7 +139,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
         await ConflictAsync(
             world,
             Request("s", 5, step: 2),
-            "step 2 already used this id or sequence_step"
+            "(step 2) had the same 'id' or 'sequence_step'"
         );
         await ConflictAsync(world, Request("s", 1, step: 1), "The next step is 4");
 

@@ -36,7 +36,7 @@ internal static class NumberOperations
                     return ([], MemoryMarshal.AsBytes(indices.AsSpan()).ToArray());
                 if (width != labels.Count && rows > 0)
                     throw new InvalidInputException(
-                        $"argmax: got {labels.Count} labels for {width} columns."
+                        $"argmax: got {labels.Count} labels for {width} columns; expected one label per column."
                     );
                 return ([], TensorValues.OfTexts(indices.Select(i => labels[(int)i])));
             }
