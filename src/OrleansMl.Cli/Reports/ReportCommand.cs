@@ -30,7 +30,10 @@ internal static class ReportCommand
             "--export DIR",
             "Also write the report's tables and per-row values, such as SHAP values and losses, as CSV files."
         );
-        var again = command.Option<bool>("--again", "Compute the report again, even if a stored report exists.");
+        var again = command.Option<bool>(
+            "--again",
+            "Compute the report again, even if a stored report exists."
+        );
         var html = command.Option<string?>(
             "--html FILE",
             "Also save the report as one self-contained HTML file with plots."

@@ -34,7 +34,9 @@ internal static class ProtobufFields
                 ReadVarint(stream);
         }
         if (stream.Position != messageEnd)
-            throw new InvalidDataException($"a protobuf message extends past its declared end at byte {messageEnd}.");
+            throw new InvalidDataException(
+                $"a protobuf message extends past its declared end at byte {messageEnd}."
+            );
     }
 
     /// <summary>A whole number, from here.</summary>

@@ -29,7 +29,8 @@ internal sealed class ManualLabelsGrain(IManualLabeling labeling) : Grain, IManu
     ) =>
         labeling.SetAsync(
             CallOf(annotator),
-            request ?? throw new InvalidInputException("request: expected label changes, got null."),
+            request
+                ?? throw new InvalidInputException("request: expected label changes, got null."),
             cancellationToken
         );
 

@@ -116,7 +116,10 @@ public static class WeightsDelta
         }
         catch (EndOfStreamException error)
         {
-            throw new InvalidDataException("Cannot apply the weights delta: the delta or the previous weights are truncated.", error);
+            throw new InvalidDataException(
+                "Cannot apply the weights delta: the delta or the previous weights are truncated.",
+                error
+            );
         }
         var hashes = head.AsSpan(Magic.Length);
         Check(old, hashes[..SHA256.HashSizeInBytes], "old");

@@ -153,6 +153,8 @@ public sealed partial class SecureClient
         public int PlaceOf(long device) =>
             Array.BinarySearch(Devices, device) is >= 0 and var place
                 ? place
-                : throw new InvalidDataException($"Device {device} is not a neighbour of this device in secure aggregation.");
+                : throw new InvalidDataException(
+                    $"Device {device} is not a neighbour of this device in secure aggregation."
+                );
     }
 }

@@ -61,7 +61,10 @@ internal static class ManualLabelCommands
             "--decide",
             "Make this label the row's final label, overriding all other labels of the row."
         );
-        var skip = command.Option<bool>("--skip", "Skip the row, so that it is no longer suggested to you for labeling.");
+        var skip = command.Option<bool>(
+            "--skip",
+            "Skip the row, so that it is no longer suggested to you for labeling."
+        );
         var remove = command.Option<bool>(
             "--remove",
             "Remove your label from the row, or undo --skip. With --decide, remove the review decision."

@@ -22,7 +22,10 @@ public static class ReplicaChoice
     {
         ArgumentNullException.ThrowIfNull(silos);
         if (silos.Count == 0)
-            throw new ArgumentException("Cannot choose a silo: the list of silos is empty.", nameof(silos));
+            throw new ArgumentException(
+                "Cannot choose a silo: the list of silos is empty.",
+                nameof(silos)
+            );
         int warm = -1,
             cold = -1;
         for (var i = 0; i < silos.Count; i++)

@@ -19,7 +19,10 @@ public sealed class ThompsonSampling : IArmChooser
     {
         _arms = [.. arms];
         if (_arms.Length == 0)
-            throw new ArgumentException("Thompson sampling requires at least one arm.", nameof(arms));
+            throw new ArgumentException(
+                "Thompson sampling requires at least one arm.",
+                nameof(arms)
+            );
         _minShare = minShare;
         Versions = [.. _arms.Select(arm => arm.Version)];
     }

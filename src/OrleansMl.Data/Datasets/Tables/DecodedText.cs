@@ -73,7 +73,10 @@ internal sealed class DecodedText : TextReader
         catch (DecoderFallbackException e)
         {
             if (!_form.IsSettled)
-                throw new ReadAgainException("The file contains bytes that are not valid UTF-8.", e);
+                throw new ReadAgainException(
+                    "The file contains bytes that are not valid UTF-8.",
+                    e
+                );
             var bad = e.BytesUnknown is [var first, ..] ? first : (byte)0;
             throw Refusal(
                 _start + e.Index,

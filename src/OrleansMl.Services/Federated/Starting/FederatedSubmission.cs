@@ -42,7 +42,9 @@ public sealed class FederatedSubmission(
     {
         var document = Read(text);
         if (name is not null && document.Name != name)
-            throw new InvalidInputException($"name: expected '{name}' (the job name in the request), got '{document.Name}'.");
+            throw new InvalidInputException(
+                $"name: expected '{name}' (the job name in the request), got '{document.Name}'."
+            );
         var grain = grains.GetGrain<IFederatedJobGrain>(document.Name);
         var known = await grain.GetAsync(cancellationToken);
         if (known is not null)

@@ -144,7 +144,9 @@ internal sealed class LabelWriter(ILabelLog log, LabelLedgers ledgers, ITableRea
         try
         {
             if (change?.Row is null)
-                throw new InvalidInputException("expected a label change that specifies a row, got null.");
+                throw new InvalidInputException(
+                    "expected a label change that specifies a row, got null."
+                );
 
             var row = validator.FindRow(change.Row) ?? throw validator.UnknownRow(change.Row);
             return validator.ToEdit(row, annotator, change.Action, change.Label);

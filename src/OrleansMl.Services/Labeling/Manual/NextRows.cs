@@ -25,7 +25,9 @@ internal sealed class NextRows(
     )
     {
         if (!Enum.IsDefined(order))
-            throw new InvalidInputException($"order: expected active, uncertainty, disagreement, diversity, random, test or overlap, got {order}.");
+            throw new InvalidInputException(
+                $"order: expected active, uncertainty, disagreement, diversity, random, test or overlap, got {order}."
+            );
         count = WorkspaceRows.QueueLimit(workspace, count);
 
         var notes = new List<string>();

@@ -28,7 +28,11 @@ public sealed class SequenceRulesTests
         );
 
         Assert.Contains("exceeds 3 bytes", error.Message, StringComparison.Ordinal);
-        Assert.Contains("'total_out' brings the state to 4 bytes", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "'total_out' brings the state to 4 bytes",
+            error.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
