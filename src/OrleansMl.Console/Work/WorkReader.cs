@@ -1,10 +1,14 @@
+using System.Text.Json;
 using Orleans;
 using OrleansMl.Console.Trust;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Code;
+using OrleansMl.Contracts.Flows;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.Flows;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
@@ -15,6 +19,8 @@ namespace OrleansMl.Console.Work;
 /// <summary>Reads and changes tasks. Their pages require access to all models.</summary>
 internal sealed class WorkReader(IGrainFactory grains, AccessPolicy policy)
 {
+    private const int MaxStepLogs = 20;
+
     /// <summary>Returns a task.</summary>
     /// <exception cref="NotFoundException">No task has this ID.</exception>
     /// <exception cref="RequestException">The viewer may not see the task.</exception>
@@ -50,6 +56,44 @@ internal sealed class WorkReader(IGrainFactory grains, AccessPolicy policy)
             { } now => new(task with { Progress = now.Progress }, Rejection: now.Rejection),
             null => new(task),
         };
+    }
+
+    /// <summary>Returns the logs of a failed flow run's failed steps. A step that was rejected at submission has none.</summary>
+    public async Task<IReadOnlyList<(string Step, string Href)>> FindStepLogsAsync(
+        WorkSnapshot task,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            task
+            is not {
+                Spec.Kind: FlowRunDocument.Kind,
+                Phase: WorkPhase.Failed,
+                Checkpoint: { } json
+            }
+        )
+            return [];
+
+        var steps = JsonSerializer.Deserialize<FlowRun>(json, ContractsJson.Options)!.Steps;
+        List<(string, string)> logs = [];
+        foreach (
+            var step in steps.Where(step => step.Phase is FlowStepPhase.Failed).Take(MaxStepLogs)
+        )
+        {
+            var href = step.ExecutionId?.Split('/') switch
+            {
+                ["run", var id]
+                    when await grains.GetGrain<ITrainingRunGrain>(id).GetAsync(cancellationToken)
+                        is not null => $"runs/{id}#log",
+                ["work", var id]
+                    when await grains.GetGrain<IWorkGrain>(id).GetAsync(cancellationToken)
+                        is not null => $"work/{id}#output",
+                _ => null,
+            };
+            if (href is not null)
+                logs.Add((step.Name, href));
+        }
+        return logs;
     }
 
     /// <summary>Checks whether a viewer may retry or resume a task.</summary>

@@ -200,6 +200,26 @@ public sealed class OverviewSweep(SweepSite site, Browser browser)
     }
 
     [Fact]
+    public async Task A_failed_flow_leads_to_the_log_of_its_step()
+    {
+        await Site.PrepareAsync<Flows.FlowSweep>();
+        var run = $"work/{Site.Own.Values["flowRun"]}";
+        using var overview = await WaitForAsync(
+            Site.Viewer,
+            "",
+            page => page.QuerySelector($"#attention button[formaction='{run}/resume']") is not null
+        );
+
+        using var log = await ReadAsync(Site.Viewer, run);
+        using var step = await ReadAsync(
+            Site.Viewer,
+            log.QuerySelector("#output a")!.GetAttribute("href")!
+        );
+
+        Assert.Contains(Site.Own.Marker("error"), step.QuerySelector("#output")!.TextContent);
+    }
+
+    [Fact]
     public void Lost_silos_broken_slots_and_full_disks_need_attention()
     {
         var silo = new SiloSnapshot

@@ -1,4 +1,6 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
+using OrleansMl.Console.Operations;
 using OrleansMl.Console.Tests.Operations;
 using OrleansMl.Contracts.Trust;
 using static Microsoft.Playwright.Assertions;
@@ -37,6 +39,34 @@ public sealed class WorkPageTests(ConsoleWorld world, Browser browser)
             record => record is { Action: "work.resume", Subject: "work/patience", Actor: "root" }
         );
         Assert.Empty(tab.Sins);
+    }
+
+    [Fact]
+    public async Task A_hidden_tab_is_not_refreshed_until_it_is_shown()
+    {
+        var work = await world.Client.Work.SubmitAsync(
+            PatientWork.Kind,
+            "rows: 8",
+            "hidden-tab",
+            cancellationToken: Cancel
+        );
+        await using var tab = await browser.OpenAsync(world.Silo.Url);
+        await tab.Page.AddInitScriptAsync(
+            "Object.defineProperty(document, 'hidden', { get: () => !window.isShown })"
+        );
+        await tab.SignInAsync(ConsoleWorld.Key, $"/console/work/{work.Id}");
+        await tab.BeLiveAsync();
+
+        await world.Client.Work.CancelAsync(work.Id, Cancel);
+        await world.Client.Work.WatchAsync(work.Id, Cancel).LastAsync(Cancel);
+        for (var refresh = 0; refresh < 5; refresh++)
+            await world.Silo.Services.GetRequiredService<LiveClock>().NextAsync(Cancel);
+        Assert.DoesNotContain("cancel", await tab.Page.Locator(".bar .pill").InnerTextAsync());
+
+        await tab.Page.EvaluateAsync(
+            "window.isShown = true; document.dispatchEvent(new Event('visibilitychange'))"
+        );
+        await Expect(tab.Page.Locator(".bar .pill")).ToHaveTextAsync("cancelled");
     }
 
     [Fact]
