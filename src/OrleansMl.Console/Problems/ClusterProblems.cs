@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Console.Projects;
 using OrleansMl.Console.Schedules;
@@ -10,7 +11,7 @@ using OrleansMl.Gateway.Trust;
 namespace OrleansMl.Console.Problems;
 
 /// <summary>Finds consumer groups, batch schedules and quotas that need attention. All viewers of a silo share one reading.</summary>
-internal sealed class ClusterProblems
+internal sealed partial class ClusterProblems
 {
     private const int RefreshesPerReading = 5;
 
@@ -28,17 +29,24 @@ internal sealed class ClusterProblems
         IProjects projects,
         AccessPolicy policy,
         IOptions<ConsoleOptions> options,
-        TimeProvider time
+        TimeProvider time,
+        ILogger<ClusterProblems> logger
     )
     {
         var refresh = TimeSpan.FromSeconds(options.Value.RefreshSeconds);
         _policy = policy;
         _readings =
         [
-            new(() => FindGroupsAsync(log, topics, projects), refresh * RefreshesPerReading, time),
-            new(() => FindSchedulesAsync(schedules, projects), refresh * RefreshesPerReading, time),
-            new(() => FindQuotasAsync(quotas, projects), refresh * RefreshesPerQuotaReading, time),
+            Cache("topics", () => FindGroupsAsync(log, topics, projects), RefreshesPerReading),
+            Cache("schedules", () => FindSchedulesAsync(schedules, projects), RefreshesPerReading),
+            Cache("projects", () => FindQuotasAsync(quotas, projects), RefreshesPerQuotaReading),
         ];
+
+        CachedReading<List<Found>> Cache(
+            string page,
+            Func<Task<List<Found>>> find,
+            int refreshes
+        ) => new(() => TryFindAsync(page, find, logger), refresh * refreshes, time);
     }
 
     /// <summary>Returns the problems of the viewer's projects, failures first.</summary>
@@ -59,10 +67,32 @@ internal sealed class ClusterProblems
         [
             .. found
                 .SelectMany(some => some)
-                .Where(each => visible?.Projects.Contains(each.Project) != false)
+                .Where(each =>
+                    each.Project is null || visible?.Projects.Contains(each.Project) != false
+                )
                 .Select(each => each.Problem)
                 .OrderBy(problem => problem.Kind != "bad"),
         ];
+    }
+
+    private static async Task<List<Found>> TryFindAsync(
+        string page,
+        Func<Task<List<Found>>> find,
+        ILogger logger
+    )
+    {
+        try
+        {
+            return await find();
+        }
+        catch (Exception error)
+        {
+            // One failed check must not close every viewer's overview. The error may name another project's resource, so it is only logged.
+            LogCheckFailed(logger, error, page);
+            var text =
+                $"The {page} could not be checked for problems. The silo's log has the error.";
+            return [new(Project: null, new("warn", text, page))];
+        }
     }
 
     private static async Task<List<Found>> FindGroupsAsync(
@@ -121,5 +151,12 @@ internal sealed class ClusterProblems
         return found;
     }
 
-    private sealed record Found(string Project, ClusterProblem Problem);
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The {Resources} could not be checked for the overview."
+    )]
+    private static partial void LogCheckFailed(ILogger logger, Exception error, string resources);
+
+    // A problem without a project is shown to every viewer.
+    private sealed record Found(string? Project, ClusterProblem Problem);
 }

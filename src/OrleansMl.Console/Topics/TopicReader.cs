@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
 
@@ -110,12 +111,20 @@ internal sealed class TopicReader(IEventLog log, IConsumerGroups groups, TimePro
             return null;
 
         var from = new TopicPosition([.. group.Partitions.Select(partition => partition.Position)]);
-        var (events, _) = await log.ReadAsync(
-            group.Topic,
-            from,
-            from.Next.Count,
-            cancellationToken
-        );
-        return time.GetUtcNow() - events.Min(each => (DateTimeOffset?)each.PublishedAt);
+        try
+        {
+            var (events, _) = await log.ReadAsync(
+                group.Topic,
+                from,
+                from.Next.Count,
+                cancellationToken
+            );
+            return time.GetUtcNow() - events.Min(each => (DateTimeOffset?)each.PublishedAt);
+        }
+        catch (NotFoundException)
+        {
+            // The topic was deleted after its groups were listed.
+            return null;
+        }
     }
 }
