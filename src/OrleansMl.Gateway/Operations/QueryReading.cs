@@ -89,8 +89,17 @@ internal static class QueryReading
             ? flag
             : throw RequestException.Invalid($"{key}: expected true or false, got '{value}'.");
 
-    /// <summary>A text of at most 500 characters, or null.</summary>
+    /// <summary>Returns a string of at most 500 characters, or null. Rejects NUL, which fails a query on PostgreSQL.</summary>
     public static string? Text(HttpRequest request, string key)
+    {
+        var value = RawText(request, key);
+        return value?.Contains('\0', StringComparison.Ordinal) is true
+            ? throw RequestException.Invalid($"{key}: expected text without the character U+0000.")
+            : value;
+    }
+
+    /// <summary>Returns a string of at most 500 characters, or null. The caller must keep any NUL out of database queries.</summary>
+    public static string? RawText(HttpRequest request, string key)
     {
         var value = request.Query[key].ToString();
         if (value.Length > MaxText)
