@@ -33,7 +33,7 @@ internal sealed class FlowReader(IGrainFactory grains, AccessPolicy policy)
         ?? throw new NotFoundException($"Flow '{flow}' was not found.");
 
     /// <summary>Returns a flow with one of its runs, by default the latest. The steps are null until the run has started.</summary>
-    /// <exception cref="NotFoundException">No flow has this name.</exception>
+    /// <exception cref="NotFoundException">No flow has this name, or the task is not one of its runs.</exception>
     public async Task<(
         FlowSnapshot Flow,
         FlowPlan? Plan,
@@ -48,7 +48,7 @@ internal sealed class FlowReader(IGrainFactory grains, AccessPolicy policy)
                 .GetGrain<IWorkGrain>(QueryReading.Name(id, "run"))
                 .GetAsync(cancellationToken)
             : null;
-        if (task is { Spec.Kind: not FlowRunDocument.Kind })
+        if (task is not null && FlowOf(task) != flow)
             throw new NotFoundException($"Task '{task.Id}' is not a run of flow '{flow}'.");
 
         var steps = (task?.Result ?? task?.Checkpoint) is { } json
@@ -63,6 +63,13 @@ internal sealed class FlowReader(IGrainFactory grains, AccessPolicy policy)
             };
         return (snapshot, plan, task, steps);
     }
+
+    private static string? FlowOf(WorkSnapshot task) =>
+        task.Spec.Kind is FlowRunDocument.Kind
+            ? JsonSerializer
+                .Deserialize<FlowRunDocument>(task.Spec.Document, ContractsJson.Options)
+                ?.Flow
+            : null;
 
     // A step that failed to submit its task has an execution ID, but there is no page to link to.
     private async Task<FlowStep> VerifyAsync(FlowStep step, CancellationToken cancellationToken)
@@ -86,7 +93,7 @@ internal sealed class FlowReader(IGrainFactory grains, AccessPolicy policy)
     public Task RunAsync(string flow, string commandId, CancellationToken cancellationToken) =>
         Grain(flow).RunAsync(commandId, ask: null, cancellationToken);
 
-    /// <summary>Pauses it, or lets it go on.</summary>
+    /// <summary>Pauses or resumes it.</summary>
     public Task PauseAsync(string flow, bool paused, CancellationToken cancellationToken) =>
         Grain(flow).PauseAsync(paused, cancellationToken);
 

@@ -52,7 +52,9 @@ public sealed record ModelHealth(string Kind, string Label, string Sentence)
     {
         if (alerts.Newest.Any(alert => alert.Measure is WatchMeasure.MissingDifference))
             return "missing inputs";
-        if (alerts.Newest.All(alert => DefaultAlerts.IsDrift(alert.Measure)))
+
+        // Only the newest alerts are listed, and the others may be of any kind.
+        if (alerts.Newest.Count(alert => DefaultAlerts.IsDrift(alert.Measure)) == alerts.Count)
             return "drift";
         return alerts.Count == 1 ? "1 alert" : $"{DisplayFormat.Count(alerts.Count)} alerts";
     }
