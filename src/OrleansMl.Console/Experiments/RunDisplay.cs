@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Experiments;
 using OrleansMl.Core.Tracking.Mirroring;
@@ -6,7 +7,7 @@ using OrleansMl.Core.Tracking.Mirroring;
 namespace OrleansMl.Console.Experiments;
 
 /// <summary>The links and texts of tracked runs.</summary>
-internal static class RunDisplay
+internal static partial class RunDisplay
 {
     /// <summary>Returns the page of the training run that a tracked run is the copy of, or else the tracked run's own page.</summary>
     public static string Href(ExperimentRun run) =>
@@ -24,9 +25,20 @@ internal static class RunDisplay
             ? id
             : null;
 
-    /// <summary>Returns the name, or the ID of a run whose client has erased its name.</summary>
     public static string Name(ExperimentRun run) =>
-        string.IsNullOrWhiteSpace(run.Name) ? run.Id : run.Name;
+        Name(run.Id, run.Name, run.Tags.GetValueOrDefault(MirroredRun.KindTag));
+
+    /// <summary>Returns the name, or the ID of a run whose client has erased its name. A generated name becomes, for example, "trial-4 of 4s33zr".</summary>
+    public static string Name(string id, string name, string? kind)
+    {
+        if (string.IsNullOrWhiteSpace(name))
+            return id;
+        if (kind is null || GeneratedName().Match(name) is not { Success: true } match)
+            return name;
+
+        var (part, shortId) = (match.Groups["part"], match.Groups["id"].Value);
+        return part.Success ? $"{part.Value} of {shortId}" : $"{kind} {shortId}";
+    }
 
     public static string Source(ExperimentRun run) =>
         run.Tags.GetValueOrDefault(MirroredRun.KindTag) switch
@@ -54,4 +66,10 @@ internal static class RunDisplay
             },
             CultureInfo.InvariantCulture
         );
+
+    // A generated ID starts with the time, so its random end tells runs apart.
+    [GeneratedRegex(
+        @"^(?:[^.]+\.)?0[0-9a-z]{19}(?<id>[0-9a-z]{6})(?:-(?<part>best|trial-[0-9]+))?$"
+    )]
+    private static partial Regex GeneratedName();
 }
