@@ -10,6 +10,8 @@ namespace OrleansMl.Console.Models;
 /// <param name="Evaluation">The evaluation that it comes from.</param>
 public sealed record MainScore(string Metric, Evaluation Evaluation)
 {
+    private const double DominantShare = 0.75;
+
     private static readonly string[] Splits = ["test", "validation", "cross_validation", "train"];
 
     /// <summary>The score.</summary>
@@ -37,6 +39,13 @@ public sealed record MainScore(string Metric, Evaluation Evaluation)
             .FirstOrDefault(each => each.Metrics.Count > 0);
         if (evaluation is null)
             return null;
+
+        // Accuracy says little when one class dominates.
+        if (
+            evaluation.Baseline.GetValueOrDefault(MetricNames.Accuracy) > DominantShare
+            && evaluation.Metrics.ContainsKey(MetricNames.RocAuc)
+        )
+            return new(MetricNames.RocAuc, evaluation);
 
         string[] preferred =
         [

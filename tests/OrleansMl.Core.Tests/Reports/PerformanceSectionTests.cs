@@ -148,6 +148,19 @@ public sealed class PerformanceSectionTests
     }
 
     [Fact]
+    public void Probabilities_that_are_all_too_high_point_to_the_class_frequencies()
+    {
+        var (rows, random) = Table(seed: 4);
+
+        var (_, findings) = Classify(rows, random, (_, p) => p + ((1 - p) * 0.3));
+
+        Assert.Contains(
+            "frequencies of the classes",
+            findings.Single(finding => finding.Code == "miscalibrated").Advice
+        );
+    }
+
+    [Fact]
     public void A_named_column_gets_scores_per_group_and_its_weak_group_a_finding()
     {
         var (rows, random) = Table(seed: 5);

@@ -19,6 +19,9 @@ internal static class Calibration
     /// <summary>For a rare class, absolute errors are small even when the probabilities are off by this factor.</summary>
     private const double NotableRatio = 1.5;
 
+    /// <summary>The part of the calibration error that a wrong mean probability must explain to count as its cause.</summary>
+    private const double ShiftShare = 0.8;
+
     public static void Write(ScoredRows scored, SectionWriter section)
     {
         var (positive, predictions) = (scored.Context.PositiveClass, scored.Context.Predictions);
@@ -74,17 +77,20 @@ internal static class Calibration
         if ((error < NotableError || certain < CertainError) && !isOffByFactor)
             return;
 
+        // If nearly all bins err in one direction, the class's frequency is off, not the model's confidence.
+        var isShifted =
+            positive is not null && Math.Abs(whole.Claimed - whole.Observed) > ShiftShare * error;
         var worst = bins.MaxBy(bin => bin.Excess)!;
         section.AddFinding(
             FindingSeverity.Warning,
             "miscalibrated",
             "The predicted probabilities do not match the observed frequencies.",
             $"expected calibration error {error:0.000}; a probability of {worst.Claimed:0.0%} came true in {worst.Observed:0.0%} of {worst.Rows:N0} rows",
-            Advise(scored)
+            Advise(scored, isShifted)
         );
     }
 
-    private static string Advise(ScoredRows scored)
+    private static string Advise(ScoredRows scored, bool isShifted)
     {
         if (scored.Head is { ClassWeights.Count: > 0 })
             return "Class weights shift the probabilities; if you need real frequencies, train without them.";
@@ -94,9 +100,9 @@ internal static class Calibration
         );
         return (confidence - scored.MainScore(scored.All)) switch
         {
-            > CertainError =>
+            > CertainError when !isShifted =>
                 "The model is overconfident: stop training earlier, add regularization, or retrain on recent rows.",
-            < -CertainError =>
+            < -CertainError when !isShifted =>
                 "The model is underconfident: train longer or with less regularization.",
             _ =>
                 "The frequencies of the classes may have changed: retrain on recent rows, or use the scores for ranking only.",
