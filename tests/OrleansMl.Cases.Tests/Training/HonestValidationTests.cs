@@ -139,7 +139,7 @@ public sealed class HonestValidationTests(CasesSilo silo)
             "retained-apart"
         );
 
-        Assert.Contains("Pass --name", unrelated.Ended(2).Error);
+        Assert.Contains("pass a different --name", unrelated.Ended(2).Error);
         Assert.Contains("Using retained@1", same.Out);
         Assert.Contains("retained@2 replaces retained@1", longer.Error);
         Assert.Contains("retained-apart@1: 50 rows", renamed.Out);
