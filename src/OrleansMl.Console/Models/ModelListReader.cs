@@ -115,19 +115,24 @@ internal sealed class ModelListReader(
     private Task<ModelRow[]> AddScoresAsync(
         IReadOnlyList<ModelRow> rows,
         CancellationToken cancellationToken
-    ) =>
-        Task.WhenAll(
-            rows.Select(async row =>
-                row is { Score: null, Served: > 0 }
-                && await grains
-                    .GetGrain<IModelGrain>(row.Model.Name)
-                    .GetVersionAsync(row.Served, cancellationToken)
-                    is { } version
-                    ? row with
-                    {
-                        Score = MainScore.Of(version),
-                    }
-                    : row
-            )
-        );
+    ) => Task.WhenAll(rows.Select(row => AddScoreAsync(row, cancellationToken)));
+
+    private async Task<ModelRow> AddScoreAsync(ModelRow row, CancellationToken cancellationToken)
+    {
+        if (row is not { Score: null, Served: > 0 })
+            return row;
+
+        try
+        {
+            var version = await grains
+                .GetGrain<IModelGrain>(row.Model.Name)
+                .GetVersionAsync(row.Served, cancellationToken);
+            return version is null ? row : row with { Score = MainScore.Of(version) };
+        }
+        catch (Contracts.NotFoundException)
+        {
+            // The champion is stored in a format that the cluster does not serve, so it has no scores.
+            return row;
+        }
+    }
 }
