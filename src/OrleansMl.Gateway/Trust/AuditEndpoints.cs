@@ -30,7 +30,7 @@ internal static class AuditEndpoints
             .TakesQuery("action", "Only this action, such as model.alias.move.")
             .TakesQuery("subject", "Only actions on this subject, such as model/fashion.")
             .TakesQuery("request", "Only actions of the request with this ID.")
-            .TakesQuery("outcome", $"Only records with this outcome: {Outcomes}.")
+            .TakesQuery("outcome", "Only records with this outcome, such as done or failed.")
             .TakesQuery("from", "Only from this time on, ISO 8601.")
             .TakesQuery("to", "Only before this time, ISO 8601.")
             .TakesQuery(

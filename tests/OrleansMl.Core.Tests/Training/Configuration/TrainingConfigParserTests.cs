@@ -202,7 +202,10 @@ public sealed class TrainingConfigParserTests
             config.ToSpec(new DatasetVersionId("points", 4))
         );
 
-        Assert.Equal("the configuration 'line' trains on points@3, got points@4.", error.Message);
+        Assert.Equal(
+            "the configuration 'line' trains on points@3, but the dataset points@4 was given.",
+            error.Message
+        );
     }
 
     [Fact]
