@@ -19,7 +19,7 @@ public sealed class ConsoleOptions
     public double SessionHours { get; set; } = 12;
 
     /// <summary>
-    /// Seconds between refreshes of a page's live metrics, and between checks that the viewer's session is still valid. With more than 20
+    /// Seconds between refreshes of a page's live metrics, and between checks that the viewer's session is still valid. With more than 16
     /// visible live pages on a silo, the period grows in proportion to their number.
     /// </summary>
     /// <value>The default is 2; 0.1 to 60.</value>

@@ -11,7 +11,7 @@ internal sealed class LiveClock(
 )
 {
     // With more pages the period grows in proportion, which keeps their total cost constant.
-    private const double PagesAtFullSpeed = 20;
+    private const double PagesAtFullSpeed = 16;
 
     private readonly Lock _gate = new();
     private Task<LiveTick>? _next;

@@ -32,13 +32,13 @@ public sealed class LiveRefreshTests
     }
 
     [Fact]
-    public async Task A_hundred_pages_are_refreshed_a_fifth_as_often()
+    public async Task A_hundred_pages_are_refreshed_less_often()
     {
         var clock = CreateClock();
         await RefreshAsync(clock, pages: 100);
 
         var next = clock.NextAsync(Token);
-        _time.Advance(TimeSpan.FromSeconds(9.9));
+        _time.Advance(TimeSpan.FromSeconds(12.4));
         Assert.False(next.IsCompleted);
 
         _time.Advance(TimeSpan.FromSeconds(0.1));
