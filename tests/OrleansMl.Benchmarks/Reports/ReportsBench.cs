@@ -16,16 +16,20 @@ internal static class ReportsBench
     )
     {
         if (options.Only is { } only && !parts.ContainsKey(only))
-            return new BenchReport(
-                BenchReport.DescribeMachine(),
-                [Failed(only, $"--only: expected one of {string.Join(", ", parts.Keys)}.")]
-            );
+            return UnknownPart(only, parts.Keys);
 
         List<BenchRow> rows = [];
         foreach (var (name, part) in parts.Where(part => (options.Only ?? part.Key) == part.Key))
             rows.AddRange(await RunAsync(name, part, options, cancellationToken));
         return new BenchReport(BenchReport.DescribeMachine(), rows);
     }
+
+    /// <summary>Returns the report for an <c>--only</c> that names no part.</summary>
+    public static BenchReport UnknownPart(string only, IEnumerable<string> parts) =>
+        new(
+            BenchReport.DescribeMachine(),
+            [Failed(only, $"--only: expected one of {string.Join(", ", parts)}.")]
+        );
 
     private static SortedDictionary<string, ReportsPart> Parts()
     {

@@ -1,18 +1,21 @@
 using System.Globalization;
 using OrleansMl.Benchmarks.Operations;
+using OrleansMl.Benchmarks.Reports;
 using OrleansMl.Client;
 
 namespace OrleansMl.Benchmarks.Serving;
 
 /// <summary>
-/// What a request costs here and in a plain ASP.NET Core service with the same model, by processor time of the server and by throughput.
-/// Load comes from a process of its own; the sides take turns, and each round's ratio counts.
+/// Compares the server's CPU time, latency and throughput with those of a plain ASP.NET Core service that runs the same model.
+/// The load comes from a separate process, and the two servers take turns. <c>--only</c> selects one part, and <c>--scale</c> shortens each turn.
 /// </summary>
 internal static class ServingBench
 {
     private const double Seconds = 2.5;
+    private const int WarmUpTurns = 5;
     private const string Small = "small";
     private const string Large = "large";
+    private const string TwoSilos = "two-silos";
 
     /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
@@ -20,42 +23,27 @@ internal static class ServingBench
         CancellationToken cancellationToken
     )
     {
+        var all = Cases();
+        var cases = all.FindAll(each => (options.Only ?? each.Name) == each.Name);
+        var hasTwoSilos = options.Only is null or TwoSilos;
+        if (cases.Count == 0 && !hasTwoSilos)
+            return ReportsBench.UnknownPart(
+                options.Only!,
+                [.. all.Select(each => each.Name), TwoSilos]
+            );
+
         var folder = Directory.CreateTempSubdirectory("oml-bench-serving-").FullName;
         try
         {
-            var (small, large) = (
-                Path.Combine(folder, "small.onnx"),
-                Path.Combine(folder, "large.onnx")
-            );
+            var small = Path.Combine(folder, "small.onnx");
             ServingModels.Write(small, hidden: 128, classes: 10);
-            ServingModels.Write(large, hidden: 2048, classes: 1000);
-            await using var silo = await BenchSilo.StartAsync(
-                ["gateway", "serve"],
-                cancellationToken
-            );
-            await ImportAsync(silo, small, large, cancellationToken);
-            await using var peer = await PeerProcess.StartAsync(
-                [$"{Small}={small}", $"{Large}={large}"],
-                cancellationToken
-            );
-            var cases = Cases();
-            // Both sides' code is compiled in full before anything counts.
-            foreach (var each in cases)
-                await MeasureRoundAsync(each, 0, silo, peer, folder, cancellationToken);
-            foreach (var each in cases)
-                each.Forget();
-            for (var round = 0; round < options.Rounds; round++)
-            {
-                foreach (var each in cases)
-                    await MeasureRoundAsync(each, round, silo, peer, folder, cancellationToken);
-            }
-            var pairs = await SiloPairs.MeasureAsync(
-                options.Rounds,
-                small,
-                folder,
-                cancellationToken
-            );
-            return new BenchReport(BenchReport.DescribeMachine(), [.. Rows(cases), pairs]);
+            if (cases.Count > 0)
+                await MeasureAsync(cases, options, small, folder, cancellationToken);
+
+            List<BenchRow> rows = [.. cases.SelectMany(each => each.Rows(each))];
+            if (hasTwoSilos)
+                rows.Add(await SiloPairs.MeasureAsync(options, small, folder, cancellationToken));
+            return new BenchReport(BenchReport.DescribeMachine(), rows);
         }
         finally
         {
@@ -71,7 +59,8 @@ internal static class ServingBench
         byte[] request,
         string folder,
         CancellationToken cancellationToken,
-        double warmUpSeconds = 1
+        double warmUpSeconds = 1,
+        double scale = 1
     )
     {
         var file = Path.Combine(folder, "request");
@@ -81,10 +70,10 @@ internal static class ServingBench
                 "serving-load",
                 string.Join(',', urls.Select(url => url.Port)),
                 callers.ToString(CultureInfo.InvariantCulture),
-                Seconds.ToString(CultureInfo.InvariantCulture),
+                (Seconds * scale).ToString(CultureInfo.InvariantCulture),
                 file,
                 string.Join(',', processes),
-                warmUpSeconds.ToString(CultureInfo.InvariantCulture),
+                (warmUpSeconds * scale).ToString(CultureInfo.InvariantCulture),
             ],
             new Dictionary<string, string>(),
             cancellationToken
@@ -106,21 +95,121 @@ internal static class ServingBench
 
     private static List<ServingCase> Cases() =>
         [
-            new("one", 1, OneRow, LoadRequest.PeerBinary(Small, 1)),
+            new(
+                "one-row",
+                1,
+                OneRow,
+                LoadRequest.PeerBinary(Small, 1),
+                load =>
+                    [
+                        Row(
+                            "binary, 1 row: server CPU a request",
+                            "µs",
+                            load,
+                            f => f.Processor,
+                            0.5
+                        ),
+                        Row("binary, 1 row, 1 caller: p50", "µs", load, f => f.Median, 1),
+                    ]
+            ),
             new(
                 "json",
                 1,
                 LoadRequest.Json($"/v2/models/{Small}/infer", 1),
-                LoadRequest.Json($"/json/{Small}", 1)
+                LoadRequest.Json($"/json/{Small}", 1),
+                load =>
+                    [
+                        Row(
+                            "JSON, 784 floats: server CPU a request",
+                            "µs",
+                            load,
+                            f => f.Processor,
+                            0.5
+                        ),
+                    ]
             ),
-            new("rows", 1, LoadRequest.OurBinary(Small, 32), LoadRequest.PeerBinary(Small, 32)),
-            new("large", 32, LoadRequest.OurBinary(Large, 1), LoadRequest.PeerBinary(Large, 1)),
-            new("many", 64, OneRow, LoadRequest.PeerBinary(Small, 1)),
+            new(
+                "rows",
+                1,
+                LoadRequest.OurBinary(Small, 32),
+                LoadRequest.PeerBinary(Small, 32),
+                load =>
+                    [
+                        Row(
+                            "binary, 32 rows: server CPU a request",
+                            "µs",
+                            load,
+                            f => f.Processor,
+                            0.9
+                        ),
+                    ]
+            ),
+            new(
+                "large",
+                32,
+                LoadRequest.OurBinary(Large, 1),
+                LoadRequest.PeerBinary(Large, 1),
+                load => [Row("784-2048-1000, 32 callers", "1/s", load, f => f.PerSecond, 2.5, true)]
+            ),
+            new(
+                "many",
+                64,
+                OneRow,
+                LoadRequest.PeerBinary(Small, 1),
+                load => [Row("784-128-10, 64 callers", "1/s", load, f => f.PerSecond, 1.3, true)]
+            ),
         ];
+
+    private static async Task MeasureAsync(
+        List<ServingCase> cases,
+        BenchOptions options,
+        string small,
+        string folder,
+        CancellationToken cancellationToken
+    )
+    {
+        var large = Path.Combine(folder, "large.onnx");
+        ServingModels.Write(large, hidden: 2048, classes: 1000);
+        await using var silo = await BenchSilo.StartAsync(["gateway", "serve"], cancellationToken);
+        await ImportAsync(silo, small, large, cancellationToken);
+        await using var peer = await PeerProcess.StartAsync(
+            [$"{Small}={small}", $"{Large}={large}"],
+            cancellationToken
+        );
+
+        // Both sides' code is compiled in full before anything counts, which takes as long for one case as for all.
+        for (var turn = 0; turn < WarmUpTurns; turn++)
+            await MeasureRoundAsync(
+                cases[turn % cases.Count],
+                0,
+                options.Scale,
+                silo,
+                peer,
+                folder,
+                cancellationToken
+            );
+        foreach (var each in cases)
+            each.Forget();
+
+        for (var round = 0; round < options.Rounds; round++)
+        {
+            foreach (var each in cases)
+                await MeasureRoundAsync(
+                    each,
+                    round,
+                    options.Scale,
+                    silo,
+                    peer,
+                    folder,
+                    cancellationToken
+                );
+        }
+    }
 
     private static async Task MeasureRoundAsync(
         ServingCase load,
         int round,
+        double scale,
         BenchSilo silo,
         PeerProcess peer,
         string folder,
@@ -137,36 +226,14 @@ internal static class ServingBench
                 load.Callers,
                 isOurs ? load.Ours : load.Peer,
                 folder,
-                cancellationToken
+                cancellationToken,
+                scale: scale
             );
             (isOurs ? load.OurRounds : load.PeerRounds).Add(figures);
             Console.Error.WriteLine(
                 $"{load.Name} {(isOurs ? "ours" : "peer")}: {figures.Processor:0.0} µs CPU, p50 {figures.Median:0.0} µs, {figures.PerSecond:0}/s"
             );
         }
-    }
-
-    private static IEnumerable<BenchRow> Rows(List<ServingCase> cases)
-    {
-        var (one, json, rows, large, many) = (cases[0], cases[1], cases[2], cases[3], cases[4]);
-        yield return Row("binary, 1 row: server CPU a request", "µs", one, f => f.Processor, 1.15);
-        yield return Row("binary, 1 row, 1 caller: p50", "µs", one, f => f.Median, 1.1);
-        yield return Row(
-            "JSON, 784 floats: server CPU a request",
-            "µs",
-            json,
-            f => f.Processor,
-            0.5
-        );
-        yield return Row(
-            "binary, 32 rows: server CPU a request",
-            "µs",
-            rows,
-            f => f.Processor,
-            0.9
-        );
-        yield return Row("784-2048-1000, 32 callers", "1/s", large, f => f.PerSecond, 2.5, true);
-        yield return Row("784-128-10, 64 callers", "1/s", many, f => f.PerSecond, 1.3, true);
     }
 
     private static BenchRow Row(

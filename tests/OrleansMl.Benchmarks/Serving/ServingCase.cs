@@ -1,11 +1,18 @@
 namespace OrleansMl.Benchmarks.Serving;
 
 /// <summary>A load that both sides get.</summary>
-/// <param name="Name">For people.</param>
+/// <param name="Name">The name that <c>--only</c> selects.</param>
 /// <param name="Callers">At a time.</param>
 /// <param name="Ours">The request to us.</param>
 /// <param name="Peer">The request to the peer.</param>
-internal sealed record ServingCase(string Name, int Callers, byte[] Ours, byte[] Peer)
+/// <param name="Rows">Returns the report's lines for the measured rounds.</param>
+internal sealed record ServingCase(
+    string Name,
+    int Callers,
+    byte[] Ours,
+    byte[] Peer,
+    Func<ServingCase, BenchRow[]> Rows
+)
 {
     /// <summary>What each round of ours gave.</summary>
     public List<ServingFigures> OurRounds { get; } = [];

@@ -20,7 +20,7 @@ internal static class SiloPairs
 
     /// <summary>Measures.</summary>
     public static async Task<BenchRow> MeasureAsync(
-        int rounds,
+        BenchOptions options,
         string model,
         string folder,
         CancellationToken cancellationToken
@@ -47,7 +47,7 @@ internal static class SiloPairs
             await using var first = await StartAsync("silo-1", connections[1], cancellationToken);
             await using var second = await StartAsync("silo-2", connections[1], cancellationToken);
             return await CompareAsync(
-                rounds,
+                options,
                 [alone],
                 [first, second],
                 model,
@@ -63,7 +63,7 @@ internal static class SiloPairs
     }
 
     private static async Task<BenchRow> CompareAsync(
-        int rounds,
+        BenchOptions options,
         BenchSilo[] one,
         BenchSilo[] two,
         string model,
@@ -82,15 +82,15 @@ internal static class SiloPairs
         foreach (var silo in (BenchSilo[])[.. one, .. two])
         {
             for (var window = 0; window < WarmUps; window++)
-                await LoadAsync([silo], folder, cancellationToken);
+                await LoadAsync([silo], options.Scale, folder, cancellationToken);
         }
         var (ones, twos) = (new List<double>(), new List<double>());
-        for (var round = 0; round < rounds; round++)
+        for (var round = 0; round < options.Rounds; round++)
         {
             // Who is first alternates, so that a drift of the machine hits both.
             foreach (var isPair in round % 2 == 0 ? [true, false] : (bool[])[false, true])
                 (isPair ? twos : ones).Add(
-                    await LoadAsync(isPair ? two : one, folder, cancellationToken)
+                    await LoadAsync(isPair ? two : one, options.Scale, folder, cancellationToken)
                 );
             Console.Error.WriteLine($"silos: two {twos[^1]:0.0} µs CPU, one {ones[^1]:0.0} µs CPU");
         }
@@ -109,6 +109,7 @@ internal static class SiloPairs
 
     private static async Task<double> LoadAsync(
         BenchSilo[] silos,
+        double scale,
         string folder,
         CancellationToken cancellationToken
     ) =>
@@ -119,7 +120,8 @@ internal static class SiloPairs
                 Callers,
                 ServingBench.OneRow,
                 folder,
-                cancellationToken
+                cancellationToken,
+                scale: scale
             )
         ).Processor;
 
