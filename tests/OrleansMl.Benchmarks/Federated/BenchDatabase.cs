@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Storage;
 using OrleansMl.Storage.Operations;
 
@@ -26,7 +27,23 @@ internal sealed class BenchDatabase : IAsyncDisposable
             .AddLogging()
             .AddOrleansMlStorage(options)
             .BuildServiceProvider();
+        SiloArguments =
+        [
+            $"--Storage:Database:Provider={provider}",
+            $"--Storage:Database:ConnectionString={connectionString}",
+        ];
     }
+
+    /// <summary>The command-line arguments that make a silo use this database.</summary>
+    public IReadOnlyList<string> SiloArguments { get; }
+
+    /// <summary>The CPU time of all of PostgreSQL's processes so far; zero for SQLite, which runs in the caller's process.</summary>
+    public TimeSpan ServerProcessorTime =>
+        _provider == DatabaseProvider.Sqlite
+            ? TimeSpan.Zero
+            : ProcessTree.ProcessorTime(
+                File.ReadLines(Path.Combine(_folder, "postgres", "postmaster.pid")).First()
+            );
 
     /// <summary>The storage.</summary>
     public ServiceProvider Services { get; }

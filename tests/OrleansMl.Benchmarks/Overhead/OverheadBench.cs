@@ -1,22 +1,20 @@
+using OrleansMl.Benchmarks.Reports;
+
 namespace OrleansMl.Benchmarks.Overhead;
 
-/// <summary>Measures what surrounds the work itself. Each part adds its rows to one report; <c>--scale</c> shrinks every part.</summary>
+/// <summary>Measures what surrounds the work itself. <c>--only</c> selects one part, and <c>--scale</c> shrinks each.</summary>
 internal static class OverheadBench
 {
-    private static readonly Func<
-        BenchOptions,
-        CancellationToken,
-        Task<IReadOnlyList<BenchRow>>
-    >[] Parts = [StreamingPart.RunAsync];
-
-    public static async Task<BenchReport> RunAsync(
+    public static Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
-    )
+    ) => ReportsBench.RunPartsAsync(Parts(), options, cancellationToken);
+
+    private static SortedDictionary<string, ReportsPart> Parts()
     {
-        List<BenchRow> rows = [];
-        foreach (var part in Parts)
-            rows.AddRange(await part(options, cancellationToken));
-        return new BenchReport(BenchReport.DescribeMachine(), rows);
+        var parts = new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal);
+        parts["streaming"] = (options, _, stop) => StreamingPart.RunAsync(options, stop);
+        parts["tasks"] = (options, _, stop) => TasksPart.RunAsync(options, stop);
+        return parts;
     }
 }
