@@ -35,6 +35,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
     private readonly IDatasetReader _reader;
     private readonly TimeProvider _time;
     private readonly TorchTrainingOptions _options;
+    private readonly TableCache _tables = new();
 
     /// <summary>Makes the engine; LibTorch is loaded by the first training.</summary>
     /// <param name="reader">Reads the dataset's shards.</param>
@@ -164,15 +165,24 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             torch.set_num_threads(Math.Max(job.Threads, plan.Trainer.Threads));
             return new MicroBatcher(_options.OpenDevice(job.Device), _options.AfterForward);
         });
-        // Both torch and LightGBM bring OpenMP, and torch's must come first; trees alone need no torch.
+        var isFitted =
+            plan is { Online: null, Privacy: null }
+            && (
+                plan.Model.Trees is not null
+                || plan.Members.Count > 0
+                || plan.CrossValidation is not null
+            );
+
+        // Both torch and LightGBM bring OpenMP, and torch's must come first; trees and fitted linear models need no torch.
         if (
-            plan.Members.Count > 0
-                ? plan.Members.Any(member => member.Plan.Model.Trees is null)
-                : plan.Model.Trees is null
+            !isFitted
+            || NetworkTrainer.NeedsTorch(plan)
+            || plan.Members.Any(member => NetworkTrainer.NeedsTorch(member.Plan))
         )
             _ = batcher.Value;
         else if (job.IsTrial)
             TorchOpenMp.Load();
+        var cache = _tables.For(job, plan, BudgetOf(job));
         using var placement = new TablePlacement(job, plan, BudgetOf(job), observer);
         var loader = new TableLoader(_reader, placement);
         Directory.CreateDirectory(job.ScratchDirectory);
@@ -196,10 +206,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                     batcher.Value,
                     events!
                 )
-            : plan.Model.Trees is not null
-            || plan.Members.Count > 0
-            || plan.CrossValidation is not null
-                ? Fit()
+            : isFitted ? Fit()
             : plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
                 ? new NewtonTrainer(job, plan, Load(plan), course, _time, batcher.Value)
             : new Trainer(job, plan, Load(plan), course, _time, batcher.Value, rounds, record);
@@ -297,6 +304,14 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             return tables;
         }
 
-        FittedTraining Fit() => new(job, plan, Load, course, _time, () => batcher.Value, record);
+        TrainingTables LoadOnce(TrainingPlan part) =>
+            cache.GetOrAdd(
+                "tables",
+                () => Load(part),
+                tables => tables.Filled.Sum(table => table.Bytes)
+            );
+
+        FittedTraining Fit() =>
+            new(job, plan, LoadOnce, course, _time, () => batcher.Value, record, cache);
     }
 }

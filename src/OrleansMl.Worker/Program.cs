@@ -33,12 +33,11 @@ await using var services = new ServiceCollection()
     .AddSingleton(TimeProvider.System)
     .AddOrleansMlData()
     .BuildServiceProvider();
-return new WorkerHost(
-    () =>
-        new TorchTrainingEngine(
-            services.GetRequiredService<IDatasetReader>(),
-            services.GetRequiredService<TimeProvider>()
-        ),
-    TimeProvider.System,
-    WorkerProcessControl.Exit
-).Run(socketPath);
+
+// One engine does all jobs of the process, because it keeps a search's table from trial to trial.
+var engine = new Lazy<TorchTrainingEngine>(() =>
+    new(services.GetRequiredService<IDatasetReader>(), services.GetRequiredService<TimeProvider>())
+);
+return new WorkerHost(() => engine.Value, TimeProvider.System, WorkerProcessControl.Exit).Run(
+    socketPath
+);

@@ -30,6 +30,9 @@ internal sealed record SplitTable(
             .Concat(Targets.Select(column => column.Store))
             .Concat(Targets.Select(column => column.Probabilities).OfType<IRowStore>());
 
+    /// <summary>The size of the features and targets.</summary>
+    public long Bytes => Rows * Stores.Sum(store => (long)store.RowBytes);
+
     /// <summary>Where the rows are stored if they are on disk; null if they are in memory.</summary>
     public SpillDirectory? Spill => Features[0].Store.Spill;
 

@@ -27,6 +27,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private readonly ITrainingObserver _observer;
     private readonly TimeProvider _time;
     private readonly NetworkTrainer _learner;
+    private readonly TableCache _cache;
     private readonly TrainingClock _clock;
     private readonly string _fingerprint;
     private readonly IReadOnlyList<OutputBaseline> _baselines;
@@ -53,6 +54,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <param name="time">For seconds of training and between checkpoints.</param>
     /// <param name="batcher">Opens the device; called only if a network is trained.</param>
     /// <param name="record">Starts the diagnostics of a network; null records nothing.</param>
+    /// <param name="cache">Keeps the folds and their bins for the next trial.</param>
     public FittedTraining(
         AttemptInput job,
         TrainingPlan plan,
@@ -60,10 +62,11 @@ internal sealed class FittedTraining : ITrainingAttempt
         ITrainingObserver observer,
         TimeProvider time,
         Func<MicroBatcher> batcher,
-        Func<StepContext, NetworkRecorder>? record = null
+        Func<StepContext, NetworkRecorder>? record,
+        TableCache cache
     )
     {
-        (_job, _plan, _observer, _time) = (job, plan, observer, time);
+        (_job, _plan, _observer, _time, _cache) = (job, plan, observer, time, cache);
         _members = plan.Members.Count > 0 ? plan.Members : [new MemberPlan(1, plan)];
         _tables = [.. _members.Select(member => load(member.Plan))];
         _learner = new NetworkTrainer(
@@ -80,7 +83,11 @@ internal sealed class FittedTraining : ITrainingAttempt
         _baselines = TargetBaselines.Of(heads, LearntRows(0));
         if (plan.CrossValidation is { } config)
         {
-            _folds = FoldPlan.Of(config, LearntRows(0), plan.Model, _members[0].Plan.Trainer.Seed);
+            _folds = cache.GetOrAdd(
+                "folds",
+                () => FoldPlan.Of(config, LearntRows(0), plan.Model, _members[0].Plan.Trainer.Seed),
+                _ => sizeof(int) * (long)LearntRows(0).Rows
+            );
             _held = new OutOfFoldPredictions(heads, LearntRows(0), _folds);
             _tried = config.Tried ?? config.Folds;
         }
@@ -119,12 +126,7 @@ internal sealed class FittedTraining : ITrainingAttempt
 
     /// <summary>How long it learnt on average where rows told when it was enough; 0: they didn't.</summary>
     public double Length =>
-        _members is [{ Plan: var plan }]
-        && _lengths.Count > 0
-        && (
-            plan.Model.Trees?.EarlyStoppingRounds is not null
-            || (plan.Model.Trees is null && plan.Trainer.EarlyStopping is not null)
-        )
+        _members is [{ Plan: var plan }] && _lengths.Count > 0 && StopsEarly(plan)
             ? _lengths.Average()
             : 0;
 
@@ -134,9 +136,18 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <inheritdoc/>
     public bool Run()
     {
+        using var fits = new MemberFits(_job, _members, LearntRows, _learner, _observer);
+        var folds = Enumerable
+            .Range(_foldsDone, _tried - _foldsDone)
+            .ToDictionary(fold => fold, fold => fits.AddFold(_folds!, fold, _cache));
+
+        // The final models need not wait for the folds, unless the folds decide how long they train.
+        var isIndependent = _folds is not null && !_members.Any(member => StopsEarly(member.Plan));
+        var finals = isIndependent && !_job.JudgesOnly ? AddFinals(fits) : null;
         while (_foldsDone < _tried)
         {
-            AnswerFold(_foldsDone);
+            AddPredictions(_foldsDone, folds[_foldsDone]());
+            folds.Remove(_foldsDone);
             _foldScores.Add(_held!.ScoresOf(_foldsDone++));
             _observer.OnProgress(Progress, [Point(OutOfFoldPredictions.Split, _foldScores[^1])]);
             if (_foldsDone < _tried && CannotWin())
@@ -151,7 +162,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             if (IsPaused || _observer.HandOverRequested)
                 return false;
         }
-        return _job.JudgesOnly || (IsTreesAlone ? Grow() : LearnAll());
+        return _job.JudgesOnly || (IsTreesAlone ? Grow() : LearnAll(finals ?? AddFinals(fits)));
     }
 
     /// <inheritdoc/>
@@ -223,32 +234,35 @@ internal sealed class FittedTraining : ITrainingAttempt
             _foldScores.Select(scores => scores.GetValueOrDefault(rival.Metric, double.NaN))
         );
 
-    private void AnswerFold(int fold)
+    private static bool StopsEarly(TrainingPlan plan) =>
+        plan.Model.Trees is { } trees
+            ? trees.EarlyStoppingRounds is not null
+            : plan.Trainer.EarlyStopping is not null;
+
+    private void AddPredictions(int fold, IReadOnlyList<MemberFits.FoldResult> results)
     {
-        var (learnt, held) = (_folds!.Training(fold), _folds.HeldOut(fold));
-        var answers = new List<IReadOnlyList<HeadPrediction>>();
-        for (var i = 0; i < _members.Count; i++)
+        foreach (var result in results)
         {
-            var rows = LearntRows(i);
-            var judge = rows.Take(held);
-            using var model = _learner.Learn(_members[i].Plan, rows.Take(learnt), judge);
-            _lengths.Add(model.Length);
-            answers.Add(model.Answer(judge, 0, held.Length));
+            _lengths.Add(result.Length);
             _done++;
-            _clock.Count(learnt.Length);
+            _clock.Count(result.TrainingRows);
         }
-        _held!.Add(fold, Mean(answers));
+        _held!.Add(fold, Mean([.. results.Select(result => result.Predictions)]));
     }
 
-    /// <summary>Learns from all rows, as long as it took on average where rows told when it was enough.</summary>
-    private bool LearnAll()
+    /// <summary>Adds the fits on all rows, as long as they took on average where rows told when it was enough.</summary>
+    private IEnumerable<(int Member, IFittedModel Model)> AddFinals(MemberFits fits) =>
+        fits.AddFinals(LengthsFixed, member => _tables[member].Validation);
+
+    private bool LearnAll(IEnumerable<(int Member, IFittedModel Model)> finals)
     {
-        for (var i = 0; i < _members.Count; i++)
+        List<int> done = [];
+        foreach (var (member, model) in finals)
         {
-            var rows = LearntRows(i);
-            _models.Add(_learner.Learn(LengthsFixed(i), rows, _tables[i].Validation));
+            _models.Insert(done.Count(other => other < member), model);
+            done.Add(member);
             _done++;
-            _clock.Count(rows.Rows);
+            _clock.Count(LearntRows(member).Rows);
             _observer.OnProgress(Progress, []);
             if (_observer.HandOverRequested)
             {
@@ -262,7 +276,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private TrainingPlan LengthsFixed(int member)
     {
         var plan = _members[member].Plan;
-        if (_folds is null)
+        if (_folds is null || !StopsEarly(plan))
             return plan;
         var length = (int)
             Math.Round(_lengths.Where((_, place) => place % _members.Count == member).Average());

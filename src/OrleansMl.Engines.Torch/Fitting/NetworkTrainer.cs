@@ -5,7 +5,6 @@ using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Export.Trees;
 using OrleansMl.Engines.Torch.Fitting.Trees;
-using OrleansMl.Engines.Torch.Solving;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;
@@ -33,31 +32,59 @@ internal sealed class NetworkTrainer(
         Epochs = 0,
     };
 
+    /// <summary>Returns whether <see cref="Learn"/> uses LibTorch for a model. Other models can train on any thread.</summary>
+    public static bool NeedsTorch(TrainingPlan plan) =>
+        plan.Model.Trees is null && plan.Trainer.Optimizer.Kind is not OptimizerKind.Newton;
+
+    /// <summary>Returns whether a table is too small for several threads to share one model's training.</summary>
+    public static bool IsSmall(SplitTable rows) =>
+        rows.Spill is null
+        && rows.Rows * rows.Features.Sum(column => (long)column.Store.RowBytes)
+            < ManyValues * sizeof(float);
+
     /// <summary>Lets one learn.</summary>
     /// <param name="plan">What it is, and how it learns.</param>
     /// <param name="rows">Learnt from.</param>
     /// <param name="judge">Rows that tell when it is enough.</param>
-    public IFittedModel Learn(TrainingPlan plan, SplitTable rows, SplitTable judge)
+    /// <param name="fold">See <see cref="TreeTrainer.Fold"/>.</param>
+    public IFittedModel Learn(
+        TrainingPlan plan,
+        SplitTable rows,
+        SplitTable judge,
+        TableCache? fold = null
+    )
     {
-        if (plan.Model.Trees is null)
+        if (NeedsTorch(plan))
             return LearnNetwork(plan, rows, judge);
-        return new TreeTrainer(plan, ThreadsOf(rows), new TreesState()).Learn(
+        if (plan.Model.Trees is null)
+            return LinearModel.Fit(plan, rows, Pulse);
+
+        return new TreeTrainer(plan, ThreadsOf(rows), new TreesState()) { Fold = fold }.Learn(
             rows,
             plan.Model.Trees.EarlyStoppingRounds is null ? null : judge,
             (_, _) =>
             {
-                observer.Stop.ThrowIfCancellationRequested();
-                observer.OnProgress(Nothing, []);
+                Pulse();
                 return true;
             }
         )!;
     }
+
+    /// <summary>Returns the same trainer with another observer.</summary>
+    public NetworkTrainer ReportingTo(ITrainingObserver other) =>
+        new(job, other, time, batcher, record);
 
     /// <summary>Threads that trees learn with: the same comes of it on any number.</summary>
     public int ThreadsOf(SplitTable rows) =>
         (long)rows.Rows * ((FeatureColumn.Dense)rows.Features[0]).Values.Width < ManyValues
             ? 1
             : job.Cores;
+
+    private void Pulse()
+    {
+        observer.Stop.ThrowIfCancellationRequested();
+        observer.OnProgress(Nothing, []);
+    }
 
     private FittedNetwork LearnNetwork(TrainingPlan plan, SplitTable rows, SplitTable judge)
     {
@@ -71,11 +98,8 @@ internal sealed class NetworkTrainer(
         );
         var alone = plan with { Checkpoints = new CheckpointConfig { EverySteps = long.MaxValue } };
         var part = job with { ResumeFrom = null };
-        TrainingAttempt training =
-            plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
-                ? new NewtonTrainer(part, alone, tables, observer, time, batcher())
-                : new Trainer(part, alone, tables, observer, time, batcher(), record: record);
+        var training = new Trainer(part, alone, tables, observer, time, batcher(), record: record);
         training.Run();
-        return new FittedNetwork(training, (training as Trainer)?.BestEpoch ?? 1);
+        return new FittedNetwork(training, training.BestEpoch);
     }
 }

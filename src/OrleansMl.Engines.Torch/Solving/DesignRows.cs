@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Torch.Datasets;
 
@@ -69,6 +70,7 @@ internal sealed class DesignRows
     public int[] Marks { get; }
 
     /// <summary>Loads the rows from <paramref name="start"/> on; returns how many.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int Load(int start)
     {
         var count = Math.Min(ChunkRows, Rows - start);
@@ -95,6 +97,42 @@ internal sealed class DesignRows
                 Marks[(i * _marked.Count) + c] = place + column.Index[start + i][0];
         }
         return count;
+    }
+
+    /// <summary>Returns a linear layer's scores for some rows, as rows × outputs.</summary>
+    /// <param name="weight">Outputs × joined features.</param>
+    /// <param name="bias">One per output.</param>
+    /// <param name="first">The first row.</param>
+    /// <param name="rows">The number of rows.</param>
+    public double[] Score(float[] weight, float[] bias, int first, int rows)
+    {
+        var scores = new double[rows * bias.Length];
+        var width = weight.Length / bias.Length;
+        double[][] weights =
+        [
+            .. bias.Select(
+                (_, k) => Places.Select(i => i < 0 ? 0.0 : weight[(k * width) + i]).ToArray()
+            ),
+        ];
+        for (var row = 0; row < rows; row++)
+        {
+            var i = row % ChunkRows;
+            if (i == 0)
+                Load(first + row);
+            for (var k = 0; k < bias.Length; k++)
+                scores[(row * bias.Length) + k] = bias[k] + Dot(i, weights[k]);
+        }
+        return scores;
+    }
+
+    /// <summary>Returns the weighted sum of a loaded row, for weights in the order of <see cref="Places"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private double Dot(int row, double[] weights)
+    {
+        var sum = Kernels.Dot(Values.AsSpan(row * Numbers, Numbers), weights);
+        foreach (var mark in Marks.AsSpan(row * MarksOfRow, MarksOfRow))
+            sum += weights[mark];
+        return sum;
     }
 
     private IEnumerable<(FeatureColumn Column, int Joined, int Width)> Columns(List<int> widths)

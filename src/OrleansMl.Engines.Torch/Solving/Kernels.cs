@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 
@@ -10,6 +11,7 @@ internal static class Kernels
     public const int Lanes = 8;
 
     /// <summary>Σ x·y.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Dot(ReadOnlySpan<double> x, ReadOnlySpan<double> y)
     {
         ref var left = ref MemoryMarshal.GetReference(x);
@@ -21,6 +23,7 @@ internal static class Kernels
     }
 
     /// <summary>y += factor·x.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Add(double factor, ReadOnlySpan<double> x, Span<double> y)
     {
         ref var from = ref MemoryMarshal.GetReference(x);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Solving;
@@ -14,6 +15,7 @@ internal sealed class LinearObjective
     private readonly RowStore<double> _states;
     private readonly double[] _scores;
     private readonly double[] _squares;
+    private BlockPreconditioner? _blocks;
 
     public LinearObjective(DesignRows rows, RowLoss loss, double penalty)
     {
@@ -55,21 +57,43 @@ internal sealed class LinearObjective
         AddPenalty(direction, result);
     }
 
+    /// <summary>The cost of <see cref="Blocks"/>, in passes over the rows.</summary>
+    public int CostOfBlocks => BlockPreconditioner.CostInPasses(_rows, _loss.Outputs);
+
+    /// <summary>Factors each output's block of the second derivatives, where <see cref="Evaluate"/> was last.</summary>
+    public BlockPreconditioner Blocks(Action pulse)
+    {
+        _blocks ??= new BlockPreconditioner(_rows, _loss.Outputs);
+        _blocks.Update(
+            (row, sums) => _loss.AddCurvature(row, _states[row], sums),
+            MeanCurvature(),
+            _penalty,
+            pulse
+        );
+        return _blocks;
+    }
+
     /// <summary>About the second derivative by each weight alone, where <see cref="Evaluate"/> was last.</summary>
     public double[] Diagonal()
     {
-        var curvature = new double[_loss.Outputs];
-        for (var row = 0; row < Rows; row++)
-            _loss.AddCurvature(row, _states[row], curvature);
+        var curvature = MeanCurvature();
         var diagonal = new double[Length];
         for (var k = 0; k < curvature.Length; k++)
         {
-            var mean = Math.Max(curvature[k] / Rows, 1e-6);
+            var mean = Math.Max(curvature[k], 1e-6);
             for (var i = 0; i < Stride; i++)
                 diagonal[(k * Stride) + i] =
                     (_squares[i] * mean) + (i == Stride - 1 ? 0 : _penalty);
         }
         return diagonal;
+    }
+
+    private double[] MeanCurvature()
+    {
+        var sums = new double[_loss.Outputs];
+        for (var row = 0; row < Rows; row++)
+            _loss.AddCurvature(row, _states[row], sums);
+        return Array.ConvertAll(sums, sum => sum / Rows);
     }
 
     private double AddPenalty(double[] weights, double[] gradient)
@@ -86,6 +110,7 @@ internal sealed class LinearObjective
     }
 
     /// <summary>One pass over the rows: scores by <paramref name="weights"/>, something made of them, and that weighed by the row's features.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Pass(double[] weights, double[] gradient, ScoreStep step)
     {
         var numbers = _rows.Numbers;

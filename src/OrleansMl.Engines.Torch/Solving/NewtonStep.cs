@@ -1,7 +1,7 @@
 namespace OrleansMl.Engines.Torch.Solving;
 
 /// <summary>
-/// Newton's method with conjugate gradients (Dembo, Eisenstat and Steihaug 1982): no matrix is kept, so that thousands of
+/// Newton's method with conjugate gradients (Dembo, Eisenstat and Steihaug 1982): the Hessian is not needed, so that thousands of
 /// columns and millions of rows fit, and columns that are each other's sums do no harm.
 /// </summary>
 /// <param name="objective">Convex.</param>
@@ -46,44 +46,74 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     {
         var diagonal = objective.Diagonal();
         var direction = new double[_gradient.Length];
-        var rest = new double[_gradient.Length];
-        var conjugate = new double[_gradient.Length];
-        var sum = 0.0;
-        for (var i = 0; i < rest.Length; i++)
+        var rest = Array.ConvertAll(_gradient, slope => -slope);
+
+        // The blocks are computed only once the diagonal has cost as much, so that neither way takes more than twice the better one's time.
+        var passes = Math.Min(objective.CostOfBlocks, MostPasses);
+        if (!Improve(direction, rest, Divide, passes) && passes < MostPasses)
+            Improve(direction, rest, objective.Blocks(pulse).Apply, MostPasses - passes);
+        return direction;
+
+        void Divide(double[] vector, double[] result)
         {
-            rest[i] = -_gradient[i];
             // Padding and values that no row has: nothing pulls them.
-            conjugate[i] = diagonal[i] > 0 ? rest[i] / diagonal[i] : 0;
-            sum += rest[i] * conjugate[i];
+            for (var i = 0; i < vector.Length; i++)
+                result[i] = diagonal[i] > 0 ? vector[i] / diagonal[i] : 0;
         }
-        var slope = Math.Sqrt(sum);
+    }
+
+    /// <summary>Runs preconditioned conjugate gradients on a direction and its residual. Returns false if the passes ran out.</summary>
+    private bool Improve(
+        double[] direction,
+        double[] rest,
+        Action<double[], double[]> precondition,
+        int passes
+    )
+    {
+        var scaled = new double[rest.Length];
+        precondition(_gradient, scaled);
+        var slope = Math.Sqrt(Dot(_gradient, scaled));
         // Near the solution each direction must be more exact; a parabola is solved at once.
         var accuracy = objective.IsQuadratic
             ? 1e-9
             : Math.Min(0.1, slope / Math.Sqrt(objective.Rows));
-        for (var pass = 0; pass < MostPasses && Math.Sqrt(sum) > accuracy * slope; pass++)
+
+        var conjugate = new double[rest.Length];
+        precondition(rest, conjugate);
+        var sum = Dot(rest, conjugate);
+        for (var pass = 0; Math.Sqrt(sum) > accuracy * slope; pass++)
         {
+            if (pass == passes)
+                return false;
+
             pulse();
             objective.Curve(conjugate, _other);
-            var curvature = 0.0;
-            for (var i = 0; i < conjugate.Length; i++)
-                curvature += conjugate[i] * _other[i];
+            var curvature = Dot(conjugate, _other);
             if (!(curvature > 0))
                 break;
+
             var length = sum / curvature;
-            var next = 0.0;
             for (var i = 0; i < rest.Length; i++)
             {
                 direction[i] += length * conjugate[i];
                 rest[i] -= length * _other[i];
-                next += diagonal[i] > 0 ? rest[i] * rest[i] / diagonal[i] : 0;
             }
+
+            precondition(rest, scaled);
+            var next = Dot(rest, scaled);
             for (var i = 0; i < rest.Length; i++)
-                conjugate[i] =
-                    (diagonal[i] > 0 ? rest[i] / diagonal[i] : 0) + (next / sum * conjugate[i]);
+                conjugate[i] = scaled[i] + (next / sum * conjugate[i]);
             sum = next;
         }
-        return direction;
+        return true;
+    }
+
+    private static double Dot(double[] x, double[] y)
+    {
+        var sum = 0.0;
+        for (var i = 0; i < x.Length; i++)
+            sum += x[i] * y[i];
+        return sum;
     }
 
     /// <summary>The share of the direction that lowers the value enough; 0 when rounding leaves none.</summary>

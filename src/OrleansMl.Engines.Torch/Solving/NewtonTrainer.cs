@@ -15,7 +15,9 @@ namespace OrleansMl.Engines.Torch.Solving;
 /// </summary>
 internal sealed class NewtonTrainer : TrainingAttempt
 {
-    private const int MostSteps = 100;
+    /// <summary>The most steps for one solution.</summary>
+    public const int MostSteps = 100;
+
     private const string Remainder = "remainder";
 
     private readonly TrainingPlan _plan;

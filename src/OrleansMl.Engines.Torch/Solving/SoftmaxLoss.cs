@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace OrleansMl.Engines.Torch.Solving;
 
 /// <summary>The cross-entropy of several classes, a score each.</summary>
@@ -9,6 +11,7 @@ internal sealed class SoftmaxLoss(int classes, Func<int, double[]> shares, Func<
 {
     public override int Outputs => classes;
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override double Slope(int row, Span<double> scores, Span<double> state)
     {
         var (share, total) = (shares(row), totals(row));
@@ -31,6 +34,7 @@ internal sealed class SoftmaxLoss(int classes, Func<int, double[]> shares, Func<
         return loss;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override void Curve(int row, Span<double> change, ReadOnlySpan<double> state)
     {
         var total = totals(row);

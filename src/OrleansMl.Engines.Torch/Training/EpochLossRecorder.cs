@@ -30,5 +30,8 @@ internal sealed class EpochLossRecorder(ITrainingObserver observer) : ITrainingO
     }
 
     /// <inheritdoc/>
+    public void OnActivity() => observer.OnActivity();
+
+    /// <inheritdoc/>
     public void OnCheckpoint(string path, long step) => observer.OnCheckpoint(path, step);
 }

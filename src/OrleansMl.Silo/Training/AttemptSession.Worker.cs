@@ -4,6 +4,7 @@ using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
+using OrleansMl.Silo.Training.Devices;
 
 namespace OrleansMl.Silo.Training;
 
@@ -21,32 +22,46 @@ internal sealed partial class AttemptSession
             ? await shared.GatherAsync(_kill.Token)
             : TrainingPart.Whole;
         var job = await PrepareAsync(scratch, files, part);
-        using var link = new WorkerLink(services.Directories.NextSocket());
-        using var process = services.Launcher.Start(link.Path, _options.Threads);
+        var warm = TakeWarmWorker();
+        var worker = warm ?? LinkedWorker.Start(services);
+        var (link, process) = worker;
         LogStarted(Assignment.Run, Assignment.Attempt, slot, process.Id);
+        var isReusable = false;
+        var exit = "";
         try
         {
             await using var killing = _kill.Token.Register(process.Kill);
             await link.ConnectAsync(process, _options, _kill.Token);
-            await link.Channel.SendAsync(new StartTraining { Job = job }, _kill.Token);
+            await link.Channel.SendAsync(
+                new StartTraining { Job = job, Reconnects = warm is not null },
+                _kill.Token
+            );
             Attach(link.Channel);
-            await WatchAsync(link.Channel, process, reports, partner);
+            await WatchAsync(link.Channel, process, reports, partner, willExit: warm is null);
+            isReusable = warm is not null && _last is WorkerCompleted && killing.Unregister();
         }
         finally
         {
             Detach();
-            process.Kill();
-            await process.Exited;
-            _logTail = process.LogTail;
+            if (!isReusable || !services.Warm!.TryKeep(worker, services.MemoryLimitBytes))
+            {
+                process.Kill();
+                await process.Exited;
+                _logTail = process.LogTail;
+                exit = process.ExitDescription;
+                await worker.DisposeAsync();
+            }
         }
         if (_last is null)
-            SetVerdict(
-                new AttemptVerdict(
-                    AttemptOutcome.Crashed,
-                    $"The worker process {process.ExitDescription}."
-                )
-            );
+            SetVerdict(new AttemptVerdict(AttemptOutcome.Crashed, $"The worker process {exit}."));
     }
+
+    /// <summary>Takes a trial's idle worker for the final training of a search. Such a worker has a trial's low priority, so other runs start their own.</summary>
+    private LinkedWorker? TakeWarmWorker() =>
+        Assignment.Spec.SubmittedBy.StartsWith("search/", StringComparison.Ordinal)
+        && !DeviceMonitor.IsGpu(slot)
+            ? services.Warm?.Take()
+            : null;
 
     private WorkerPartner? FindPartner() =>
         Assignment.Spec switch
@@ -93,7 +108,8 @@ internal sealed partial class AttemptSession
         WorkerChannel channel,
         WorkerProcess process,
         Task reports,
-        WorkerPartner? partner
+        WorkerPartner? partner,
+        bool willExit
     )
     {
         using var done = new CancellationTokenSource();
@@ -120,6 +136,8 @@ internal sealed partial class AttemptSession
                         break;
                     case WorkerCompleted or WorkerFailed:
                         _last = message;
+                        if (!willExit)
+                            return;
                         await Task.WhenAny(
                             process.Exited,
                             Task.Delay(

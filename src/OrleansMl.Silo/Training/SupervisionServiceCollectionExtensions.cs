@@ -64,6 +64,7 @@ internal static class SupervisionServiceCollectionExtensions
         {
             Cores = Math.Max(1, Environment.ProcessorCount / Math.Max(1, devices.Count)),
             Devices = provider.GetRequiredService<DeviceMonitor>(),
+            Warm = provider.GetRequiredService<WarmWorkers>(),
             Grains = provider.GetRequiredService<IGrainFactory>(),
             Events = provider.GetRequiredService<IEventLog>(),
             Projects = provider.GetRequiredService<IProjects>(),

@@ -44,6 +44,9 @@ internal sealed record SupervisorServices(
     /// <summary>Determines which resources a run may read.</summary>
     public IProjects Projects { get; init; } = ProjectTable.Empty;
 
+    /// <summary>The idle workers of trials, which the final training of a search also uses; null starts a worker for each attempt.</summary>
+    public WarmWorkers? Warm { get; init; }
+
     /// <summary>Probes the device of a failed attempt; null if devices are not monitored.</summary>
     public DeviceMonitor? Devices { get; init; }
 }

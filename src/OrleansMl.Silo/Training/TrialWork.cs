@@ -26,8 +26,11 @@ internal sealed class TrialWork(
 {
     private const string FoldSeries = "cross_validation";
 
-    /// <summary>How often a running trial stores the scores of its finished folds. Shorter trials store only their result.</summary>
+    /// <summary>How often a running trial stores the scores of its finished folds. Shorter trials report only their result.</summary>
     private static readonly TimeSpan ScoreReportPeriod = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a cancelled trial's worker has to stop before it is killed. One that stops can do the final training, and is faster than a new one.</summary>
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly SupervisorServices _services = slots.Share(supervision);
 
@@ -65,13 +68,12 @@ internal sealed class TrialWork(
         var slot = work.Slots[0];
         var device = DeviceMonitor.IsGpu(slot) ? WorkerCall.DeviceOf(slot) : "cpu:0";
 
-        using var workerCancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using var workerCancellation = new CancellationTokenSource();
+        await using var deadline = stop.Register(() => workerCancellation.CancelAfter(StopTimeout));
         var scratch = _services.Directories.CreateScratch(work.Id, work.Attempt);
         try
         {
-            using var files = new AttemptFiles(id =>
-                _services.Local.AcquireAsync(id, workerCancellation.Token)
-            );
+            using var files = new AttemptFiles(id => _services.Local.AcquireAsync(id, stop));
             var job = await files.PrepareAsync(
                 new TrainingRunSpec
                 {
@@ -106,12 +108,13 @@ internal sealed class TrialWork(
                 workerCancellation,
                 received => verdict = received,
                 (channel, process, watch) =>
-                    ReadWorkerMessagesAsync(work, channel, process, watch, () => verdict),
+                    ReadWorkerMessagesAsync(work, channel, process, watch, () => verdict, stop),
                 givesWay: true,
                 // An idle worker would keep its GPU memory.
                 warm: DeviceMonitor.IsGpu(slot) ? null : warmWorkers
             );
-            return await devices.GuardAsync(device, worker, stop);
+            var result = await devices.GuardAsync(device, worker, stop);
+            return result ?? throw new OperationCanceledException(stop);
         }
         finally
         {
@@ -119,13 +122,14 @@ internal sealed class TrialWork(
         }
     }
 
-    /// <summary>Handles the worker's messages until the trial completes or fails.</summary>
-    private async Task<TrialResult> ReadWorkerMessagesAsync(
+    /// <summary>Handles the worker's messages until the trial completes or fails. Returns null if the worker stopped on request.</summary>
+    private async Task<TrialResult?> ReadWorkerMessagesAsync(
         WorkContext<TrialDocument, TrialResult> work,
         WorkerChannel channel,
         WorkerProcess process,
         WorkerWatch watch,
-        Func<AttemptVerdict?> getVerdict
+        Func<AttemptVerdict?> getVerdict,
+        CancellationToken stop
     )
     {
         var startedAt = _services.Time.GetTimestamp();
@@ -135,6 +139,7 @@ internal sealed class TrialWork(
 
         // A resumed worker does not report its earlier folds again.
         var isResumed = (work.Checkpoint?.Checkpoint ?? work.Document.Checkpoint) is not null;
+        await using var stopping = stop.Register(() => _ = RequestStopAsync(channel));
         try
         {
             while (await channel.ReceiveAsync(CancellationToken.None) is { } message)
@@ -142,6 +147,14 @@ internal sealed class TrialWork(
                 watch.RecordMessage(message);
                 switch (message)
                 {
+                    case WorkerCompleted or WorkerFailed when stop.IsCancellationRequested:
+                        return null;
+                    case not null when stop.IsCancellationRequested:
+                        break;
+                    case WorkerProgress { Points: var points }
+                        when _services.Time.GetElapsedTime(startedAt) < ScoreReportPeriod:
+                        AddFolds(points);
+                        break;
                     case WorkerProgress { Progress: { } progress, Points: var points }:
                         await work.ReportAsync(
                             progress.Step,
@@ -171,11 +184,12 @@ internal sealed class TrialWork(
                 }
             }
         }
-        catch (IOException) when (getVerdict() is not null)
+        catch (IOException) when (getVerdict() is not null || stop.IsCancellationRequested)
         {
             // The supervisor killed the worker; the verdict below gives the reason.
         }
 
+        stop.ThrowIfCancellationRequested();
         if (getVerdict() is { Outcome: AttemptOutcome.OutOfMemory } outOfMemory)
         {
             // Reported as invalid input so that the trial is not retried.
@@ -210,6 +224,18 @@ internal sealed class TrialWork(
                 FoldScores = folds,
                 Seconds = _services.Time.GetElapsedTime(startedAt).TotalSeconds,
             };
+    }
+
+    private static async Task RequestStopAsync(WorkerChannel channel)
+    {
+        try
+        {
+            await channel.SendAsync(new StopTraining(), CancellationToken.None);
+        }
+        catch (Exception e) when (e is IOException or ObjectDisposedException)
+        {
+            // The worker has already ended its job, which the reader of its messages finds out.
+        }
     }
 
     /// <summary>Builds the trial's result. If the worker exported a model, verifies it and measures its size and latency.</summary>

@@ -1,7 +1,7 @@
 namespace OrleansMl.Silo.Training;
 
 /// <summary>
-/// Keeps the workers of finished trials for a few seconds. Starting a process, compiling its code and loading LibTorch take longer
+/// Keeps the workers of finished trials for the next trial and for the final training. Starting a process, compiling its code and loading LibTorch take longer
 /// than most trials on a small table.
 /// </summary>
 internal sealed class WarmWorkers(TimeProvider time) : IAsyncDisposable
@@ -10,7 +10,7 @@ internal sealed class WarmWorkers(TimeProvider time) : IAsyncDisposable
     private const double MaxIdleMemoryFraction = 0.25;
 
     /// <summary>Well below the 30 seconds after which a worker without a job exits.</summary>
-    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(15);
 
     private readonly Lock _lock = new();
     private readonly List<IdleWorker> _idle = [];

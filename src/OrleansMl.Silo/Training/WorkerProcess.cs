@@ -10,6 +10,8 @@ internal sealed partial class WorkerProcess : IDisposable
 {
     private const int MaxLineLength = 1_000;
     private const int KillSignal = 9;
+    private const int ProcessScope = 0;
+    private const int NicenessStep = 10;
     private readonly Process _process;
     private readonly int _tailLines;
     private readonly Action<string> _onLine;
@@ -74,6 +76,13 @@ internal sealed partial class WorkerProcess : IDisposable
     /// <summary>Lets others on the machine go first. Threads that it starts do so, too.</summary>
     public void GiveWay()
     {
+        if (!OperatingSystem.IsWindows())
+        {
+            // Relative to the silo, whose own priority an operator may have changed. A failure leaves the priority as it is.
+            _ = SetPriority(ProcessScope, Id, GetPriority(ProcessScope, 0) + NicenessStep);
+            return;
+        }
+
         try
         {
             _process.PriorityClass = ProcessPriorityClass.BelowNormal;
@@ -137,6 +146,12 @@ internal sealed partial class WorkerProcess : IDisposable
         }
         _onLine(line);
     }
+
+    [LibraryImport("libc", EntryPoint = "getpriority")]
+    private static partial int GetPriority(int scope, int id);
+
+    [LibraryImport("libc", EntryPoint = "setpriority")]
+    private static partial int SetPriority(int scope, int id, int niceness);
 
     [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
     private static partial int KillNative(int pid, int signal);

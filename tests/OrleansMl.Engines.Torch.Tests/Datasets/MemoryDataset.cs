@@ -144,6 +144,9 @@ internal sealed class MemoryDataset : IDatasetReader
             new ColumnBatch { Vectors = [.. Enumerable.Range(0, Rows).SelectMany(value)] }
         );
 
+    /// <summary>How often a shard was read.</summary>
+    public int Reads { get; private set; }
+
     public IEnumerable<DatasetBatch> ReadShard(
         string path,
         IReadOnlyList<DatasetColumn> schema,
@@ -151,6 +154,7 @@ internal sealed class MemoryDataset : IDatasetReader
         bool withLines = false
     )
     {
+        Reads++;
         // A test names a shard by its place.
         var shard = int.TryParse(path, out var place) ? place : 0;
         var rows = Versions[shard];

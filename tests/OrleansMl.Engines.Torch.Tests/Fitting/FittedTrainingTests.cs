@@ -179,6 +179,66 @@ public sealed class FittedTrainingTests : IDisposable
     }
 
     [Theory]
+    [InlineData(Ensemble)]
+    [InlineData("\nmodel_type: trees\ntrees: { num_iterations: 30, early_stopping_rounds: 3 }")]
+    public void Folds_and_members_on_several_cores_give_the_same_bytes_as_on_one(string model)
+    {
+        var config = Yaml + model + "\ncross_validation: 3";
+        var data = Examples.Customers(160);
+        var expected = _bench.Train(data, config, _observer);
+
+        var parallel = new TorchTrainingEngine(data, TimeProvider.System).Train(
+            _bench.Job(data, config) with
+            {
+                Cores = 3,
+            },
+            _observer
+        );
+
+        Assert.Equal(File.ReadAllBytes(expected.OnnxPath), File.ReadAllBytes(parallel.OnnxPath));
+        Assert.Equal(
+            File.ReadAllBytes(expected.HeldOutPath),
+            File.ReadAllBytes(parallel.HeldOutPath)
+        );
+    }
+
+    [Fact]
+    public void Trials_reuse_the_encoded_table_and_score_as_in_a_new_worker()
+    {
+        const string Trees = "model_type: trees\ntrees: { num_iterations: 9, ";
+        var data = Examples.Customers(200);
+        var worker = new TorchTrainingEngine(data, TimeProvider.System);
+        (string Config, bool ReadsRows)[] trials =
+        [
+            (Trees + "min_data_in_leaf: 40 }\ncross_validation: 3", true),
+            (Trees + "min_data_in_leaf: 2, early_stopping_rounds: 2 }\ncross_validation: 3", false),
+            ("trainer: { optimizer: { type: newton } }\ncross_validation: 3", true),
+            ("trainer: { optimizer: { type: newton, penalty: 9 } }\ncross_validation: 3", false),
+            (Trees + "max_bin: 4, early_stopping_rounds: 2 }\ncross_validation: 3", false),
+            (Trees + "extra_trees: true, early_stopping_rounds: 2 }\ncross_validation: 3", false),
+            (Trees + "min_data_in_leaf: 2 }\ncross_validation: 4", true),
+        ];
+
+        foreach (var (config, readsRows) in trials)
+        {
+            var expected = Score(new TorchTrainingEngine(data, TimeProvider.System), config);
+            var reads = data.Reads;
+            Assert.Equal(expected, Score(worker, config));
+            Assert.Equal(readsRows, data.Reads > reads);
+        }
+
+        byte[] Score(TorchTrainingEngine engine, string config)
+        {
+            var job = _bench.Job(data, $"{Yaml}\n{config}") with
+            {
+                IsTrial = true,
+                JudgesOnly = true,
+            };
+            return File.ReadAllBytes(engine.Train(job, _observer).HeldOutPath);
+        }
+    }
+
+    [Theory]
     [InlineData("group: customer", 300, 0, 0.85)]
     [InlineData("time: age", 250, 0.9, 1)]
     public void Parts_keep_groups_together_and_the_future_out(

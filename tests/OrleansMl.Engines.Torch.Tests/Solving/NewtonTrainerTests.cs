@@ -68,6 +68,28 @@ public sealed class NewtonTrainerTests : IDisposable
             [0.92103, -0.61288, -0.30815]
         );
 
+    [Theory]
+    [InlineData("number", "number")]
+    [InlineData("flag", "binary")]
+    [InlineData("flag", "category")]
+    [InlineData("kind", "category")]
+    public void With_cross_validation_the_final_model_has_the_same_weights(
+        string column,
+        string type
+    )
+    {
+        var expected = _bench.Train(Rows(), Of(column, type), _observer);
+
+        var outcome = _bench.Train(Rows(), Of(column, type) + "\ncross_validation: 2", _observer);
+
+        TrainingBench.CheckExport(outcome);
+        Assert.Equal(
+            Weights(expected.WeightsPath).Weight,
+            Weights(outcome.WeightsPath).Weight,
+            (x, y) => Math.Abs(x - y) < 1e-5
+        );
+    }
+
     [Fact]
     public void Columns_that_are_sums_of_others_and_classes_that_lie_apart_do_no_harm()
     {

@@ -19,16 +19,14 @@ internal sealed unsafe class Booster : IDisposable
     public int PredictionThreads { get; set; } = 1;
 
     /// <summary>The loss on the rows that are learnt from.</summary>
-    public double Loss
-    {
-        get
-        {
-            // As many as the parameters name metrics: one.
-            double loss;
-            LightGbm.Check(LightGbm.LGBM_BoosterGetEval(_handle, 0, out _, &loss));
-            return loss;
-        }
-    }
+    public double Loss => LossOn(0);
+
+    /// <summary>The loss on the rows of <see cref="Validate"/>.</summary>
+    public double ValidationLoss => LossOn(1);
+
+    /// <summary>Scores each further tree on rows that have the bins of the training rows.</summary>
+    public void Validate(TreeRows rows) =>
+        LightGbm.Check(LightGbm.LGBM_BoosterAddValidData(_handle, rows.Handle));
 
     /// <summary>The answers to the rows that are learnt from, as probabilities or numbers: rows × classes.</summary>
     public float[] AnswerLearnt(int classes)
@@ -130,6 +128,14 @@ internal sealed unsafe class Booster : IDisposable
         if (length > text.Length)
             WriteTo(text = new byte[length], iterations);
         return Encoding.UTF8.GetString(text.AsSpan(0, (int)length - 1));
+    }
+
+    private double LossOn(int dataset)
+    {
+        // As many as the parameters name metrics: one.
+        double loss;
+        LightGbm.Check(LightGbm.LGBM_BoosterGetEval(_handle, dataset, out _, &loss));
+        return loss;
     }
 
     /// <summary>Writes the text if it fits, and returns its length including the final zero.</summary>

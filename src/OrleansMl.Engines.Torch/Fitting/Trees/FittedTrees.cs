@@ -13,14 +13,14 @@ namespace OrleansMl.Engines.Torch.Fitting.Trees;
 internal sealed class FittedTrees(
     ModelPlan plan,
     IReadOnlyList<HeadTrees> heads,
-    IReadOnlyList<Booster> boosters
+    IReadOnlyList<Booster> boosters,
+    IReadOnlyList<int> iterations
 ) : IFittedModel
 {
     /// <summary>Rows that are answered at a time.</summary>
     private const int ChunkRows = 1_024;
 
-    public double Length =>
-        heads.Average(head => head.Count / (double)Math.Max(1, head.Begin.Length));
+    public double Length => iterations.Average();
 
     public TrainedModelParameters Trained =>
         new(plan, [])
@@ -50,9 +50,8 @@ internal sealed class FittedTrees(
                     var scores = new double[rows * heads[i].Begin.Length];
                     for (var place = 0; place < scores.Length; place++)
                         scores[place] = heads[i].Begin[place % heads[i].Begin.Length];
-                    var iterations = heads[i].Count / heads[i].Begin.Length;
-                    if (iterations > 0)
-                        Add(boosters[i], table, first, rows, 0, iterations, scores);
+                    if (iterations[i] > 0)
+                        Add(boosters[i], table, first, rows, 0, iterations[i], scores);
                     return Answer(head, scores);
                 }
             ),

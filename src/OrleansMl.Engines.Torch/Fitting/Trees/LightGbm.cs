@@ -104,6 +104,9 @@ internal static unsafe partial class LightGbm
     public static partial int LGBM_BoosterCreate(nint dataset, string parameters, out nint booster);
 
     [LibraryImport(Library)]
+    public static partial int LGBM_BoosterAddValidData(nint booster, nint dataset);
+
+    [LibraryImport(Library)]
     public static partial int LGBM_BoosterGetNumPredict(nint booster, int data, out long count);
 
     [LibraryImport(Library)]

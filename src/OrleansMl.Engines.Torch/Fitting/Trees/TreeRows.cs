@@ -11,7 +11,8 @@ internal sealed unsafe class TreeRows : IDisposable
     /// <param name="table">One or more rows, all inputs in one column of features.</param>
     /// <param name="parameters">Of the bins.</param>
     /// <param name="scores">The trees of one iteration: the number of classes, or 1.</param>
-    public TreeRows(SplitTable table, string parameters, int scores = 1)
+    /// <param name="reference">The training rows whose bins validation rows in memory take; null for training rows.</param>
+    public TreeRows(SplitTable table, string parameters, int scores = 1, TreeRows? reference = null)
     {
         var features = ((FeatureColumn.Dense)table.Features[0]).Values;
         if (features.Spill is not null)
@@ -41,7 +42,7 @@ internal sealed unsafe class TreeRows : IDisposable
                     features.Width,
                     order,
                     parameters,
-                    0,
+                    reference?.Handle ?? 0,
                     out _handle
                 )
             );
@@ -56,11 +57,13 @@ internal sealed unsafe class TreeRows : IDisposable
     /// <summary>The native data set.</summary>
     public nint Handle => _handle;
 
-    /// <summary>Says what is to be learnt, a number a row.</summary>
-    public void SetTargets(ReadOnlySpan<float> targets) => Set("label", targets);
-
-    /// <summary>Says how much each row counts.</summary>
-    public void SetWeights(ReadOnlySpan<float> weights) => Set("weight", weights);
+    /// <summary>Sets each row's target and weight.</summary>
+    public void SetTargets(TreeTarget target)
+    {
+        Set("label", target.Values);
+        if (target.Weights is { } weights)
+            Set("weight", weights);
+    }
 
     /// <summary>Says what each row's answer begins with: by class, then by row.</summary>
     public void SetBegin(ReadOnlySpan<double> scores)

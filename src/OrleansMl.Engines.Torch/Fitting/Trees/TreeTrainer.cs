@@ -19,14 +19,24 @@ internal sealed class TreeTrainer(
     IReadOnlyDictionary<string, HeadTrees>? start = null
 )
 {
+    /// <summary>What LightGBM holds per bin of a column, at most: a boundary or a category.</summary>
+    private const int BytesPerBin = 48;
+
     private readonly int _most = plan.Model.Trees!.NumIterations;
     private readonly HeadPrediction?[] _learnt = new HeadPrediction?[plan.Model.Heads.Count];
+    private readonly int?[] _iterations = new int?[plan.Model.Heads.Count];
 
     /// <summary>Iterations of all outputs that are done here.</summary>
     public int Done { get; private set; }
 
     /// <summary>Rows that are scored for the validation curve if there is no early stopping. They have no effect on the model.</summary>
     public SplitTable? Monitored { get; init; }
+
+    /// <summary>
+    /// For a model that only scores a fold: where the fold's bins are kept. Such a model cannot be exported, because its trees are not
+    /// converted to text. Null for any other model.
+    /// </summary>
+    public TableCache? Fold { get; init; }
 
     /// <summary>Learns.</summary>
     /// <param name="rows">Learnt from.</param>
@@ -56,7 +66,12 @@ internal sealed class TreeTrainer(
             }
             boosters.Add(booster);
         }
-        return new FittedTrees(plan.Model, state.Heads, boosters)
+
+        int[] iterations =
+        [
+            .. state.Heads.Select((head, i) => _iterations[i] ?? IterationsOf(head)),
+        ];
+        return new FittedTrees(plan.Model, state.Heads, boosters, iterations)
         {
             LearntRows = rows,
             LearntAnswers = _learnt,
@@ -72,16 +87,10 @@ internal sealed class TreeTrainer(
     )
     {
         var head = plan.Model.Heads[index];
-        // Not shared between outputs: a booster goes on reading the targets that it began with.
-        using var binned = new TreeRows(
-            rows,
-            parameters,
-            head.Classes.Count > 2 ? head.Classes.Count : 1
-        );
+        var binned = Bin(rows, index, parameters, reference: null);
+        using var ownBins = Unkept(binned);
         var target = new TreeTarget(head, rows.Targets[index], rows.Rows);
-        binned.SetTargets(target.Values);
-        if (target.Weights is { } weights)
-            binned.SetWeights(weights);
+        binned.SetTargets(target);
         var (before, isNew) = (state.Heads.LastOrDefault(), !state.IsUnderWay);
         var started = start?.GetValueOrDefault(head.Name);
         if (isNew || before is null)
@@ -104,17 +113,32 @@ internal sealed class TreeTrainer(
             binned,
             parameters + (soft?.Parameters ?? TreeParameters.Of(head))
         );
-        var judged = judge is null ? null : new TreeValidationScorer(head, before, judge, index);
-        var monitored = judged;
-        if (monitored is null && Monitored is { Rows: > 0 })
+        booster.PredictionThreads = threads;
+
+        // LightGBM scores binned rows several times faster than raw ones, but has no metric for soft labels.
+        var validation =
+            soft is null && judge is { Rows: > 0, Spill: null }
+                ? Bin(judge, index, parameters, binned)
+                : null;
+        using var ownValidation = Unkept(validation);
+        Func<int, double>? validationLoss = null;
+        if (validation is not null)
         {
-            monitored = new TreeValidationScorer(head, before, Monitored, index);
-            booster.PredictionThreads = threads;
+            validation.SetTargets(new TreeTarget(head, judge!.Targets[index], judge.Rows));
+            validation.SetBegin(before.AnswerByClass(judge));
+            booster.Validate(validation);
+            validationLoss = _ => booster.ValidationLoss;
         }
+        else if (judge is not null || Monitored is { Rows: > 0 })
+        {
+            var scorer = new TreeValidationScorer(head, before, judge ?? Monitored!, index);
+            validationLoss = iterations => scorer.AdvanceTo(booster, iterations);
+        }
+        var judged = judge is null ? null : validationLoss;
 
         // More trees must be better than those that are there.
         if (isNew && first > 0)
-            (state.Best, state.BestIterations) = (judged?.Loss, first);
+            (state.Best, state.BestIterations) = (judged?.Invoke(0), first);
         var stop = judge is null ? null : plan.Model.Trees!.EarlyStoppingRounds;
         var count = first;
         while (count < _most + BegunOf(index) && !(count - state.BestIterations >= stop))
@@ -125,7 +149,7 @@ internal sealed class TreeTrainer(
                 break;
             (count, Done) = (count + 1, Done + 1);
             if (
-                judged?.AdvanceTo(booster, count - first) is { } loss
+                judged?.Invoke(count - first) is { } loss
                 && (state.Best is not { } best || loss < best)
             )
                 (state.Best, state.BestIterations) = (loss, count);
@@ -135,7 +159,7 @@ internal sealed class TreeTrainer(
                     () =>
                         new RoundLosses(
                             soft?.Loss ?? booster.Loss,
-                            monitored?.AdvanceTo(booster, count - first)
+                            validationLoss?.Invoke(count - first)
                         )
                 )
             )
@@ -146,17 +170,41 @@ internal sealed class TreeTrainer(
         booster.PredictionThreads = 1;
 
         // Of streamed rows, only a sample is scored.
-        if (stop is null && rows.Spill is null && soft is null)
+        if (stop is null && rows.Spill is null && soft is null && Fold is null)
             _learnt[index] = FittedTrees.AnswerLearnt(head, booster);
         if (earlier is not null)
             booster.Follow(earlier);
-        state.Heads[^1] = new HeadTrees(
-            before.Begin,
-            booster.Write(stop is null ? count : state.BestIterations)
-        );
+
+        var kept = stop is null ? count : state.BestIterations;
+        if (Fold is null)
+            state.Heads[^1] = new HeadTrees(before.Begin, booster.Write(kept));
+        else
+            _iterations[index] = Math.Max(1, kept);
         (state.IsUnderWay, state.Best, state.BestIterations) = (false, null, 0);
         return booster;
     }
+
+    /// <summary>Bins rows for one output. Outputs share no bins, because a booster keeps reading the targets that it began with.</summary>
+    private TreeRows Bin(SplitTable rows, int index, string parameters, TreeRows? reference)
+    {
+        var classes = plan.Model.Heads[index].Classes.Count;
+        var scores = classes > 2 ? classes : 1;
+        var maxBin = plan.Model.Trees!.MaxBin;
+        var columns = ((FeatureColumn.Dense)rows.Features[0]).Values.Width;
+
+        // Of the hyperparameters, only max_bin changes the bins.
+        return (Fold ?? TableCache.None).GetOrAdd(
+            $"{(reference is null ? "training" : "validation")} bins {index} {maxBin}",
+            () => new TreeRows(rows, parameters, scores, reference),
+            _ =>
+                rows.Bytes
+                + ((long)sizeof(double) * scores * rows.Rows)
+                + ((long)BytesPerBin * maxBin * columns)
+        );
+    }
+
+    private TreeRows? Unkept(TreeRows? rows) =>
+        rows is null || Fold?.Owns(rows) is true ? null : rows;
 
     private static int IterationsOf(HeadTrees trees) =>
         trees.Count / Math.Max(1, trees.Begin.Length);

@@ -1,0 +1,106 @@
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Training;
+
+namespace OrleansMl.Engines.Torch.Fitting;
+
+/// <summary>Fits a training's members on its folds and on all rows. On a small table, each of the slot's cores fits a model of its own.</summary>
+internal sealed class MemberFits : IDisposable
+{
+    /// <summary>Each running fit holds a copy of its rows and their bins.</summary>
+    private const int MaxThreads = 8;
+
+    private readonly IReadOnlyList<MemberPlan> _members;
+    private readonly IReadOnlyList<SplitTable> _rows;
+    private readonly NetworkTrainer _trainer;
+    private readonly NetworkTrainer _queuedTrainer;
+    private readonly FitQueue _queue;
+    private readonly int[] _order;
+
+    /// <summary>Prepares the fits.</summary>
+    /// <param name="job">The training.</param>
+    /// <param name="members">Its models.</param>
+    /// <param name="rowsOf">Returns all rows that a member trains on.</param>
+    /// <param name="trainer">Fits a model on the training thread.</param>
+    /// <param name="observer">The training's observer.</param>
+    public MemberFits(
+        AttemptInput job,
+        IReadOnlyList<MemberPlan> members,
+        Func<int, SplitTable> rowsOf,
+        NetworkTrainer trainer,
+        ITrainingObserver observer
+    )
+    {
+        (_members, _trainer) = (members, trainer);
+        _rows = [.. members.Select((_, member) => rowsOf(member))];
+
+        // LightGBM has one thread count per process. It is 1 for all small tables, so their fits cannot disturb each other.
+        var threads = _rows.All(NetworkTrainer.IsSmall) ? Math.Clamp(job.Cores, 1, MaxThreads) : 1;
+        _queue = new FitQueue(observer, threads);
+        _queuedTrainer = threads == 1 ? trainer : trainer.ReportingTo(_queue.Observer);
+
+        // Only the training thread can fit networks, so it does them while other threads begin the rest.
+        _order = [.. Enumerable.Range(0, members.Count).OrderBy(IsThreadSafe)];
+    }
+
+    /// <summary>Adds the fits of a fold, and returns the function that waits for each member's result.</summary>
+    public Func<IReadOnlyList<FoldResult>> AddFold(FoldPlan folds, int fold, TableCache cache)
+    {
+        var fits = Add(
+            (member, trainer) =>
+            {
+                var training = _rows[member].Take(folds.Training(fold));
+                var heldOut = _rows[member].Take(folds.HeldOut(fold));
+                using var model = trainer.Learn(
+                    _members[member].Plan,
+                    training,
+                    heldOut,
+                    cache.Within($"fold {fold}")
+                );
+                var predictions = model.Answer(heldOut, 0, heldOut.Rows);
+                return new FoldResult(model.Length, training.Rows, predictions);
+            }
+        );
+        return () => [.. fits.OrderBy(fit => fit.Member).Select(fit => fit.Result)];
+    }
+
+    /// <summary>Adds the fits on all rows. Enumerating the result waits for one model after the other, which the caller then owns.</summary>
+    public IEnumerable<(int Member, IFittedModel Model)> AddFinals(
+        Func<int, TrainingPlan> planOf,
+        Func<int, SplitTable> validationOf
+    ) =>
+        Add(
+            (member, trainer) => trainer.Learn(planOf(member), _rows[member], validationOf(member))
+        );
+
+    /// <inheritdoc/>
+    public void Dispose() => _queue.Dispose();
+
+    private bool IsThreadSafe(int member) => !NetworkTrainer.NeedsTorch(_members[member].Plan);
+
+    private IEnumerable<(int Member, T Result)> Add<T>(Func<int, NetworkTrainer, T> fit)
+        where T : class
+    {
+        var results = Array.ConvertAll(
+            _order,
+            member =>
+                _queue.Add(
+                    () => fit(member, IsThreadSafe(member) ? _queuedTrainer : _trainer),
+                    IsThreadSafe(member)
+                )
+        );
+        return _order.Zip(results, (member, take) => (member, take()));
+    }
+
+    /// <summary>One member's result on one fold.</summary>
+    /// <param name="Length">See <see cref="IFittedModel.Length"/>.</param>
+    /// <param name="TrainingRows">The number of rows that it trained on.</param>
+    /// <param name="Predictions">Its predictions for the held-out rows.</param>
+    internal sealed record FoldResult(
+        double Length,
+        int TrainingRows,
+        IReadOnlyList<HeadPrediction> Predictions
+    );
+}
