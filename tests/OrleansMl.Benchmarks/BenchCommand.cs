@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansMl.Benchmarks;
 
-/// <summary>The command line: <c>NAME [--rounds N] [--data DIR] [--reference FILE] [--more YAML]</c>, <c>all</c>, or a child process of a benchmark.</summary>
+/// <summary>The command line: <c>NAME[,NAME] [--rounds N] [--data DIR] [--reference FILE] [--more YAML]</c>, <c>all</c>, or a child process of a benchmark.</summary>
 internal static class BenchCommand
 {
     /// <summary>What a benchmark starts itself with for a measurement in a process of its own.</summary>
@@ -11,7 +11,7 @@ internal static class BenchCommand
     private const string All = "all";
 
     /// <summary>Runs.</summary>
-    /// <returns>0: every goal is met. 1: one is missed or a measurement was inconclusive. 2: the command line is wrong.</returns>
+    /// <returns>0: every goal is met. 1: one is missed or a measurement was skipped. 2: the command line is wrong. 3: a benchmark crashed.</returns>
     public static async Task<int> RunAsync(
         string[] args,
         Dictionary<string, Func<BenchOptions, CancellationToken, Task<BenchReport>>> benches,
@@ -33,15 +33,44 @@ internal static class BenchCommand
             pressed.Cancel = true;
             stop.Cancel();
         };
-        var met = true;
+        await using var smokeTest = options.IsSmokeTest ? new SmokeTest(children) : null;
+        if (smokeTest is not null)
+        {
+            options = smokeTest.Adapt(options);
+            Console.WriteLine("Smoke test: sizes are reduced, and the results mean nothing.");
+        }
+
+        List<BenchRow> rows = [];
         foreach (var each in names)
         {
-            var report = await benches[each](options, stop.Token);
+            var report = await MeasureAsync(each, benches[each], options, stop.Token);
             report.Print(each, Console.Out);
-            Console.WriteLine($"Written to {report.Write(each)}");
-            met &= report.Rows.All(row => row.Met);
+            if (smokeTest is null)
+                Console.WriteLine($"Written to {report.Write(each)}");
+            rows.AddRange(report.Rows);
         }
-        return met ? 0 : 1;
+
+        if (rows.Exists(row => row.HasCrashed))
+            return 3;
+        return rows.TrueForAll(row => row.Met) ? 0 : 1;
+    }
+
+    /// <summary>Runs a benchmark. A crash becomes its report, so that the remaining benchmarks still run.</summary>
+    private static async Task<BenchReport> MeasureAsync(
+        string name,
+        Func<BenchOptions, CancellationToken, Task<BenchReport>> bench,
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await bench(options, cancellationToken);
+        }
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        {
+            return new BenchReport(BenchReport.DescribeMachine(), [BenchRow.Crashed(name, error)]);
+        }
     }
 
     private static (IReadOnlyList<string> Names, BenchOptions Options)? Parse(
@@ -49,8 +78,13 @@ internal static class BenchCommand
         IReadOnlyCollection<string> known
     )
     {
-        if (args is not [var name, .. var rest] || (name != All && !known.Contains(name)))
+        if (args is not [var name, .. var rest])
             return null;
+
+        string[] names = name == All ? [.. known] : name.Split(',');
+        if (!names.All(known.Contains))
+            return null;
+
         var options = new BenchOptions(BenchOptions.LeastRounds, BenchOptions.DefaultData);
         for (; rest is [var key, var value, .. var more]; rest = more)
         {
@@ -63,7 +97,7 @@ internal static class BenchCommand
             else if (
                 key == "--scale"
                 && double.TryParse(value, CultureInfo.InvariantCulture, out var scale)
-                && scale is >= 0.001 and <= 1
+                && scale is >= BenchOptions.SmallestScale and <= 1
             )
                 options = options with { Scale = scale };
             else if (key == "--data")
@@ -81,6 +115,6 @@ internal static class BenchCommand
             else
                 return null;
         }
-        return rest.Length > 0 ? null : (name == All ? [.. known] : [name], options);
+        return rest.Length > 0 ? null : (names, options);
     }
 }

@@ -11,7 +11,7 @@ internal sealed record BenchOptions(int Rounds, string Data)
     /// <summary>Keys that are added to each training's configuration.</summary>
     public string More { get; init; } = "";
 
-    /// <summary>The fraction of the full data size, for a quick check of the tracking, overhead and reports benchmarks.</summary>
+    /// <summary>The fraction of the full sizes and durations, for a quick check.</summary>
     public double Scale { get; init; } = 1;
 
     /// <summary>The one part to run, of a benchmark that has several; null: all of them.</summary>
@@ -23,6 +23,14 @@ internal sealed record BenchOptions(int Rounds, string Data)
     /// <summary>The Python that has the peers' packages. Default: <c>OML_PYTHON</c>, or else <c>python3</c>.</summary>
     public string Python { get; init; } =
         Environment.GetEnvironmentVariable("OML_PYTHON") is { Length: > 0 } path ? path : "python3";
+
+    /// <summary>Whether the run only checks that the benchmark works; see <see cref="SmokeTest"/>.</summary>
+    public bool IsSmokeTest => Scale <= SmallestScale;
+
+    /// <summary>Returns a size times <see cref="Scale"/>, but at least a minimum.</summary>
+    public int Scaled(int full, int min = 1) => Math.Max(min, (int)(full * Scale));
+
+    public const double SmallestScale = 0.001;
 
     public const int LeastRounds = 5;
     public const string DefaultData = "/usr/share/datasets/fashion-mnist";

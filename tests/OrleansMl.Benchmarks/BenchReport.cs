@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace OrleansMl.Benchmarks;
 
@@ -14,8 +15,14 @@ internal sealed record BenchReport(string Machine, IReadOnlyList<BenchRow> Rows)
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         WriteIndented = true,
+        // A ratio of times that are too short to measure is not finite.
+        NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
+
+    /// <summary>The report of a benchmark that needs a program or data that this machine lacks.</summary>
+    public static BenchReport Skipped(string name, string reason) =>
+        new(DescribeMachine(), [BenchRow.Skipped(name, reason)]);
 
     /// <summary>This machine, in a line.</summary>
     public static string DescribeMachine()

@@ -32,6 +32,25 @@ internal sealed record BenchRow(
     /// <summary>What a reader must know beside the numbers; why it is inconclusive, for example.</summary>
     public string Note { get; init; } = "";
 
+    /// <summary>Whether an error ended the measurement.</summary>
+    public bool HasCrashed { get; init; }
+
+    /// <summary>A value that has no goal.</summary>
+    public static BenchRow Measured(string name, string unit, double ours) =>
+        new(name, unit, ours, null, null, "none", Met: true);
+
+    /// <summary>A measurement that needs a program or data that this machine lacks.</summary>
+    public static BenchRow Skipped(string name, string reason) =>
+        new(name, "", null, null, null, "runs", Met: false) { Note = $"skipped: {reason}" };
+
+    /// <summary>A measurement that ended with an error.</summary>
+    public static BenchRow Crashed(string name, Exception error) =>
+        new(name, "", null, null, null, "runs", Met: false)
+        {
+            Note = $"crashed: {error}",
+            HasCrashed = true,
+        };
+
     /// <summary>A comparison with a peer, round by round.</summary>
     /// <param name="name">What was measured.</param>
     /// <param name="unit">Of both.</param>
@@ -65,7 +84,7 @@ internal sealed record BenchRow(
                 Met: false
             )
             {
-                Note = $"inconclusive: {note}",
+                Note = $"comparison skipped: {note}",
                 Rounds = ours.Count,
             };
         // Both sides of a round ran one after the other, under the same load: their ratio is steadier than the values.

@@ -49,6 +49,9 @@ internal static class Measurement
         CancellationToken cancellationToken
     )
     {
+        if (SmokeTest.Current is { } smokeTest)
+            return Task.Run(() => smokeTest.RunChild([.. arguments]), cancellationToken);
+
         var self = Self(arguments);
         return RunAsync(self.FileName, self.ArgumentList, environment, cancellationToken);
     }

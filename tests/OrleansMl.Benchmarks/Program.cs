@@ -1,4 +1,5 @@
 using OrleansMl.Benchmarks;
+using OrleansMl.Benchmarks.Capacity;
 using OrleansMl.Benchmarks.Code;
 using OrleansMl.Benchmarks.Datasets;
 using OrleansMl.Benchmarks.Features;
@@ -31,6 +32,7 @@ return await BenchCommand.RunAsync(
         ["features"] = FeaturesBench.RunAsync,
         ["run"] = RunBench.RunAsync,
         ["control"] = ControlBench.RunAsync,
+        ["capacity"] = CapacityBench.RunAsync,
         ["tracking"] = TrackingBench.RunAsync,
         ["console"] = ConsoleBench.RunAsync,
         ["flows"] = FlowsBench.RunAsync,

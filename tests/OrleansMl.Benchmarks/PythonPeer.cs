@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 
 namespace OrleansMl.Benchmarks;
@@ -13,6 +14,38 @@ internal static class PythonPeer
         ["MPLBACKEND"] = "Agg",
         ["PYTHONPATH"] = Path.GetFullPath(Path.Combine("src", "python")),
     };
+
+    /// <summary>Returns why the Python of <c>--python</c> cannot run a peer that needs these modules, or null if it can.</summary>
+    public static async Task<string?> FindProblemAsync(
+        BenchOptions options,
+        IReadOnlyList<string> modules,
+        CancellationToken cancellationToken
+    )
+    {
+        const string Script = """
+            import importlib.util, json, sys
+            print(json.dumps({"missing": [name for name in sys.argv[1:] if not importlib.util.find_spec(name)]}))
+            """;
+        string[] missing;
+        try
+        {
+            var result = await Measurement.RunAsync(
+                options.Python,
+                ["-c", Script, .. modules],
+                OneThread,
+                cancellationToken
+            );
+            missing = result.GetProperty("missing").Deserialize<string[]>()!;
+        }
+        catch (Win32Exception)
+        {
+            missing = [.. modules];
+        }
+
+        return missing.Length == 0
+            ? null
+            : $"name a Python that has {string.Join(", ", missing)} with --python (got '{options.Python}')";
+    }
 
     /// <summary>Runs the script and returns the JSON object on the last line of its output.</summary>
     /// <exception cref="InvalidOperationException">The script failed; the message has its error output.</exception>

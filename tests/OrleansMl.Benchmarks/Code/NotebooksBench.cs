@@ -8,7 +8,7 @@ namespace OrleansMl.Benchmarks.Code;
 
 /// <summary>
 /// Times <c>oml notebook run</c> and <c>papermill</c> from start to exit on a trivial notebook, and the delay until each reports a killed
-/// kernel. Both use the Python of <c>OML_PYTHON</c>, or else <c>python3</c>.
+/// kernel. Both use the Python of <c>--python</c>.
 /// </summary>
 internal static partial class NotebooksBench
 {
@@ -26,7 +26,17 @@ internal static partial class NotebooksBench
         CancellationToken cancellationToken
     )
     {
-        var python = Environment.GetEnvironmentVariable("OML_PYTHON") ?? "python3";
+        if (
+            await PythonPeer.FindProblemAsync(
+                options,
+                ["ipykernel", "papermill"],
+                cancellationToken
+            ) is
+            { } problem
+        )
+            return BenchReport.Skipped("notebooks", problem);
+
+        var python = options.Python;
         await using var silo = await BenchSilo.StartAsync(
             ["gateway", "serve", "train"],
             cancellationToken,

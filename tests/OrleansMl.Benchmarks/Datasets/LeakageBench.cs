@@ -24,10 +24,10 @@ internal static class LeakageBench
     {
         var list = Path.Combine(options.Data, "tables.tsv");
         if (!File.Exists(list))
-        {
-            await Console.Out.WriteLineAsync($"No tables are measured: there is no {list}.");
-            return new BenchReport(BenchReport.DescribeMachine(), []);
-        }
+            return BenchReport.Skipped(
+                "tables",
+                $"there is no {list}; name its folder with --data"
+            );
 
         var tables = TablesBench.Columns(
             await File.ReadAllLinesAsync(list, cancellationToken),

@@ -18,12 +18,21 @@ internal static class ValidationBench
         CancellationToken cancellationToken
     )
     {
+        if (!Directory.Exists(options.Data) || TablesBench.Seeds(options).Count == 0)
+            return BenchReport.Skipped(
+                "tables",
+                $"{options.Data} has no folder of tables; name one that has with --data"
+            );
+
         await using var silo = await BenchSilo.StartAsync(["gateway", "train"], cancellationToken);
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
         );
         var (splits, alarms) = (0, 0);
-        var named = PlantedFaults.Names.ToDictionary(name => name, _ => (Named: 0, Planted: 0));
+        var kinds = PlantedFaults
+            .Names.Take(options.Scaled(PlantedFaults.Names.Count, min: 2))
+            .ToList();
+        var named = kinds.ToDictionary(name => name, _ => (Named: 0, Planted: 0));
         foreach (var folder in TablesBench.Seeds(options))
         {
             foreach (var file in Directory.GetFiles(folder, "*.train.csv").Order())
@@ -40,7 +49,7 @@ internal static class ValidationBench
                 var faults = new PlantedFaults(
                     await File.ReadAllLinesAsync(test, cancellationToken)
                 );
-                foreach (var fault in PlantedFaults.Names)
+                foreach (var fault in kinds)
                 {
                     if (faults.Plant(fault, splits) is not var (csv, columns))
                         continue;

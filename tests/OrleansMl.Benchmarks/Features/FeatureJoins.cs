@@ -13,10 +13,11 @@ internal static class FeatureJoins
     public static async Task<BenchRow> RunAsync(
         BenchSilo silo,
         string duckDb,
-        int rounds,
+        BenchOptions options,
         CancellationToken stop
     )
     {
+        var (rows, keys) = (options.Scaled(Rows), options.Scaled(Keys));
         var folder = Directory.CreateTempSubdirectory("oml-join-").FullName;
         try
         {
@@ -37,13 +38,13 @@ internal static class FeatureJoins
                 $"{{ dataset: rows, time: at, output: joined, features: [{string.Join(", ", Enumerable.Range(0, Views).Select(view => $"view{view}"))}] }}";
             List<double> ours = [];
             List<double> peer = [];
-            for (var round = 0; round < rounds; round++)
+            for (var round = 0; round < options.Rounds; round++)
             {
                 ours.Add(await FeaturesBench.DoAsync(client, "training-set", ask, stop));
                 peer.Add(await PeerAsync("join"));
             }
             return BenchRow.Against(
-                $"{Rows:N0} rows joined with {Views} views",
+                $"{rows:N0} rows joined with {Views} views",
                 "s",
                 ours,
                 peer,
@@ -79,8 +80,8 @@ internal static class FeatureJoins
                     script,
                     what,
                     folder,
-                    $"{Rows}",
-                    $"{Keys}",
+                    $"{rows}",
+                    $"{keys}",
                     $"{Views}",
                 ],
                 new Dictionary<string, string>(),

@@ -8,15 +8,19 @@ using ParquetSharp;
 namespace OrleansMl.Benchmarks.Features;
 
 /// <summary>Reads of 250 features of one key among a million, by HTTP and inside the silo.</summary>
-internal static class FeatureReads
+internal sealed class FeatureReads(BenchOptions options)
 {
-    private const int Keys = 1_000_000;
     private const int Features = 250;
-    private const int Parts = 10;
-    private const int Reads = 20_000;
-    private const int Rounds = 5;
 
-    public static async Task<IEnumerable<BenchRow>> RunAsync(BenchSilo silo, CancellationToken stop)
+    private int Keys => options.Scaled(1_000_000);
+
+    private int Parts => options.IsSmokeTest ? 2 : 10;
+
+    private int Reads => options.Scaled(20_000);
+
+    private int Rounds => Math.Min(5, options.Rounds);
+
+    public async Task<IEnumerable<BenchRow>> RunAsync(BenchSilo silo, CancellationToken stop)
     {
         using var client = FeaturesBench.Connect(silo);
         await PublishAsync(silo, client, Keys, stop);
@@ -62,30 +66,29 @@ internal static class FeatureReads
     }
 
     /// <summary>What a read costs where others have many views, beside one where there is no other.</summary>
-    public static async Task<BenchRow> CompareAsync(
+    public async Task<BenchRow> CompareAsync(
         BenchSilo alone,
         BenchSilo crowded,
         CancellationToken stop
     )
     {
-        const int FewKeys = 10_000;
-        const int Others = 10;
+        var (fewKeys, others) = (options.Scaled(10_000), options.Scaled(10));
         using var http = new HttpClient { BaseAddress = alone.Url };
         using var httpCrowded = new HttpClient { BaseAddress = crowded.Url };
         using (var client = FeaturesBench.Connect(alone))
-            await PublishAsync(alone, client, FewKeys, stop);
+            await PublishAsync(alone, client, fewKeys, stop);
         using (var client = FeaturesBench.Connect(crowded))
         {
-            await PublishAsync(crowded, client, FewKeys, stop);
-            for (var other = 0; other < Others; other++)
+            await PublishAsync(crowded, client, fewKeys, stop);
+            for (var other = 0; other < others; other++)
                 await PartAsync(client, stop, $"other{other}-");
         }
         List<double> ours = [];
         List<double> peer = [];
         for (var round = 0; round < 2 * Rounds; round++)
         {
-            var one = Percentile(await ReadAsync(http, ["whole"], FewKeys, stop), 0.5);
-            var many = Percentile(await ReadAsync(httpCrowded, ["whole"], FewKeys, stop), 0.5);
+            var one = Percentile(await ReadAsync(http, ["whole"], fewKeys, stop), 0.5);
+            var many = Percentile(await ReadAsync(httpCrowded, ["whole"], fewKeys, stop), 0.5);
             // The first rounds warm both up.
             if (round < Rounds)
                 continue;
@@ -93,7 +96,7 @@ internal static class FeatureReads
             ours.Add(many);
         }
         return BenchRow.Against(
-            $"a read beside {Others * Parts} other views, and beside none, median",
+            $"a read beside {others * Parts} other views, and beside none, median",
             "µs",
             ours,
             peer,
@@ -130,11 +133,7 @@ internal static class FeatureReads
     }
 
     /// <summary>Has the table's features in ten views.</summary>
-    private static async Task PartAsync(
-        OrleansMlClient client,
-        CancellationToken stop,
-        string prefix = ""
-    )
+    private async Task PartAsync(OrleansMlClient client, CancellationToken stop, string prefix = "")
     {
         for (var part = 0; part < Parts; part++)
             await client.Features.SaveAsync(
@@ -146,7 +145,7 @@ internal static class FeatureReads
     }
 
     /// <summary>Microseconds of each read, by one caller after the other.</summary>
-    private static async Task<double[]> ReadAsync(
+    private async Task<double[]> ReadAsync(
         HttpClient http,
         string[] features,
         int keys,
@@ -229,7 +228,7 @@ internal static class FeatureReads
 
     private static void Write(string path, int keys)
     {
-        const int Group = 10_000;
+        const int MaxGroup = 10_000;
         Column[] columns =
         [
             new Column<long>("entity"),
@@ -238,17 +237,18 @@ internal static class FeatureReads
         ];
         var random = new Random(1);
         using var file = new ParquetFileWriter(path, columns);
-        for (var from = 0; from < keys; from += Group)
+        for (var from = 0; from < keys; from += MaxGroup)
         {
+            var rows = Math.Min(MaxGroup, keys - from);
             using var group = file.AppendRowGroup();
             using (var entities = group.NextColumn().LogicalWriter<long>())
-                entities.WriteBatch([.. Enumerable.Range(from, Group).Select(key => (long)key)]);
+                entities.WriteBatch([.. Enumerable.Range(from, rows).Select(key => (long)key)]);
             using (var times = group.NextColumn().LogicalWriter<DateTime>())
-                times.WriteBatch([.. Enumerable.Repeat(new DateTime(2025, 1, 1), Group)]);
-            var values = new float[Group];
+                times.WriteBatch([.. Enumerable.Repeat(new DateTime(2025, 1, 1), rows)]);
+            var values = new float[rows];
             for (var feature = 0; feature < Features; feature++)
             {
-                for (var i = 0; i < Group; i++)
+                for (var i = 0; i < rows; i++)
                     values[i] = random.Next(1_000) / 8f;
                 using var written = group.NextColumn().LogicalWriter<float>();
                 written.WriteBatch(values);

@@ -12,7 +12,11 @@ internal static class FeatureSwaps
     private const int Keys = 200;
     private const int Readers = 4;
 
-    public static async Task<IEnumerable<BenchRow>> RunAsync(BenchSilo silo, CancellationToken stop)
+    public static async Task<IEnumerable<BenchRow>> RunAsync(
+        BenchSilo silo,
+        BenchOptions options,
+        CancellationToken stop
+    )
     {
         using var client = FeaturesBench.Connect(silo);
         await ImportAsync(0);
@@ -27,10 +31,10 @@ internal static class FeatureSwaps
         var (reads, failed, mixed) = (0L, 0L, 0L);
         var snapshots = new ConcurrentDictionary<long, double>();
         var readers = Enumerable
-            .Range(0, Readers)
+            .Range(0, options.IsSmokeTest ? 1 : Readers)
             .Select(seed => Task.Run(() => ReadAsync(seed), stop));
         var reading = Task.WhenAll(readers);
-        for (var swap = 1; swap <= Swaps; swap++)
+        for (var swap = 1; swap <= options.Scaled(Swaps); swap++)
         {
             await ImportAsync(swap);
             await FeaturesBench.DoAsync(client, "features", "views: []", stop);

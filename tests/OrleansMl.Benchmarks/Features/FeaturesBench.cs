@@ -13,18 +13,23 @@ internal static class FeaturesBench
     {
         List<BenchRow> rows = [];
         await using (var silo = await StartAsync(stop))
-            rows.AddRange(await FeatureSwaps.RunAsync(silo, stop));
+            rows.AddRange(await FeatureSwaps.RunAsync(silo, options, stop));
         await using (var silo = await StartAsync(stop))
-            rows.AddRange(await FeatureReads.RunAsync(silo, stop));
+            rows.AddRange(await new FeatureReads(options).RunAsync(silo, stop));
         await using (var alone = await StartAsync(stop))
         await using (var crowded = await StartAsync(stop))
-            rows.Add(await FeatureReads.CompareAsync(alone, crowded, stop));
-        if (options.Reference is { } duckDb)
+            rows.Add(await new FeatureReads(options).CompareAsync(alone, crowded, stop));
+        if (options.Reference is not { } duckDb)
+            rows.Add(
+                BenchRow.Skipped(
+                    "join",
+                    "DuckDB also generates the tables; name a folder that has @duckdb/node-api with --reference"
+                )
+            );
+        else
         {
             await using var silo = await StartAsync(stop);
-            rows.Add(
-                await FeatureJoins.RunAsync(silo, Path.GetFullPath(duckDb), options.Rounds, stop)
-            );
+            rows.Add(await FeatureJoins.RunAsync(silo, Path.GetFullPath(duckDb), options, stop));
         }
         return new BenchReport(BenchReport.DescribeMachine(), rows);
     }

@@ -69,7 +69,7 @@ internal static class AggregationBench
                     await CompareAsync(
                         script,
                         updates,
-                        elements,
+                        options.Scaled(elements),
                         limit,
                         problem,
                         options.Rounds,
@@ -112,7 +112,7 @@ internal static class AggregationBench
         }
         var name = string.Create(
             CultureInfo.InvariantCulture,
-            $"{updates} updates of {elements / 1e6:0.0}M floats"
+            $"{updates} updates of {elements:N0} floats"
         );
         List<BenchRow> rows =
         [

@@ -36,12 +36,13 @@ internal static class AttackBench
     /// <summary>Measures.</summary>
     public static Task<BenchReport> RunAsync(BenchOptions options, CancellationToken stop)
     {
+        var rounds = options.Scaled(Rounds);
         var data = new LearningData(options.Data);
         using var workers = new RoundWorkers(Environment.ProcessorCount, "attacks");
         int[] seeds = [.. Enumerable.Range(1, Math.Min(Seeds, options.Rounds))];
         var clean = Measure("mean, nobody attacks", new SimulationAttack(), rule: null);
         var rows = new List<BenchRow> { Row("mean, nobody attacks", clean, "–", _ => true) };
-        foreach (var attack in Attacks)
+        foreach (var attack in Attacks.Take(options.IsSmokeTest ? 1 : Attacks.Length))
         {
             var what = $"{attack.Kind} × {attack.Factor}";
             rows.Add(
@@ -59,13 +60,17 @@ internal static class AttackBench
         }
         return Task.FromResult(
             new BenchReport(
-                $"{BenchReport.DescribeMachine()}; {Rounds} rounds of {Cohort} of 100 devices, 20 of them attack; in process",
+                $"{BenchReport.DescribeMachine()}; {rounds} rounds of {Cohort} of 100 devices, 20 of them attack; in process",
                 rows
             )
         );
 
         double[] Measure(string name, SimulationAttack attack, IRobustRule? rule) =>
-            [.. seeds.Select(seed => Accuracy(name, attack, rule, data, seed, workers, stop))];
+            [
+                .. seeds.Select(seed =>
+                    Accuracy(name, attack, rule, data, rounds, seed, workers, stop)
+                ),
+            ];
 
         BenchRow Row(string name, double[] accuracies, string goal, Func<double, bool> holds)
         {
@@ -93,6 +98,7 @@ internal static class AttackBench
         SimulationAttack attack,
         IRobustRule? rule,
         LearningData data,
+        int rounds,
         long seed,
         IWorkers workers,
         CancellationToken stop
@@ -103,7 +109,7 @@ internal static class AttackBench
             Sharded: false,
             LearningCase.Of("fedavg"),
             LearningCase.Local(epochs: 1, rate: 0.1),
-            Rounds,
+            rounds,
             default
         )
         {
@@ -115,7 +121,7 @@ internal static class AttackBench
         var accuracy = 0.0;
         try
         {
-            for (var round = 0; round < Rounds; round++)
+            for (var round = 0; round < rounds; round++)
                 accuracy = world.Run(stop);
         }
         catch (InvalidDataException error)

@@ -27,14 +27,18 @@ internal sealed class BenchDatabase : IAsyncDisposable
             .AddLogging()
             .AddOrleansMlStorage(options)
             .BuildServiceProvider();
+        // A silo has a SQLite database of its own by default.
         SiloArguments =
-        [
-            $"--Storage:Database:Provider={provider}",
-            $"--Storage:Database:ConnectionString={connectionString}",
-        ];
+            provider == DatabaseProvider.Sqlite
+                ? []
+                :
+                [
+                    $"--Storage:Database:Provider={provider}",
+                    $"--Storage:Database:ConnectionString={connectionString}",
+                ];
     }
 
-    /// <summary>The command-line arguments that make a silo use this database.</summary>
+    /// <summary>The command-line arguments that make a silo use this kind of database.</summary>
     public IReadOnlyList<string> SiloArguments { get; }
 
     /// <summary>The CPU time of all of PostgreSQL's processes so far; zero for SQLite, which runs in the caller's process.</summary>
@@ -45,13 +49,53 @@ internal sealed class BenchDatabase : IAsyncDisposable
                 File.ReadLines(Path.Combine(_folder, "postgres", "postmaster.pid")).First()
             );
 
+    /// <summary>Whether a <see cref="SmokeTest"/> owns it, so that disposing has no effect.</summary>
+    public bool IsShared { get; set; }
+
     /// <summary>The storage.</summary>
     public ServiceProvider Services { get; }
 
     /// <summary>Makes one.</summary>
     /// <exception cref="InvalidOperationException">PostgreSQL didn't start; the message says why.</exception>
-    public static async Task<BenchDatabase> StartAsync(
+    public static Task<BenchDatabase> StartAsync(
         DatabaseProvider provider,
+        CancellationToken cancellationToken
+    ) =>
+        provider == DatabaseProvider.PostgreSql && SmokeTest.Current is { } smokeTest
+            ? smokeTest.GetPostgresAsync(cancellationToken)
+            : CreateAsync(provider, countsStatements: false, cancellationToken);
+
+    /// <summary>Starts PostgreSQL with the extension <c>pg_stat_statements</c>, which counts the statements.</summary>
+    public static Task<BenchDatabase> StartCountingAsync(CancellationToken cancellationToken) =>
+        CreateAsync(DatabaseProvider.PostgreSql, countsStatements: true, cancellationToken);
+
+    /// <summary>Runs a statement, and returns the first column of each of its rows.</summary>
+    public async Task<List<object>> QueryAsync(
+        string sql,
+        CancellationToken cancellationToken,
+        params (string Name, object Value)[] parameters
+    )
+    {
+        await using var command = Services
+            .GetRequiredService<IOrleansDatabase>()
+            .DataSource.CreateCommand(sql);
+        foreach (var (name, value) in parameters)
+        {
+            var parameter = command.CreateParameter();
+            (parameter.ParameterName, parameter.Value) = (name, value);
+            command.Parameters.Add(parameter);
+        }
+
+        List<object> values = [];
+        await using var reader = await command.ExecuteReaderAsync(cancellationToken);
+        while (await reader.ReadAsync(cancellationToken))
+            values.Add(reader.GetValue(0));
+        return values;
+    }
+
+    private static async Task<BenchDatabase> CreateAsync(
+        DatabaseProvider provider,
+        bool countsStatements,
         CancellationToken cancellationToken
     )
     {
@@ -61,16 +105,17 @@ internal sealed class BenchDatabase : IAsyncDisposable
         var connection =
             provider == DatabaseProvider.Sqlite
                 ? $"Data Source={Path.Combine(folder, "oml.db")}"
-                : await PostgresAsync(
-                    cancellationToken,
-                    "start",
+                : await StartPostgresAsync(
                     Path.Combine(folder, "postgres"),
-                    FreePort().ToString(CultureInfo.InvariantCulture)
+                    countsStatements,
+                    cancellationToken
                 );
         var database = new BenchDatabase(provider, folder, connection);
         await database
             .Services.GetRequiredService<IDatabaseMigrator>()
             .MigrateAsync(cancellationToken);
+        if (countsStatements)
+            await database.QueryAsync("CREATE EXTENSION pg_stat_statements", cancellationToken);
         return database;
     }
 
@@ -92,10 +137,33 @@ internal sealed class BenchDatabase : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        if (IsShared)
+            return;
+
         await Services.DisposeAsync();
         if (_provider == DatabaseProvider.PostgreSql)
             await PostgresAsync(CancellationToken.None, "stop", Path.Combine(_folder, "postgres"));
         Directory.Delete(_folder, recursive: true);
+    }
+
+    private static async Task<string> StartPostgresAsync(
+        string folder,
+        bool countsStatements,
+        CancellationToken cancellationToken
+    )
+    {
+        var connection = await PostgresAsync(cancellationToken, "start", folder, $"{FreePort()}");
+        if (!countsStatements)
+            return connection;
+
+        // The server loads the extension only when it starts.
+        await PostgresAsync(cancellationToken, "stop", folder);
+        await File.AppendAllLinesAsync(
+            Path.Combine(folder, "postgresql.conf"),
+            ["shared_preload_libraries = 'pg_stat_statements'"],
+            cancellationToken
+        );
+        return await PostgresAsync(cancellationToken, "start", folder, $"{FreePort()}");
     }
 
     private static async Task<string> PostgresAsync(

@@ -34,7 +34,8 @@ internal static class CheckInBench
                 Callers,
                 request,
                 silo.Folder,
-                cancellationToken
+                cancellationToken,
+                scale: options.Scale
             );
             await Console.Error.WriteLineAsync(
                 string.Create(
@@ -71,7 +72,7 @@ internal static class CheckInBench
     }
 
     /// <summary>Registers a device; the bytes with which it checks in.</summary>
-    private static async Task<byte[]> PrepareAsync(Uri url, CancellationToken cancellationToken)
+    public static async Task<byte[]> PrepareAsync(Uri url, CancellationToken cancellationToken)
     {
         using var http = new HttpClient { BaseAddress = url };
         using var answer = await http.PostAsJsonAsync(

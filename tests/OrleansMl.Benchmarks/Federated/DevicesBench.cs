@@ -29,9 +29,7 @@ internal static class DevicesBench
         foreach (var provider in Enum.GetValues<DatabaseProvider>())
         {
             await using var database = await BenchDatabase.StartAsync(provider, cancellationToken);
-            rows.AddRange(
-                await MeasureAsync(database, provider, options.Rounds, cancellationToken)
-            );
+            rows.AddRange(await MeasureAsync(database, provider, options, cancellationToken));
         }
         return new BenchReport(BenchReport.DescribeMachine(), rows);
     }
@@ -39,23 +37,28 @@ internal static class DevicesBench
     private static async Task<IReadOnlyList<BenchRow>> MeasureAsync(
         BenchDatabase database,
         DatabaseProvider provider,
-        int rounds,
+        BenchOptions options,
         CancellationToken cancellationToken
     )
     {
+        var (devices, eligible, cohort) = (
+            options.Scaled(Devices),
+            options.Scaled(Rare),
+            options.Scaled(Cohort)
+        );
         var registry = database.Services.GetRequiredService<IDeviceRegistry>();
         var empty = await database.BytesAsync(cancellationToken);
         var started = Stopwatch.GetTimestamp();
-        var rare = await RegisterAsync(registry, cancellationToken);
+        var rare = await RegisterAsync(registry, devices - eligible, eligible, cancellationToken);
         var seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
         var bytes = await database.BytesAsync(cancellationToken) - empty;
 
         var all = new List<double>();
         var few = new List<double>();
         var round = new List<double>();
-        for (var i = 0; i <= rounds; i++)
+        for (var i = 0; i <= options.Rounds; i++)
         {
-            var draw = new CohortDraw { Count = Cohort, Seed = i };
+            var draw = new CohortDraw { Count = cohort, Seed = i };
             all.Add(await DrawAsync(registry, draw, cancellationToken));
             few.Add(await DrawAsync(registry, draw with { LabelSets = [rare] }, cancellationToken));
             round.Add(await WriteAsync(database, i, cancellationToken));
@@ -64,18 +67,18 @@ internal static class DevicesBench
         return
         [
             BenchRow.Below(
-                $"{provider}: a device among {Devices:N0}",
+                $"{provider}: a device among {devices:N0}",
                 "bytes",
-                [(double)bytes / Devices],
+                [(double)bytes / devices],
                 200,
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"registered in {seconds:0} s, {Batch:N0} at a time"
                 )
             ),
-            BenchRow.Below($"{provider}: draw {Cohort:N0} of them", "ms", all[1..], 100),
+            BenchRow.Below($"{provider}: draw {cohort:N0} of them", "ms", all[1..], 100),
             BenchRow.Below(
-                $"{provider}: draw {Cohort:N0} where {Rare:N0} are eligible",
+                $"{provider}: draw {cohort:N0} where {eligible:N0} are eligible",
                 "ms",
                 few[1..],
                 2_000,
@@ -95,19 +98,21 @@ internal static class DevicesBench
     /// <returns>The set of that label.</returns>
     private static async Task<int> RegisterAsync(
         IDeviceRegistry registry,
+        int ordinary,
+        int rare,
         CancellationToken cancellationToken
     )
     {
         var random = new SplitMix64(1);
         var common = new Dictionary<string, string> { ["platform"] = "android" };
-        for (var i = 0; i < Devices - Rare; i += Batch)
+        for (var i = 0; i < ordinary; i += Batch)
             await registry.RegisterManyAsync(
-                Secrets(ref random, Math.Min(Batch, Devices - Rare - i)),
+                Secrets(ref random, Math.Min(Batch, ordinary - i)),
                 common,
                 cancellationToken
             );
         var rows = await registry.RegisterManyAsync(
-            Secrets(ref random, Rare),
+            Secrets(ref random, rare),
             new Dictionary<string, string> { ["platform"] = "watch" },
             cancellationToken
         );

@@ -25,7 +25,19 @@ internal static class LearningBench
         {
             curves[what.Name] = [];
             for (var seed = 1; seed <= Math.Min(Seeds, options.Rounds); seed++)
-                curves[what.Name].Add(LearningCurve.Run(what, data, seed, workers, stop));
+                curves[what.Name]
+                    .Add(
+                        LearningCurve.Run(
+                            what with
+                            {
+                                Most = options.Scaled(what.Most),
+                            },
+                            data,
+                            seed,
+                            workers,
+                            stop
+                        )
+                    );
         }
         return Task.FromResult(
             new BenchReport(

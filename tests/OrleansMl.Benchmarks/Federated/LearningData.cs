@@ -8,27 +8,30 @@ namespace OrleansMl.Benchmarks.Federated;
 internal sealed class LearningData
 {
     public const int Pixels = 784;
-    private const int TrainImages = 60_000;
+
     private const int ScoredAtOnce = 1_250;
 
     private readonly float[] _pixels;
     private readonly int[] _classes;
+    private readonly int _trainImages;
 
     public LearningData(string folder)
     {
-        var images = new FashionMnist(folder, TrainImages, validate: true);
+        var images = new FashionMnist(folder, 60_000, validate: true);
+        _trainImages = (int)images.Manifest.Statistics[0].Rows;
         var batch = images.ReadShard("", images.Manifest.Schema, ["image", "label"]).Single();
         _pixels = [.. batch.Columns[0].Pixels!.Select(pixel => (float)pixel)];
         _classes = [.. batch.Columns[1].Integers!.Select(label => (int)label)];
+        var piece = Math.Min(ScoredAtOnce, _classes.Length - _trainImages);
         Tests =
         [
             .. Enumerable
-                .Range(0, (_classes.Length - TrainImages) / ScoredAtOnce)
-                .Select(i => TrainImages + i * ScoredAtOnce)
+                .Range(0, (_classes.Length - _trainImages) / piece)
+                .Select(i => _trainImages + i * piece)
                 .Select(first => new ExampleSet(
-                    _pixels.AsMemory(first * Pixels, ScoredAtOnce * Pixels),
+                    _pixels.AsMemory(first * Pixels, piece * Pixels),
                     Pixels,
-                    _classes.AsMemory(first, ScoredAtOnce)
+                    _classes.AsMemory(first, piece)
                 )),
         ];
     }
@@ -39,10 +42,10 @@ internal sealed class LearningData
     /// <summary>Deals the training images out.</summary>
     public ExampleSet[] Deal(int devices, bool sharded, long seed)
     {
-        var classes = _classes.AsSpan(0, TrainImages);
+        var classes = _classes.AsSpan(0, _trainImages);
         var parts = sharded
             ? Partitions.Shards(classes, devices, pieces: 2, seed)
-            : Partitions.Even(TrainImages, devices, seed);
+            : Partitions.Even(_trainImages, devices, seed);
         return [.. parts.Select(Take)];
     }
 

@@ -9,6 +9,7 @@ namespace OrleansMl.Benchmarks.Federated;
 internal static class RobustBench
 {
     private const string Python = "/usr/bin/python3";
+    private const int Elements = 1_200_000;
 
     /// <summary>Rules, what they may take in milliseconds, and whether the peer has them.</summary>
     private static readonly (string Rule, double Limit, bool Peer)[] Rules =
@@ -29,6 +30,7 @@ internal static class RobustBench
             var script = Path.Combine(folder.FullName, "robust_numpy.py");
             await File.WriteAllTextAsync(script, RobustPeer.Script, stop);
             var (peer, problem) = await DescribePeerAsync(script, stop);
+            var elements = options.Scaled(Elements);
             var rows = new List<BenchRow>();
             foreach (var (rule, limit, known) in Rules)
             {
@@ -39,18 +41,22 @@ internal static class RobustBench
                 {
                     // Whoever goes first alternates: neither always finds the machine as the other left it.
                     if (round % 2 == 1)
-                        await MeasureOursAsync(rule, ours, memory, processor, stop);
+                        await MeasureOursAsync(rule, elements, ours, memory, processor, stop);
                     if (known && problem is null)
-                        Add(await RunPeerAsync([script, rule], stop), theirs, theirMemory);
+                        Add(
+                            await RunPeerAsync([script, rule, $"{elements}"], stop),
+                            theirs,
+                            theirMemory
+                        );
                     if (round % 2 == 0)
-                        await MeasureOursAsync(rule, ours, memory, processor, stop);
+                        await MeasureOursAsync(rule, elements, ours, memory, processor, stop);
                     await Console.Error.WriteLineAsync(
                         $"{rule}, round {round}: ours {ours[^1]:0} ms and {memory[^1]:0} MiB, peer {(theirs.Count > 0 ? $"{theirs[^1]:0} ms and {theirMemory[^1]:0} MiB" : "none")}"
                     );
                 }
                 rows.Add(
                     BenchRow.Below(
-                        $"{rule} of 100 × 1.2M",
+                        $"{rule} of 100 × {elements:N0}",
                         "ms",
                         ours,
                         limit,
@@ -80,6 +86,7 @@ internal static class RobustBench
 
     private static async Task MeasureOursAsync(
         string rule,
+        int elements,
         List<double> times,
         List<double> memory,
         List<double> processor,
@@ -87,7 +94,7 @@ internal static class RobustBench
     )
     {
         var result = await Measurement.RunSelfAsync(
-            [RobustChild.Name, rule],
+            [RobustChild.Name, rule, $"{elements}"],
             new Dictionary<string, string>(),
             stop
         );

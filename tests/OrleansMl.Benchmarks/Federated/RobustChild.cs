@@ -14,7 +14,7 @@ internal static class RobustChild
     public const string Name = "robust";
 
     private const int Updates = 100;
-    private const int Elements = 1_200_000;
+
     private const int Repeats = 5;
 
     /// <summary>Prints the median time, and what the first call added to the process's memory at the most.</summary>
@@ -27,8 +27,9 @@ internal static class RobustChild
                 Parameters = new Dictionary<string, double> { ["byzantine"] = 10, ["share"] = 0.1 },
             }
         )!;
-        var updates = new Windows();
-        var result = new Result();
+        var elements = int.Parse(arguments[1], CultureInfo.InvariantCulture);
+        var updates = new Windows(elements);
+        var result = new Result(elements);
         using var workers = new RoundWorkers(Environment.ProcessorCount, "bench");
         File.WriteAllText("/proc/self/clear_refs", "5");
         var before = Memory("VmRSS");
@@ -69,12 +70,12 @@ internal static class RobustChild
     {
         private readonly float[][] _updates = new float[Updates][];
 
-        public Windows()
+        public Windows(int elements)
         {
             for (var i = 0; i < Updates; i++)
             {
                 var random = new SplitMix64((ulong)i);
-                var values = _updates[i] = new float[Elements];
+                var values = _updates[i] = new float[elements];
                 for (var j = 0; j < values.Length; j++)
                     values[j] = (float)random.NextDouble();
             }
@@ -82,7 +83,7 @@ internal static class RobustChild
 
         public int Count => Updates;
 
-        public long Elements => RobustChild.Elements;
+        public long Elements => _updates[0].Length;
 
         public void Read(int update, long offset, Span<float> into) =>
             _updates[update].AsSpan((int)offset, into.Length).CopyTo(into);
@@ -90,9 +91,9 @@ internal static class RobustChild
 
     private sealed class Result : IWindowSink
     {
-        private readonly double[] _delta = new double[Elements];
+        private readonly double[] _delta;
 
-        public Result() => _delta.AsSpan().Fill(1);
+        public Result(int elements) => _delta = [.. Enumerable.Repeat(1.0, elements)];
 
         public void Write(long offset, ReadOnlySpan<double> delta) =>
             delta.CopyTo(_delta.AsSpan((int)offset));

@@ -36,7 +36,7 @@ internal static class RobustPeer
             print(json.dumps({"description": f"numpy {np.__version__}, Python {sys.version.split()[0]}"}))
             sys.exit()
         rule = {"median": median, "trimmed_mean": trimmed_mean, "krum": krum}[sys.argv[1]]
-        updates = np.random.default_rng(1).random((100, 1_200_000), dtype=np.float32)
+        updates = np.random.default_rng(1).random((100, int(sys.argv[2])), dtype=np.float32)
         with open("/proc/self/clear_refs", "w") as peak:
             peak.write("5")
         before = memory("VmRSS")

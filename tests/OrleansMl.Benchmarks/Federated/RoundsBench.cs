@@ -19,6 +19,13 @@ internal static class RoundsBench
     // The first rounds compile the code of both sides, for half a minute: after 50 of them that was still half of the processor time.
     private const int WarmUps = 500;
 
+    /// <summary>Turns off the limits per address, because all devices come from one.</summary>
+    public static IReadOnlyList<string> SiloArguments { get; } =
+    [
+        "--OrleansMl:Federated:Devices:NetworkRequestsPerSecond=0",
+        "--OrleansMl:Federated:Devices:CheckInsPerSecond=0",
+    ];
+
     /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
@@ -28,33 +35,42 @@ internal static class RoundsBench
         await using var silo = await BenchSilo.StartAsync(
             ["gateway", "serve", "train"],
             cancellationToken,
-            // All devices come from one address here.
-            "--OrleansMl:Federated:Devices:NetworkRequestsPerSecond",
-            "0",
-            "--OrleansMl:Federated:Devices:CheckInsPerSecond",
-            "0"
+            SiloArguments
         );
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
         );
         await TrainStartAsync(client, silo.Folder, cancellationToken);
         using var devices = new BenchDevices(silo.Url);
-        var few = await MeasureAsync(client, silo, devices, 100, options.Rounds * 10);
-        var many = await MeasureAsync(client, silo, devices, 10_000, options.Rounds);
-        var waiting = await MeasureWaitingAsync(silo, devices, 10_000, cancellationToken);
+        var (small, large) = (options.Scaled(100, min: 2), options.Scaled(10_000));
+        var few = await MeasureAsync(
+            client,
+            silo,
+            devices,
+            small,
+            options.Scaled(options.Rounds * 10)
+        );
+        var many = await MeasureAsync(client, silo, devices, large, options.Rounds);
+        var waiting = await MeasureWaitingAsync(
+            silo,
+            devices,
+            large,
+            TimeSpan.FromSeconds(25 * options.Scale),
+            cancellationToken
+        );
         return new BenchReport(
             BenchReport.DescribeMachine(),
             [
                 Row(
-                    "a round of 100 connected devices",
+                    $"a round of {small} connected devices",
                     "ms",
                     few.Milliseconds,
                     string.Create(CultureInfo.InvariantCulture, $"≤ {MostMilliseconds:0}"),
                     BenchRow.Median(few.Milliseconds) <= MostMilliseconds
                 ),
-                Row("a round of 10,000 devices", "ms", many.Milliseconds, "all counted", true),
+                Row($"a round of {large:N0} devices", "ms", many.Milliseconds, "all counted", true),
                 Row(
-                    "silo's processor time a device, of 10,000 against 100",
+                    $"silo's processor time a device, of {large:N0} against {small}",
                     "µs",
                     [many.Processor],
                     string.Create(
@@ -63,7 +79,7 @@ internal static class RoundsBench
                     ),
                     many.Processor <= Flatness * few.Processor
                 ),
-                Row("a device that waits for work, of 10,000", "KiB", [waiting], "told", true),
+                Row($"a device that waits for work, of {large:N0}", "KiB", [waiting], "told", true),
             ]
         );
 
@@ -82,7 +98,7 @@ internal static class RoundsBench
                 operators,
                 $"warm-{size}",
                 size,
-                size > 100 ? 1 : WarmUps,
+                size > small ? 1 : options.Scaled(WarmUps),
                 cancellationToken
             );
             var before = server.ProcessorTime;
@@ -118,6 +134,7 @@ internal static class RoundsBench
         BenchSilo silo,
         BenchDevices fleet,
         int size,
+        TimeSpan wait,
         CancellationToken cancellationToken
     )
     {
@@ -125,7 +142,7 @@ internal static class RoundsBench
         var before = silo.ResidentBytes;
         var waiting = fleet.WaitAsync(done.Token);
         // All have connected by then, and none is told to come back yet.
-        await Task.Delay(TimeSpan.FromSeconds(25), TimeProvider.System, cancellationToken);
+        await Task.Delay(wait, TimeProvider.System, cancellationToken);
         var grown = silo.ResidentBytes - before;
         await done.CancelAsync();
         await waiting;
@@ -133,7 +150,7 @@ internal static class RoundsBench
     }
 
     /// <summary>Jobs begin with a version that was trained: here a line through 20 points.</summary>
-    private static async Task TrainStartAsync(
+    public static async Task TrainStartAsync(
         OrleansMlClient client,
         string folder,
         CancellationToken cancellationToken
@@ -148,13 +165,17 @@ internal static class RoundsBench
             ],
             cancellationToken
         );
-        await client.Datasets.ImportAsync("points", [points], cancellationToken: cancellationToken);
+        await client.Datasets.ImportAsync(
+            "line-sides",
+            [points],
+            cancellationToken: cancellationToken
+        );
         var id = new TrainingRunId(Start);
         await client.Runs.SubmitAsync(
             $$"""
             name: {{Start}}
             model: {{Start}}
-            dataset: points
+            dataset: line-sides
             input_features: [{ name: x, type: number }]
             output_features: [{ name: side, type: category }]
             combiner: { type: linear }
@@ -174,7 +195,8 @@ internal static class RoundsBench
         }
     }
 
-    private static async Task<IReadOnlyList<RoundRecord>> RunJobAsync(
+    /// <summary>Runs a job whose every round needs all of a number of devices.</summary>
+    public static async Task<IReadOnlyList<RoundRecord>> RunJobAsync(
         OrleansMlClient client,
         string job,
         int size,

@@ -9,6 +9,7 @@ namespace OrleansMl.Benchmarks.Federated;
 internal static class SecureBench
 {
     private const int Elements = 100_000;
+    private const int MinDevices = 20;
     private const double Vanishing = 0.1;
 
     /// <summary>Runs.</summary>
@@ -17,28 +18,33 @@ internal static class SecureBench
         CancellationToken cancellationToken
     )
     {
+        var (few, many, elements) = (
+            options.Scaled(100, MinDevices),
+            options.Scaled(1_000, MinDevices),
+            options.Scaled(Elements)
+        );
         var hundred = Enumerable
             .Range(0, options.Rounds + 1)
-            .Select(_ => SecureMeasurement.Run(100, Elements, Vanishing, cancellationToken))
+            .Select(_ => SecureMeasurement.Run(few, elements, Vanishing, cancellationToken))
             .Skip(1)
             .ToArray();
-        var thousand = SecureMeasurement.Run(1_000, Elements, Vanishing, cancellationToken);
+        var thousand = SecureMeasurement.Run(many, elements, Vanishing, cancellationToken);
         List<BenchRow> rows =
         [
             BenchRow.Below(
-                "100 devices × 100,000 parameters, 10 % vanish at each step: unmask",
+                $"{few} devices × {elements:N0} parameters, 10 % vanish at each step: unmask",
                 "s",
                 [.. hundred.Select(round => round.UnmaskSeconds)],
                 1
             ),
             BenchRow.Below(
-                "100 devices × 100,000 parameters: all that a device sends / a plain update",
+                $"{few} devices × {elements:N0} parameters: all that a device sends / a plain update",
                 "×",
                 [.. hundred.Select(round => round.UploadRatio)],
                 1.05
             ),
             new(
-                "1,000 devices × 100,000 parameters, 10 % vanish at each step: updates summed",
+                $"{many:N0} devices × {elements:N0} parameters, 10 % vanish at each step: updates summed",
                 "updates",
                 thousand.Updates,
                 null,
@@ -54,15 +60,15 @@ internal static class SecureBench
                 ),
             },
         ];
-        rows.Add(Noise(options.Rounds));
-        rows.AddRange(Growth(cancellationToken));
+        rows.Add(Noise(options));
+        rows.AddRange(Growth(options, cancellationToken));
         return Task.FromResult(new BenchReport(BenchReport.DescribeMachine(), rows));
     }
 
-    private static BenchRow Noise(int rounds)
+    private static BenchRow Noise(BenchOptions options)
     {
-        var sums = new long[1_000_000];
-        var times = new double[rounds + 1];
+        var sums = new long[options.Scaled(1_000_000)];
+        var times = new double[options.Rounds + 1];
         for (var i = 0; i < times.Length; i++)
         {
             var began = Stopwatch.GetTimestamp();
@@ -70,7 +76,7 @@ internal static class SecureBench
             times[i] = Stopwatch.GetElapsedTime(began).TotalSeconds;
         }
         return BenchRow.Below(
-            "exact discrete Gaussian noise for 1,000,000 parameters, one thread",
+            $"exact discrete Gaussian noise for {sums.Length:N0} parameters, one thread",
             "s",
             times[1..],
             2
@@ -81,16 +87,21 @@ internal static class SecureBench
     /// The server's processor time a device grows with the neighbours of a device, and those with ln n: what a line over ln n through the
     /// two smallest rounds foretells is the most that the larger ones may take. Growth by any power of n is above it.
     /// </summary>
-    private static IEnumerable<BenchRow> Growth(CancellationToken cancellationToken)
+    private static IEnumerable<BenchRow> Growth(
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
     {
-        const int elements = 10_000;
-        int[] sizes = [100, 300, 1_000, 3_000];
+        var elements = options.Scaled(10_000);
+        int[] sizes = options.IsSmokeTest
+            ? [MinDevices, MinDevices + 1, MinDevices + 2]
+            : [100, 300, 1_000, 3_000];
         var measured = new List<double>();
         foreach (var devices in sizes)
         {
             // Few devices are measured several times: their time is short beside the clock's step.
             var times = Enumerable
-                .Range(0, Math.Max(2, 3_000 / devices))
+                .Range(0, options.Scaled(Math.Max(2, 3_000 / devices)))
                 .Select(_ =>
                     SecureMeasurement
                         .Run(devices, elements, Vanishing, cancellationToken)
@@ -111,7 +122,7 @@ internal static class SecureBench
             yield return new(
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{devices:N0} devices × 10,000 parameters: the server's processor time a device"
+                    $"{devices:N0} devices × {elements:N0} parameters: the server's processor time a device"
                 ),
                 "ms",
                 milliseconds,

@@ -6,6 +6,7 @@ namespace OrleansMl.Benchmarks.Labels;
 internal static class AccuracyPart
 {
     private const int KnownLabels = 200;
+    private const int SyntheticRows = 10_000;
     private const int Draws = 5;
     private const double Tolerance = 0.5;
 
@@ -29,20 +30,30 @@ internal static class AccuracyPart
         {
             var path = Path.Combine(options.Data, $"{name}.votes.csv");
             if (!File.Exists(path))
-                throw new InvalidOperationException(
-                    $"{path} does not exist; name the folder of the vote sets with --data."
+            {
+                rows.Add(
+                    BenchRow.Skipped(name, $"there is no {path}; name its folder with --data")
                 );
+                continue;
+            }
+
             sets.Add(VoteSet.Read(name, path));
             rows.AddRange(WithLabels(sets[^1], goal, cancellationToken));
         }
 
+        var drawn = options.Scaled(SyntheticRows, min: 500);
         foreach (var positives in new[] { 0.02, 0.1 })
             sets.AddRange([
-                VoteSet.Draw(positives, oneClassEach: false),
-                VoteSet.Draw(positives, oneClassEach: true),
+                VoteSet.Draw(drawn, positives, oneClassEach: false),
+                VoteSet.Draw(drawn, positives, oneClassEach: true),
             ]);
+        var problem = await PythonPeer.FindProblemAsync(options, ["snorkel"], cancellationToken);
         foreach (var set in sets)
-            rows.Add(await WithoutLabelsAsync(set, options, folder, cancellationToken));
+            rows.Add(
+                problem is null
+                    ? await WithoutLabelsAsync(set, options, folder, cancellationToken)
+                    : WithoutPeer(set, problem, cancellationToken)
+            );
         return rows;
     }
 
@@ -122,6 +133,26 @@ internal static class AccuracyPart
                 $"{LabelModelSelection.NameOf(result.Chosen)}; plain majority vote {majority:0.0}, Snorkel {snorkel:0.0}"
             ),
         };
+    }
+
+    private static BenchRow WithoutPeer(
+        VoteSet set,
+        string problem,
+        CancellationToken cancellationToken
+    )
+    {
+        var accuracy = set.Accuracy(
+            Fit(set, [], cancellationToken).Probabilities,
+            Enumerable.Range(0, set.Truth.Length)
+        );
+        return BenchRow.Against(
+            $"{set.Name}, no labels",
+            "%",
+            [accuracy],
+            [],
+            largerIsBetter: true,
+            problem
+        );
     }
 
     private static LabelModelResult Fit(

@@ -44,19 +44,20 @@ internal static class ActivePart
         {
             var splits = FindSplits(options.Data, name);
             if (splits.Length == 0)
-                return
-                [
-                    BenchRow.AtLeast(Summary, "tables", 0, 1) with
-                    {
-                        Note = $"inconclusive: {options.Data} has no {name}.train.csv",
-                    },
-                ];
+                return [BenchRow.Skipped(Summary, $"{options.Data} has no {name}.train.csv")];
 
             List<(Accuracies Own, Accuracies Trees)> runs = [];
-            for (var seed = 0; seed < options.Rounds * RunsPerRound; seed++)
+            for (var seed = 0; seed < options.Scaled(options.Rounds * RunsPerRound); seed++)
             {
                 var table = Table.Read(splits[seed % splits.Length], target, folder);
-                runs.Add(await SimulateAsync(table, seed, cancellationToken));
+                runs.Add(
+                    await SimulateAsync(
+                        table,
+                        options.IsSmokeTest ? 4 * BatchRows : ActiveLabels,
+                        seed,
+                        cancellationToken
+                    )
+                );
             }
 
             var own = Row($"active: {name}", [.. runs.Select(run => run.Own)]);
@@ -95,6 +96,7 @@ internal static class ActivePart
 
     private static async Task<(Accuracies Own, Accuracies Trees)> SimulateAsync(
         Table table,
+        int labels,
         int seed,
         CancellationToken cancellationToken
     )
@@ -104,7 +106,7 @@ internal static class ActivePart
 
         List<int> open = [.. shuffled];
         List<int> active = [];
-        while (active.Count < ActiveLabels && open.Count > 0)
+        while (active.Count < labels && open.Count > 0)
         {
             var selection = new ActiveSelection(
                 table.Features,

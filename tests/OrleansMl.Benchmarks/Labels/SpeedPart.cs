@@ -14,6 +14,7 @@ namespace OrleansMl.Benchmarks.Labels;
 /// </summary>
 internal static class SpeedPart
 {
+    private const string Votes = "difference from Snorkel's vote counts";
     private const int FullRows = 1_000_000;
     private const int KeywordFunctions = 12;
     private const int RegexFunctions = 5;
@@ -50,6 +51,7 @@ internal static class SpeedPart
             changed = [],
             peer = [];
         var difference = 0L;
+        var problem = await PythonPeer.FindProblemAsync(options, ["snorkel"], cancellationToken);
         for (var round = 0; round < options.Rounds; round++)
         {
             // A labeling of another name starts without cached votes.
@@ -61,6 +63,9 @@ internal static class SpeedPart
                 cancellationToken: cancellationToken
             );
             changed.Add(await LabelAsync(client, name, isChanged: true, cancellationToken));
+
+            if (problem is not null)
+                continue;
 
             var snorkel = await PythonPeer.RunAsync(
                 options,
@@ -80,6 +85,7 @@ internal static class SpeedPart
                 first,
                 peer,
                 largerIsBetter: false,
+                problem ?? "",
                 limit: 0.2
             ),
             BenchRow.Against(
@@ -88,9 +94,12 @@ internal static class SpeedPart
                 changed,
                 peer,
                 largerIsBetter: false,
+                problem ?? "",
                 limit: 0.04
             ),
-            BenchRow.AtMost("difference from Snorkel's vote counts", "votes", difference, 0),
+            problem is null
+                ? BenchRow.AtMost(Votes, "votes", difference, 0)
+                : BenchRow.Skipped(Votes, problem),
         ];
     }
 

@@ -6,7 +6,6 @@ namespace OrleansMl.Benchmarks.Labels;
 /// <summary>The votes of labeling functions, with the true labels.</summary>
 internal sealed record VoteSet(string Name, short[] Truth, short[][] Votes)
 {
-    private const int SyntheticRows = 10_000;
     private const int SyntheticFunctions = 10;
 
     public int Classes { get; } = Truth.Max() + 1;
@@ -36,15 +35,16 @@ internal sealed record VoteSet(string Name, short[] Truth, short[][] Votes)
     }
 
     /// <summary>Draws functions that are independent within a class.</summary>
+    /// <param name="rows">The number of rows.</param>
     /// <param name="positives">The fraction of positive rows.</param>
     /// <param name="oneClassEach">Whether each function votes for one class only, as keyword rules do.</param>
-    public static VoteSet Draw(double positives, bool oneClassEach)
+    public static VoteSet Draw(int rows, double positives, bool oneClassEach)
     {
         var random = new Random(1);
         short[] truth =
         [
             .. Enumerable
-                .Range(0, SyntheticRows)
+                .Range(0, rows)
                 .Select(_ => (short)(random.NextDouble() < positives ? 1 : 0)),
         ];
         return new VoteSet(

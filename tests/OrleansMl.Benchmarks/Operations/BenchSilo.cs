@@ -18,6 +18,11 @@ internal sealed class BenchSilo : IAsyncDisposable
 
     private bool KeepsFolder { get; init; }
 
+    public static IReadOnlyList<string> AllRoles { get; } = ["gateway", "serve", "train"];
+
+    /// <summary>Whether a <see cref="SmokeTest"/> owns it, so that disposing has no effect.</summary>
+    public bool IsShared { get; set; }
+
     /// <summary>Its data folder.</summary>
     public string Folder { get; }
 
@@ -56,7 +61,9 @@ internal sealed class BenchSilo : IAsyncDisposable
         IReadOnlyList<string> roles,
         CancellationToken cancellationToken,
         params IReadOnlyList<string> arguments
-    ) => StartInAsync(keptFolder: null, roles, arguments, cancellationToken);
+    ) =>
+        SmokeTest.Current?.GetSiloAsync(arguments, cancellationToken)
+        ?? StartInAsync(keptFolder: null, roles, arguments, cancellationToken);
 
     /// <summary>Starts one in a new data folder that outlasts the benchmark, or in a temporary one if the folder is null.</summary>
     /// <exception cref="InvalidOperationException">The folder exists, or the silo exited.</exception>
@@ -154,7 +161,10 @@ internal sealed class BenchSilo : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _process.Kill();
+        if (IsShared)
+            return;
+
+        _process.Kill(entireProcessTree: true);
         await _process.WaitForExitAsync();
         _process.Dispose();
         if (!KeepsFolder)

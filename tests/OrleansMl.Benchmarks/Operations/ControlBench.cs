@@ -11,8 +11,9 @@ namespace OrleansMl.Benchmarks.Operations;
 /// <summary>What the control plane costs when much is in it: 10,000 versions of a model and 100 queued runs in a silo of its own.</summary>
 internal static class ControlBench
 {
-    private const int Versions = 10_000;
-    private const int QueuedRuns = 100;
+    private const int FullVersions = 10_000;
+    private const int Batches = 100;
+    private const int FullQueue = 100;
     private const double StatusLimitSeconds = 1;
 
     // No more imports at a time than the gateway takes by default.
@@ -25,6 +26,7 @@ internal static class ControlBench
         input_features: [{ name: x, type: number }]
         output_features: [{ name: y, type: number }]
         combiner: { type: linear }
+        compute: { labels: { pool: absent } }
         """;
 
     /// <summary>Runs.</summary>
@@ -37,27 +39,41 @@ internal static class ControlBench
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
         );
+        var batch = options.Scaled(FullVersions / Batches);
+        var batches = options.IsSmokeTest ? 2 : Batches;
+        var (versions, queuedRuns) = (batches * batch, options.Scaled(FullQueue));
+        var empty = await client.StatusAsync(cancellationToken);
         var few = await TimeStatusAsync(silo, options.Rounds, cancellationToken);
-        await QueueRunsAsync(client, silo.Folder, cancellationToken);
-        var (first, last) = await RegisterVersionsAsync(client, silo.Folder, cancellationToken);
+        await QueueRunsAsync(client, queuedRuns, silo.Folder, cancellationToken);
+        var (first, last) = await RegisterVersionsAsync(
+            client,
+            versions,
+            batch,
+            silo.Folder,
+            cancellationToken
+        );
         var many = await TimeStatusAsync(silo, options.Rounds, cancellationToken);
         var status = await client.StatusAsync(cancellationToken);
-        if (status.ModelVersions != Versions || status.Pool.Queue.Count != QueuedRuns)
+        var added = (
+            Versions: status.ModelVersions - empty.ModelVersions,
+            Runs: status.Pool.Queue.Count - empty.Pool.Queue.Count
+        );
+        if (added != (versions, queuedRuns))
             throw new InvalidOperationException(
-                $"The cluster has {status.ModelVersions} versions and {status.Pool.Queue.Count} queued runs, wanted {Versions} and {QueuedRuns}."
+                $"Expected {versions} new versions and {queuedRuns} queued runs, got {added.Versions} and {added.Runs}."
             );
         return new BenchReport(
             BenchReport.DescribeMachine(),
             [
                 BenchRow.Below(
-                    $"oml status, {Versions:N0} versions and {QueuedRuns} queued runs",
+                    $"oml status, {versions:N0} versions and {queuedRuns} queued runs",
                     "s",
                     many,
                     StatusLimitSeconds,
                     $"the whole process; {BenchRow.Median(few):0.00} s in an empty cluster"
                 ),
                 BenchRow.Below(
-                    $"registering the last hundred of {Versions:N0} versions / the first hundred",
+                    $"registering the last {batch} of {versions:N0} versions / the first {batch}",
                     "×",
                     [last / first],
                     2
@@ -84,6 +100,7 @@ internal static class ControlBench
 
     private static async Task QueueRunsAsync(
         OrleansMlClient client,
+        int queuedRuns,
         string folder,
         CancellationToken cancellationToken
     )
@@ -95,7 +112,7 @@ internal static class ControlBench
             cancellationToken
         );
         await client.Datasets.ImportAsync("points", [csv], cancellationToken: cancellationToken);
-        for (var i = 0; i < QueuedRuns; i++)
+        for (var i = 0; i < queuedRuns; i++)
             await client.Runs.SubmitAsync(
                 Config,
                 new TrainingRunId($"waits-{i}"),
@@ -103,14 +120,15 @@ internal static class ControlBench
             );
     }
 
-    /// <summary>Registers all versions; returns the seconds that the first and the last hundred took.</summary>
+    /// <summary>Registers all versions; returns the seconds that the first and the last batch took.</summary>
     private static async Task<(double First, double Last)> RegisterVersionsAsync(
         OrleansMlClient client,
+        int versions,
+        int batch,
         string folder,
         CancellationToken cancellationToken
     )
     {
-        const int Hundred = 100;
         var path = Path.Combine(folder, "line.onnx");
         await using (var file = File.Create(path))
             OnnxExporter.Write(
@@ -119,11 +137,11 @@ internal static class ControlBench
                 file
             );
         var seconds = new List<double>();
-        for (var done = 0; done < Versions; done += Hundred)
+        for (var done = 0; done < versions; done += batch)
         {
             var began = Stopwatch.GetTimestamp();
             await Parallel.ForEachAsync(
-                Enumerable.Range(0, Hundred),
+                Enumerable.Range(0, batch),
                 new ParallelOptions
                 {
                     MaxDegreeOfParallelism = Importers,

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Flows;
@@ -18,26 +18,33 @@ internal static class FlowsBench
     private const int Setters = 8;
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(30);
 
+    // One webhook for the whole process, because a silo is told its address when it starts.
+    private static readonly Lazy<Task<string>> Receiver = new(StartReceiverAsync);
+
+    /// <summary>Returns the settings that the benchmark's silo needs.</summary>
+    public static async Task<string[]> GetSiloArgumentsAsync() =>
+        [
+            "--OrleansMl:Schedules:Limit=2000",
+            $"--OrleansMl:Flows:NotifyUrls:0={await Receiver.Value}",
+        ];
+
     /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
     )
     {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        await using var receiver = builder.Build();
-        receiver.Urls.Add("http://127.0.0.1:0");
-        receiver.MapPost("/", () => Results.NoContent());
-        await receiver.StartAsync(cancellationToken);
-        var url = $"{receiver.Urls.Single()}/";
+        var (chained, wide, sleeping) = (
+            options.Scaled(Chained, min: 2),
+            options.Scaled(Wide),
+            options.Scaled(Sleeping)
+        );
+        var watched = Watched * options.Scale;
+        var url = await Receiver.Value;
         await using var silo = await BenchSilo.StartAsync(
-            ["gateway", "serve", "train"],
+            BenchSilo.AllRoles,
             cancellationToken,
-            "--OrleansMl:Schedules:Limit",
-            "2000",
-            "--OrleansMl:Flows:NotifyUrls:0",
-            url
+            await GetSiloArgumentsAsync()
         );
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
@@ -45,7 +52,7 @@ internal static class FlowsBench
         await ImportAsync(client, silo.Folder, cancellationToken);
         await client.Flows.SetAsync(
             "chain",
-            $"steps:\n{string.Join('\n', Enumerable.Range(0, Chained).Select(i => $"  s{i}: {{ do: validate, with: {{ dataset: points }}{(i > 0 ? $", after: [s{i - 1}]" : "")} }}"))}",
+            $"steps:\n{string.Join('\n', Enumerable.Range(0, chained).Select(i => $"  s{i}: {{ do: validate, with: {{ dataset: points }}{(i > 0 ? $", after: [s{i - 1}]" : "")} }}"))}",
             cancellationToken: cancellationToken
         );
         await SetWideAsync("wide", "validate", "dataset: points");
@@ -59,14 +66,17 @@ internal static class FlowsBench
             steps.Add(BenchRow.Median([.. run.Steps.Select(Milliseconds)]));
             whole.Add(seconds * 1e3);
             (_, seconds) = await TimeAsync(client, "wide", cancellationToken);
-            side.Add(seconds * 1e3 / Wide);
+            side.Add(seconds * 1e3 / wide);
             notices.Add(
-                (await TimeAsync(client, "notices", cancellationToken)).Seconds * 1e3 / Wide
+                (await TimeAsync(client, "notices", cancellationToken)).Seconds * 1e3 / wide
             );
         }
-        var (idle, bytes) = (await ShareAsync(silo, cancellationToken), silo.ResidentBytes);
+        var (idle, bytes) = (
+            await ShareAsync(silo, watched, cancellationToken),
+            silo.ResidentBytes
+        );
         await Parallel.ForEachAsync(
-            Enumerable.Range(0, Sleeping),
+            Enumerable.Range(0, sleeping),
             new ParallelOptions
             {
                 MaxDegreeOfParallelism = Setters,
@@ -79,8 +89,8 @@ internal static class FlowsBench
                     cancellationToken: token
                 )
         );
-        await Task.Delay(Watched, TimeProvider.System, cancellationToken);
-        var asleep = await ShareAsync(silo, cancellationToken);
+        await Task.Delay(watched, TimeProvider.System, cancellationToken);
+        var asleep = await ShareAsync(silo, watched, cancellationToken);
         var grown = silo.ResidentBytes - bytes;
         // Last: a silo is busy with thousands of pieces of work for a while after their end.
         for (var round = 0; round < options.Rounds; round++)
@@ -91,7 +101,7 @@ internal static class FlowsBench
                 "validate",
                 $"dataset: points, expect: {{ conditions: ['x + ${{item}} >= -{round}'] }}"
             );
-            works.Add((await TimeAsync(client, "works", cancellationToken)).Seconds * 1e3 / Wide);
+            works.Add((await TimeAsync(client, "works", cancellationToken)).Seconds * 1e3 / wide);
         }
         return new BenchReport(
             BenchReport.DescribeMachine(),
@@ -101,27 +111,27 @@ internal static class FlowsBench
                     "ms",
                     steps,
                     20,
-                    $"a run of {Chained}, one after another: {BenchRow.Median(whole):0} ms as its caller sees it"
+                    $"a run of {chained}, one after another: {BenchRow.Median(whole):0} ms as its caller sees it"
                 ),
                 BenchRow.Below(
-                    $"{Wide} steps side by side that are looked up, each",
+                    $"{wide} steps side by side that are looked up, each",
                     "ms",
                     side,
                     5
                 ),
                 BenchRow.Below(
-                    $"{Wide} steps side by side that send a notice, each",
+                    $"{wide} steps side by side that send a notice, each",
                     "ms",
                     notices,
                     5,
                     $"where each is work of its own that checks 100 rows, with its queue, lease and result: {BenchRow.Median(works):0} ms each"
                 ),
                 BenchRow.Below(
-                    $"processor time of a silo for {Sleeping} sleeping flows, of a core",
+                    $"processor time of a silo for {sleeping} sleeping flows, of a core",
                     "%",
                     [Math.Max(0, asleep - idle)],
                     1,
-                    $"{idle:0.0} % without them, {asleep:0.0} % with them; {grown / 1024.0 / Sleeping:0} KiB more memory for each after they were set"
+                    $"{idle:0.0} % without them, {asleep:0.0} % with them; {grown / 1024.0 / sleeping:0} KiB more memory for each after they were set"
                 ),
             ]
         );
@@ -129,9 +139,19 @@ internal static class FlowsBench
         Task SetWideAsync(string flow, string kind, string with) =>
             client.Flows.SetAsync(
                 flow,
-                $"steps: {{ each: {{ do: {kind}, for_each: [{string.Join(", ", Enumerable.Range(0, Wide))}], with: {{ {with} }} }} }}",
+                $"steps: {{ each: {{ do: {kind}, for_each: [{string.Join(", ", Enumerable.Range(0, wide))}], with: {{ {with} }} }} }}",
                 cancellationToken: cancellationToken
             );
+    }
+
+    private static async Task<string> StartReceiverAsync()
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        var receiver = builder.Build();
+        receiver.Run(Results.NoContent().ExecuteAsync);
+        await receiver.StartAsync(CancellationToken.None);
+        return $"{receiver.Urls.Single()}/";
     }
 
     private static double Milliseconds(FlowStep step) =>
@@ -172,11 +192,12 @@ internal static class FlowsBench
     /// <summary>What the silo has of a core while nobody asks for anything, in percent.</summary>
     private static async Task<double> ShareAsync(
         BenchSilo silo,
+        TimeSpan watched,
         CancellationToken cancellationToken
     )
     {
         var before = silo.ProcessorTime;
-        await Task.Delay(Watched, TimeProvider.System, cancellationToken);
-        return (silo.ProcessorTime - before) / Watched * 100;
+        await Task.Delay(watched, TimeProvider.System, cancellationToken);
+        return (silo.ProcessorTime - before) / watched * 100;
     }
 }

@@ -30,12 +30,10 @@ internal static class ProjectsBench
     )
     {
         if (!File.Exists(Path.Combine(options.Data, "flights.csv")))
-        {
-            await Console.Out.WriteLineAsync(
-                $"No projects are measured: {options.Data} has no flights.csv. Run examples/projects/prepare.R and pass its folder as --data."
+            return BenchReport.Skipped(
+                "projects",
+                $"{options.Data} has no flights.csv; run examples/projects/prepare.R and name its folder with --data"
             );
-            return new BenchReport(BenchReport.DescribeMachine(), []);
-        }
 
         await using var shell = new TutorialShell(
             Directory.GetCurrentDirectory(),

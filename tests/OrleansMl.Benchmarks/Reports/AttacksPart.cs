@@ -55,10 +55,10 @@ internal static class AttacksPart
         CancellationToken cancellationToken
     )
     {
-        var rows = (int)Math.Clamp(fullRows * options.Scale, 100, 10_000);
+        var rows = options.Scaled(fullRows, min: options.IsSmokeTest ? 4 : 100);
         var config = TrainingModels.Config(
             model,
-            $"epochs: 10, max_steps: {Math.Max(100, (int)(600 * options.Scale))}"
+            $"epochs: 10, max_steps: {options.Scaled(600, min: options.IsSmokeTest ? 1 : 100)}"
         );
         var weights = Train(data, config, Path.Combine(folder, model));
         var plan = TrainingPlanner.Plan(config, data.Manifest).Model;
@@ -83,9 +83,17 @@ internal static class AttacksPart
 
         List<(double Accuracy, double Seconds)[]> ours = [];
         List<(double Accuracy, double Seconds)[]> peer = [];
+        var problem = await PythonPeer.FindProblemAsync(
+            options,
+            ["art", "torch"],
+            cancellationToken
+        );
         for (var round = 0; round < options.Rounds; round++)
         {
             ours.Add(Attack(data, plan, weights, rows, cases));
+            if (problem is not null)
+                continue;
+
             var result = await PythonPeer.RunAsync(
                 options,
                 "attacks_art.py",
@@ -99,6 +107,19 @@ internal static class AttacksPart
                     .Select(c => (c[0].GetDouble(), c[1].GetDouble())),
             ]);
         }
+
+        if (problem is not null)
+            return
+            [
+                BenchRow.Against(
+                    $"attacks, {model}: time",
+                    "CPU s",
+                    [.. ours.Select(round => round.Sum(each => each.Seconds))],
+                    [],
+                    largerIsBetter: false,
+                    problem
+                ),
+            ];
 
         List<BenchRow> results = [];
         foreach (var (i, (epsilon, steps)) in cases.Index())

@@ -21,7 +21,7 @@ internal static class DiagnosticsPart
     {
         var dataset = new FashionMnist(
             options.Data,
-            Math.Clamp((int)(60_000 * options.Scale), 1_000, 60_000),
+            options.Scaled(60_000, min: 256),
             validate: false
         );
         List<BenchRow> rows = [];

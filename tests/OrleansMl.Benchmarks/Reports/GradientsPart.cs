@@ -39,11 +39,16 @@ internal static class GradientsPart
         CancellationToken cancellationToken
     )
     {
-        var steps = Math.Max(50, (int)(600 * options.Scale));
+        var steps = options.Scaled(600, min: options.IsSmokeTest ? 1 : 50);
         var config = TrainingModels.Config(model, $"epochs: 10, max_steps: {steps}");
         var weights = AttacksPart.Train(data, config, Path.Combine(folder, model));
         var plan = TrainingPlanner.Plan(config, data.Manifest).Model;
-        var (classes, rows) = Explain(data, plan, weights, (int)Math.Max(8, 32 * options.Scale));
+        var (classes, rows) = Explain(data, plan, weights, options.Scaled(32));
+        var name = $"Integrated gradients, {model}: largest difference from Captum";
+        if (
+            await PythonPeer.FindProblemAsync(options, ["captum"], cancellationToken) is { } problem
+        )
+            return BenchRow.Skipped(name, problem);
 
         var ours = Path.Combine(folder, $"{model}.json");
         await File.WriteAllTextAsync(
@@ -75,12 +80,7 @@ internal static class GradientsPart
         );
 
         var error = rows.Max(row => Math.Abs(row.Inputs.Sum() - (row.Score - row.Baseline)));
-        return BenchRow.AtMost(
-            $"Integrated gradients, {model}: largest difference from Captum",
-            "",
-            peer.GetProperty("integrated").GetDouble(),
-            1e-4
-        ) with
+        return BenchRow.AtMost(name, "", peer.GetProperty("integrated").GetDouble(), 1e-4) with
         {
             Note =
                 $"{rows.Count} images, {Steps} steps; largest completeness error {error:G3} against {peer.GetProperty("completeness").GetDouble():G3}; saliency differs by {peer.GetProperty("saliency").GetDouble():G2}",

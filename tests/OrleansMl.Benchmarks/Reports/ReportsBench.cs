@@ -43,7 +43,7 @@ internal static class ReportsBench
         return parts;
     }
 
-    /// <summary>Runs a part. A missing peer fails that part alone, so the others' results are not lost.</summary>
+    /// <summary>Runs a part. A crash fails that part alone, so the others' results are not lost.</summary>
     private static async Task<IReadOnlyList<BenchRow>> RunAsync(
         string name,
         ReportsPart part,
@@ -56,10 +56,9 @@ internal static class ReportsBench
         {
             return await part(options, folder.FullName, cancellationToken);
         }
-        catch (Exception error)
-            when (error is InvalidOperationException or System.ComponentModel.Win32Exception)
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            return [Failed(name, $"inconclusive: {error.Message}")];
+            return [BenchRow.Crashed(name, error)];
         }
         finally
         {

@@ -30,9 +30,11 @@ internal static class ScreeningPart
         CancellationToken cancellationToken
     )
     {
-        var count = Math.Clamp((int)(60_000 * options.Scale), 2_000, 60_000);
+        var count = options.Scaled(60_000, min: options.IsSmokeTest ? 200 : 2_000);
         List<BenchRow> rows = [];
-        foreach (var (name, label, pixels) in Triggers)
+        foreach (
+            var (name, label, pixels) in Triggers.Take(options.IsSmokeTest ? 1 : Triggers.Length)
+        )
         {
             var poisoned = Choose(count, 0.02);
             var dataset = new FashionMnist(options.Data, count, validate: false);

@@ -11,6 +11,17 @@ internal static class ShapPart
         CancellationToken cancellationToken
     )
     {
+        // The script drives both sides.
+        if (
+            await PythonPeer.FindProblemAsync(
+                options,
+                ["shap", "lightgbm", "xgboost", "sklearn"],
+                cancellationToken
+            ) is
+            { } problem
+        )
+            return [BenchRow.Skipped("Tree SHAP", problem)];
+
         await using var silo = await BenchSilo.StartAsync(
             ["gateway", "serve", "train"],
             cancellationToken

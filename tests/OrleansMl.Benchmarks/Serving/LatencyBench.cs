@@ -28,6 +28,10 @@ internal static class LatencyBench
         CancellationToken cancellationToken
     )
     {
+        if (!Programs.IsInstalled("prometheus"))
+            return BenchReport.Skipped("latency", "install the package prometheus");
+
+        var models = Models[..(options.IsSmokeTest ? 1 : Models.Length)];
         var folder = Directory.CreateTempSubdirectory("oml-bench-latency-").FullName;
         try
         {
@@ -46,13 +50,18 @@ internal static class LatencyBench
                 cancellationToken
             );
             var rows = new List<BenchRow>();
-            foreach (var (model, hidden) in Models)
+            foreach (var (model, hidden) in models)
             {
                 var file = Path.Combine(folder, $"{model}.onnx");
                 ServingModels.Write(file, hidden, classes: 10);
                 await client.Models.ImportAsync(model, file, cancellationToken: cancellationToken);
             }
-            foreach (var (model, callers) in Models.SelectMany(_ => Callers, (m, c) => (m.Name, c)))
+            foreach (
+                var (model, callers) in models.SelectMany(
+                    _ => options.IsSmokeTest ? Callers[..1] : Callers,
+                    (m, c) => (m.Name, c)
+                )
+            )
             {
                 var request = LoadRequest.OurBinary(model, rows: 1);
                 // Its code is compiled in full before anything counts.
@@ -78,7 +87,8 @@ internal static class LatencyBench
                         request,
                         folder,
                         cancellationToken,
-                        warmUpSeconds: 0
+                        warmUpSeconds: 0,
+                        options.Scale
                     );
 
                 async Task<(double? Told, ServingFigures Figures)[]> MeasureAsync()

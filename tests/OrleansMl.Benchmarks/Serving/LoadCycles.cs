@@ -24,20 +24,21 @@ internal static class LoadCycles
             .BuildServiceProvider();
         var engine = services.GetRequiredService<IInferenceEngine>();
         var signature = engine.ReadSignature(args[0]);
-        for (var i = 0; i < WarmUp; i++)
+        for (var i = 0; i < Math.Min(WarmUp, cycles); i++)
             engine.Load(args[0], signature).Dispose();
         var before = Resident();
         for (var i = 0; i < cycles; i++)
             engine.Load(args[0], signature).Dispose();
         var after = Resident();
+        var kept = Math.Min(Kept, cycles);
         var sessions = new List<IInferenceSession>();
-        for (var i = 0; i < Kept; i++)
+        for (var i = 0; i < kept; i++)
             sessions.Add(engine.Load(args[0], signature));
         var full = Resident();
         foreach (var session in sessions)
             session.Dispose();
         Console.WriteLine(
-            JsonSerializer.Serialize(new { growth = after - before, each = (full - after) / Kept })
+            JsonSerializer.Serialize(new { growth = after - before, each = (full - after) / kept })
         );
         return 0;
     }

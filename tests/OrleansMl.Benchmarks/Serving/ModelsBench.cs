@@ -10,8 +10,7 @@ namespace OrleansMl.Benchmarks.Serving;
 internal static class ModelsBench
 {
     private const int Models = 2_000;
-    private const int Sample = 100;
-    private const int First = 10;
+    private const int LargeCycles = 100;
     private const int WarmRounds = 20;
     private const int Cycles = 1_000;
     private const int SmallWidth = 64;
@@ -33,16 +32,16 @@ internal static class ModelsBench
             var large = Path.Combine(folder, "large.onnx");
             SmallModels.Write(small, SmallWidth);
             SmallModels.Write(large, LargeWidth);
-            var cycles = await CycleAsync(small, Cycles, cancellationToken);
-            var weights = await CycleAsync(large, Sample, cancellationToken);
+            var cycles = await CycleAsync(small, options.Scaled(Cycles), cancellationToken);
+            var weights = await CycleAsync(large, options.Scaled(LargeCycles), cancellationToken);
             var file = new FileInfo(large).Length;
-            var rows = await ServeAsync(small, cancellationToken);
+            var rows = await ServeAsync(small, options, cancellationToken);
             return new BenchReport(
                 BenchReport.DescribeMachine(),
                 [
                     .. rows,
                     BenchRow.Below(
-                        $"memory grown by {Cycles:N0} loads and unloads",
+                        $"memory grown by {options.Scaled(Cycles):N0} loads and unloads",
                         "MiB",
                         [cycles.Growth / 1048576.0],
                         16
@@ -84,15 +83,21 @@ internal static class ModelsBench
 
     private static async Task<IReadOnlyList<BenchRow>> ServeAsync(
         string model,
+        BenchOptions options,
         CancellationToken cancellationToken
     )
     {
+        var (models, sample, skipped) = (
+            options.Scaled(Models, min: 3),
+            options.Scaled(100),
+            options.Scaled(10)
+        );
         await using var silo = await BenchSilo.StartAsync(["gateway", "serve"], cancellationToken);
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
         );
         await Parallel.ForEachAsync(
-            Enumerable.Range(0, Models),
+            Enumerable.Range(0, models),
             new ParallelOptions
             {
                 MaxDegreeOfParallelism = Importers,
@@ -106,38 +111,41 @@ internal static class ModelsBench
         // What is paid once, for the first model.
         await CallAsync(http, 0, body, cancellationToken);
         var before = silo.ResidentBytes;
-        var cold = new double[Models];
-        for (var i = 1; i < Models; i++)
+        var cold = new double[models];
+        for (var i = 1; i < models; i++)
             cold[i] = await CallAsync(http, i, body, cancellationToken);
         var memory = silo.ResidentBytes - before;
         var first = new List<double>();
         var last = new List<double>();
         // Turn by turn: what else the machine does is the same for both.
-        for (var round = 0; round < WarmRounds; round++)
+        for (var round = 0; round < options.Scaled(WarmRounds); round++)
         {
-            for (var i = 0; i < Sample; i++)
+            for (var i = 0; i < sample; i++)
             {
-                first.Add(await CallAsync(http, First + i, body, cancellationToken));
-                last.Add(await CallAsync(http, Models - Sample + i, body, cancellationToken));
+                first.Add(await CallAsync(http, skipped + i, body, cancellationToken));
+                last.Add(await CallAsync(http, models - sample + i, body, cancellationToken));
             }
         }
         return
         [
             BenchRow.Below(
-                $"memory of one of {Models:N0} loaded models",
+                $"memory of one of {models:N0} loaded models",
                 "KiB",
-                [memory / 1024.0 / (Models - 1)],
+                [memory / 1024.0 / (models - 1)],
                 1_024
             ),
             BenchRow.Below(
-                $"first call of the last {Sample} models / of the first",
+                $"first call of the last {sample} models / of the first",
                 "×",
-                [Median(cold, Models - Sample) / Median(cold, First)],
+                [
+                    BenchRow.Median(cold[^sample..])
+                        / BenchRow.Median(cold[skipped..(skipped + sample)]),
+                ],
                 1.5,
-                $"{Median(cold, Models - Sample):0.0} ms"
+                $"{BenchRow.Median(cold[^sample..]):0.0} ms"
             ),
             BenchRow.Below(
-                $"warm call of the last {Sample} models / of the first",
+                $"warm call of the last {sample} models / of the first",
                 "×",
                 [BenchRow.Median(last) / BenchRow.Median(first)],
                 1.25,
@@ -145,9 +153,6 @@ internal static class ModelsBench
             ),
         ];
     }
-
-    private static double Median(double[] values, int from) =>
-        BenchRow.Median([.. values.Skip(from).Take(Sample)]);
 
     private static string Name(int i) => $"small-{i}";
 

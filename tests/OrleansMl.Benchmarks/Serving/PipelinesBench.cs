@@ -29,10 +29,8 @@ internal static partial class PipelinesBench
         try
         {
             List<BenchRow> rows = [];
-            foreach (var (width, count) in Sizes)
-                rows.AddRange(
-                    await MeasureAsync(folder, width, count, options.Rounds, cancellationToken)
-                );
+            foreach (var (width, count) in Sizes.Take(options.IsSmokeTest ? 1 : Sizes.Length))
+                rows.AddRange(await MeasureAsync(folder, width, count, options, cancellationToken));
             return new BenchReport(BenchReport.DescribeMachine(), rows);
         }
         finally
@@ -45,7 +43,7 @@ internal static partial class PipelinesBench
         string folder,
         int width,
         int rows,
-        int rounds,
+        BenchOptions options,
         CancellationToken cancellationToken
     )
     {
@@ -91,15 +89,16 @@ internal static partial class PipelinesBench
         using var http = new HttpClient { BaseAddress = silo.Url };
         var body =
             $$"""{"inputs":[{"name":"x","datatype":"FP32","shape":[{{rows}},1],"data":[{{string.Join(',', Enumerable.Repeat("0.5", rows))}}]}]}""";
+        var calls = options.Scaled(Calls);
         string[] all = [Chain, Cascade, .. Parts];
-        await CallAsync(http, all, body, WarmCalls, cancellationToken);
+        await CallAsync(http, all, body, options.Scaled(WarmCalls), cancellationToken);
         var (chains, cascades, sums) = (new List<double>(), new List<double>(), new List<double>());
-        for (var round = 0; round < rounds; round++)
+        for (var round = 0; round < options.Rounds; round++)
         {
             var before = await SecondsAsync(http, cancellationToken);
-            await CallAsync(http, all, body, Calls, cancellationToken);
+            await CallAsync(http, all, body, calls, cancellationToken);
             var after = await SecondsAsync(http, cancellationToken);
-            double Microseconds(string model) => (after[model] - before[model]) / Calls * 1e6;
+            double Microseconds(string model) => (after[model] - before[model]) / calls * 1e6;
             chains.Add(Microseconds(Chain));
             cascades.Add(Microseconds(Cascade));
             sums.Add(Parts.Sum(Microseconds));
@@ -163,10 +162,11 @@ internal static partial class PipelinesBench
         await Task.Delay(TimeSpan.FromMilliseconds(400), TimeProvider.System, cancellationToken);
         return Line()
             .Matches(await http.GetStringAsync("/metrics", cancellationToken))
-            .ToDictionary(
+            .GroupBy(
                 line => line.Groups["model"].Value,
                 line => double.Parse(line.Groups["seconds"].Value, CultureInfo.InvariantCulture)
-            );
+            )
+            .ToDictionary(series => series.Key, series => series.Sum());
     }
 
     [GeneratedRegex(

@@ -10,6 +10,7 @@ namespace OrleansMl.Benchmarks.Serving;
 internal sealed partial class ReadySockets : IDisposable
 {
     private const int Add = 1;
+    private const int Interrupted = 4;
     private const uint Readable = 1;
 
     // The kernel packs an event on x64 alone: 4 bytes of flags, then 8 of data.
@@ -43,7 +44,11 @@ internal sealed partial class ReadySockets : IDisposable
     /// <returns>How many.</returns>
     public int Wait(Span<int> ready)
     {
-        var count = Check(Wait(_epoll, ref _events[0], _most, 1000));
+        var count = Wait(_epoll, ref _events[0], _most, 1000);
+        if (count < 0 && Marshal.GetLastPInvokeError() == Interrupted)
+            return 0;
+
+        Check(count);
         for (var i = 0; i < count; i++)
             ready[i] = (int)MemoryMarshal.Read<long>(_events.AsSpan(i * EventBytes + DataOffset));
         return count;

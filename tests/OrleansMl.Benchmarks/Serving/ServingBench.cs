@@ -84,6 +84,7 @@ internal static class ServingBench
             result.GetProperty("p50_us").GetDouble()
         )
         {
+            Requests = result.GetProperty("requests").GetInt32(),
             Slowest = result.GetProperty("p99_us").GetDouble(),
             SlowestArrival = result.GetProperty("arrived_p99_us").GetDouble(),
             MedianArrival = result.GetProperty("arrived_p50_us").GetDouble(),
@@ -178,7 +179,7 @@ internal static class ServingBench
         );
 
         // Both sides' code is compiled in full before anything counts, which takes as long for one case as for all.
-        for (var turn = 0; turn < WarmUpTurns; turn++)
+        for (var turn = 0; turn < WarmUpTurns && !options.IsSmokeTest; turn++)
             await MeasureRoundAsync(
                 cases[turn % cases.Count],
                 0,

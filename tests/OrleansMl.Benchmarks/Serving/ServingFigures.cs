@@ -6,6 +6,9 @@ namespace OrleansMl.Benchmarks.Serving;
 /// <param name="Median">Of the time from a request to its answer, in microseconds.</param>
 internal sealed record ServingFigures(double PerSecond, double Processor, double Median)
 {
+    /// <summary>The number of requests that were measured.</summary>
+    public int Requests { get; init; }
+
     /// <summary>Of the same times, the one that 99 in 100 keep below.</summary>
     public double Slowest { get; init; }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Client;
 
@@ -26,40 +25,16 @@ internal static class SiloPairs
         CancellationToken cancellationToken
     )
     {
-        // PostgreSQL runs as a user of its own, which can't get into private temporary folders.
-        var databases = Path.Combine("/var/tmp", Path.GetFileName(folder));
-        string[] names = [$"{databases}-one", $"{databases}-two"];
-        try
-        {
-            var connections = new List<string>();
-            try
-            {
-                foreach (var database in names)
-                    connections.Add(
-                        await PostgresAsync(["start", database, $"{FreePort()}"], cancellationToken)
-                    );
-            }
-            catch (InvalidOperationException e)
-            {
-                return BenchRow.Against(Name, "µs", [], [], false, e.Message, Limit);
-            }
-            await using var alone = await StartAsync("alone", connections[0], cancellationToken);
-            await using var first = await StartAsync("silo-1", connections[1], cancellationToken);
-            await using var second = await StartAsync("silo-2", connections[1], cancellationToken);
-            return await CompareAsync(
-                options,
-                [alone],
-                [first, second],
-                model,
-                folder,
-                cancellationToken
-            );
-        }
-        finally
-        {
-            foreach (var database in names)
-                await RemoveAsync(database);
-        }
+        await using var one = await BenchCluster.StartAsync(silos: 1, cancellationToken);
+        await using var two = await BenchCluster.StartAsync(silos: 2, cancellationToken);
+        return await CompareAsync(
+            options,
+            [.. one.Silos],
+            [.. two.Silos],
+            model,
+            folder,
+            cancellationToken
+        );
     }
 
     private static async Task<BenchRow> CompareAsync(
@@ -97,16 +72,6 @@ internal static class SiloPairs
         return BenchRow.Against(Name, "µs", twos, ones, false, limit: Limit);
     }
 
-    private static async Task RemoveAsync(string database)
-    {
-        if (!Directory.Exists(database))
-            return;
-        await PostgresAsync(["stop", database], CancellationToken.None);
-        Directory.Delete(database, recursive: true);
-        File.Delete($"{database}.lock");
-        File.Delete($"{database}.log");
-    }
-
     private static async Task<double> LoadAsync(
         BenchSilo[] silos,
         double scale,
@@ -124,53 +89,4 @@ internal static class SiloPairs
                 scale: scale
             )
         ).Processor;
-
-    private static Task<BenchSilo> StartAsync(
-        string name,
-        string connection,
-        CancellationToken cancellationToken
-    ) =>
-        BenchSilo.StartAsync(
-            ["gateway", "serve"],
-            cancellationToken,
-            [
-                "--name",
-                name,
-                "--Storage:Database:Provider",
-                "PostgreSql",
-                "--Storage:Database:ConnectionString",
-                connection,
-                "--Storage:Artifacts:Kind",
-                "PostgreSql",
-            ]
-        );
-
-    private static async Task<string> PostgresAsync(
-        IReadOnlyList<string> arguments,
-        CancellationToken cancellationToken
-    )
-    {
-        using var script = Process.Start(
-            new ProcessStartInfo("scripts/postgres", arguments)
-            {
-                UseShellExecute = false,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            }
-        )!;
-        var errors = script.StandardError.ReadToEndAsync(cancellationToken);
-        // The server that it starts keeps the output open: its first line is all there is to wait for.
-        var line = await script.StandardOutput.ReadLineAsync(cancellationToken);
-        await script.WaitForExitAsync(cancellationToken);
-        return script.ExitCode == 0
-            ? line ?? ""
-            : throw new InvalidOperationException($"scripts/postgres: {await errors}");
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
-        listener.Start();
-        return ((System.Net.IPEndPoint)listener.LocalEndpoint).Port;
-    }
 }

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace OrleansMl.Benchmarks.Tracking;
 
-/// <summary>MLflow's own server with one worker and SQLite, run by the Python of <c>OML_PYTHON</c> or else of the PATH.</summary>
+/// <summary>MLflow's own server with one worker and SQLite, run by the Python of <c>--python</c>.</summary>
 internal sealed class MlflowServer(Process process, string folder, Uri url) : IAsyncDisposable
 {
     public Uri Url => url;
@@ -14,12 +14,15 @@ internal sealed class MlflowServer(Process process, string folder, Uri url) : IA
     public string Version { get; private set; } = "";
 
     /// <exception cref="InvalidOperationException">The server exited; the message has its last lines.</exception>
-    public static async Task<MlflowServer> StartAsync(CancellationToken cancellationToken)
+    public static async Task<MlflowServer> StartAsync(
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
     {
         var (folder, port) = (Directory.CreateTempSubdirectory("oml-bench-").FullName, FreePort());
-        var python = Environment.GetEnvironmentVariable("OML_PYTHON") is { Length: > 0 } path
-            ? Path.GetFullPath(path)
-            : "python3";
+        var python = File.Exists(options.Python)
+            ? Path.GetFullPath(options.Python)
+            : options.Python;
         var command =
             $"exec \"$0\" -m mlflow server --backend-store-uri sqlite:///mlflow.db --host 127.0.0.1 --port {port} --workers 1 >server.log 2>&1";
         var start = new ProcessStartInfo("/bin/sh", ["-c", command, python])
@@ -84,7 +87,7 @@ internal sealed class MlflowServer(Process process, string folder, Uri url) : IA
 
         var log = File.ReadLines(Path.Combine(folder, "server.log")).TakeLast(10);
         throw new InvalidOperationException(
-            $"MLflow's server did not start. Set OML_PYTHON to a Python that has MLflow 3.10.\n{string.Join('\n', log)}"
+            $"MLflow's server did not start. Name a Python that has MLflow 3.10 with --python.\n{string.Join('\n', log)}"
         );
     }
 }

@@ -24,11 +24,11 @@ internal static class TrackingBench
         CancellationToken cancellationToken
     )
     {
-        var (few, many) = (
-            Math.Max(100, (int)(2000 * options.Scale)),
-            (int)(100_000 * options.Scale)
-        );
-        await using var peerServer = await MlflowServer.StartAsync(cancellationToken);
+        var (few, many) = (options.Scaled(2000, min: 20), options.Scaled(100_000));
+        var problem = await PythonPeer.FindProblemAsync(options, ["mlflow"], cancellationToken);
+        await using var peerServer = problem is null
+            ? await MlflowServer.StartAsync(options, cancellationToken)
+            : null;
         await using var silo = await BenchSilo.StartAsync(["gateway", "serve"], cancellationToken);
         await using var largeSilo = await BenchSilo.StartAsync(
             ["gateway", "serve"],
@@ -36,22 +36,26 @@ internal static class TrackingBench
         );
         using var ours = new TrackingLoad(silo.Url, cancellationToken);
         using var large = new TrackingLoad(largeSilo.Url, cancellationToken);
-        using var peer = new TrackingLoad(peerServer.Url, cancellationToken);
+        using var peer = peerServer is null
+            ? null
+            : new TrackingLoad(peerServer.Url, cancellationToken);
 
-        await SeededRuns.WriteToMlflowAsync(
-            peerServer.Database,
-            SeededRuns.Generate(few),
-            cancellationToken
-        );
+        if (peerServer is not null)
+            await SeededRuns.WriteToMlflowAsync(
+                peerServer.Database,
+                SeededRuns.Generate(few),
+                cancellationToken
+            );
         await SeededRuns.WriteToSiloAsync(silo.Folder, SeededRuns.Generate(few), cancellationToken);
-        await SeededRuns.WriteToSiloAsync(
-            largeSilo.Folder,
-            SeededRuns.Generate(many),
-            cancellationToken
-        );
+        if (largeSilo != silo)
+            await SeededRuns.WriteToSiloAsync(
+                largeSilo.Folder,
+                SeededRuns.Generate(many),
+                cancellationToken
+            );
 
         List<BenchRow> rows = [];
-        var brief = TimeSpan.FromSeconds(0.4 * Math.Sqrt(options.Scale));
+        var brief = TimeSpan.FromSeconds(options.IsSmokeTest ? 0 : 0.4 * Math.Sqrt(options.Scale));
 
         // The JIT optimizes the silo's code only after it has run for a while.
         foreach (var load in new[] { ours, large })
@@ -73,18 +77,18 @@ internal static class TrackingBench
                 order_by = orderBy,
                 max_results = PageSize,
             };
-            if (!(await ours.FindAsync(search)).SequenceEqual(await peer.FindAsync(search)))
+            if (
+                peer is not null
+                && !(await ours.FindAsync(search)).SequenceEqual(await peer.FindAsync(search))
+            )
                 throw new InvalidOperationException(
                     $"The search '{name}' finds other runs than MLflow's."
                 );
 
             var times = await MeasureAsync(
                 options,
-                [
-                    .. new[] { ours, peer, large }.Select(load =>
-                        (Func<Task<double>>)(() => load.TimeAsync("runs/search", search, brief))
-                    ),
-                ]
+                [ours, peer, large],
+                load => load.TimeAsync("runs/search", search, brief)
             );
             rows.Add(
                 BenchRow.Against(
@@ -93,6 +97,7 @@ internal static class TrackingBench
                     times[0],
                     times[1],
                     largerIsBetter: false,
+                    problem ?? "",
                     limit: 0.1
                 )
             );
@@ -112,8 +117,8 @@ internal static class TrackingBench
         {
             var rates = await MeasureAsync(
                 options,
-                () => ours.LogAsync(points, clients, 3 * brief),
-                () => peer.LogAsync(points, clients, 3 * brief)
+                [ours, peer],
+                load => load.LogAsync(points, clients, 3 * brief)
             );
             rows.Add(
                 BenchRow.Against(
@@ -122,6 +127,7 @@ internal static class TrackingBench
                     rates[0],
                     rates[1],
                     largerIsBetter: true,
+                    problem ?? "",
                     limit: 10
                 )
             );
@@ -129,7 +135,7 @@ internal static class TrackingBench
 
         rows.Add(await RepeatBatchAsync(ours, options, brief));
         return new BenchReport(
-            $"{BenchReport.DescribeMachine()}, MLflow {peerServer.Version} with one worker",
+            $"{BenchReport.DescribeMachine()}, MLflow {peerServer?.Version ?? "missing"}, one worker",
             rows
         );
     }
@@ -151,18 +157,8 @@ internal static class TrackingBench
 
         var times = await MeasureAsync(
             options,
-            () =>
-                load.TimeAsync(
-                    "runs/log-batch",
-                    TrackingLoad.Batch(longRun, 0, Repeated),
-                    duration
-                ),
-            () =>
-                load.TimeAsync(
-                    "runs/log-batch",
-                    TrackingLoad.Batch(shortRun, 0, Repeated),
-                    duration
-                )
+            [longRun, shortRun],
+            run => load.TimeAsync("runs/log-batch", TrackingLoad.Batch(run, 0, Repeated), duration)
         );
         return BenchRow.Against(
             $"repeated batch: a run of {batches * BatchSize:N0} points against our run of {Repeated}",
@@ -174,18 +170,23 @@ internal static class TrackingBench
         );
     }
 
-    /// <summary>Runs the sides in turn, after a warm-up round, and returns each side's values.</summary>
-    private static async Task<List<double>[]> MeasureAsync(
+    /// <summary>Runs the sides in turn, after a warm-up round, and returns each side's values. A missing side has none.</summary>
+    private static async Task<List<double>[]> MeasureAsync<TSide>(
         BenchOptions options,
-        params Func<Task<double>>[] sides
+        TSide?[] sides,
+        Func<TSide, Task<double>> measure
     )
+        where TSide : class
     {
         var values = Array.ConvertAll(sides, _ => new List<double>());
-        for (var round = -1; round < options.Rounds; round++)
+        for (var round = options.IsSmokeTest ? 0 : -1; round < options.Rounds; round++)
         {
             foreach (var (side, measured) in sides.Zip(values))
             {
-                var value = await side();
+                if (side is null)
+                    continue;
+
+                var value = await measure(side);
                 if (round >= 0)
                     measured.Add(value);
             }

@@ -52,7 +52,9 @@ internal sealed class TrackingLoad(Uri server, CancellationToken token) : IDispo
     public async Task<string> CreateRunAsync()
     {
         _experiment ??= JsonElement
-            .Parse(await PostAsync("experiments/create", new { name = "logging" }))
+            .Parse(
+                await PostAsync("experiments/create", new { name = $"logging-{Guid.NewGuid():N}" })
+            )
             .GetProperty("experiment_id")
             .GetString();
         return IdOf(

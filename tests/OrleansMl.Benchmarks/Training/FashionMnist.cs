@@ -131,10 +131,12 @@ internal sealed class FashionMnist : IDatasetReader
         var images = ReadFile(folder, $"{part}-images-idx3-ubyte");
         var labels = ReadFile(folder, $"{part}-labels-idx1-ubyte");
         var there = BinaryPrimitives.ReadInt32BigEndian(labels.AsSpan(4));
-        if (there < rows)
+        if (there < rows && SmokeTest.Current is null)
             throw new InvalidDataException(
                 $"{folder} has {there} rows of {part}, expected {rows}."
             );
+
+        rows = Math.Min(rows, there);
         return (
             images.AsSpan(16, rows * Side * Side).ToArray(),
             [.. labels.AsSpan(8, rows).ToArray().Select(label => (long)label)]

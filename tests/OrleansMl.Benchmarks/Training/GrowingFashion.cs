@@ -9,6 +9,7 @@ internal sealed class GrowingFashion : IDatasetReader
 {
     private const int TrainImages = 60_000;
     private readonly IReadOnlyList<DatasetColumn> _schema;
+    private readonly byte[] _splits;
     private readonly ColumnBatch _images;
     private readonly ColumnBatch _labels;
     private readonly IReadOnlyList<int[]> _parts;
@@ -17,6 +18,7 @@ internal sealed class GrowingFashion : IDatasetReader
     {
         _schema = images.Manifest.Schema;
         var all = images.ReadShard("", _schema, ["image", "label"]).Single();
+        _splits = [.. all.Splits];
         (_images, _labels) = (all.Columns[0], all.Columns[1]);
         _parts =
         [
@@ -109,7 +111,7 @@ internal sealed class GrowingFashion : IDatasetReader
         return pixels;
     }
 
-    private static byte SplitOf(int row) => (byte)(row < TrainImages ? 0 : 2);
+    private byte SplitOf(int row) => (byte)(_splits[row] == 0 ? 0 : 2);
 
     private SplitStatistics Statistics(string split, List<int> all, byte number) =>
         FashionMnist.Statistics(

@@ -14,8 +14,12 @@ internal static class LearningOnBench
             BenchReport.DescribeMachine(),
             [
                 .. LearnTasks(options.Data),
-                .. LearnDays(options.Data),
-                SharingBench.MeasureSums(),
+                .. LearnDays(
+                    options.Data,
+                    options.Scaled(Days, min: 2),
+                    options.IsSmokeTest ? OnePass : ""
+                ),
+                SharingBench.MeasureSums(options),
                 .. await SharingBench.RunAsync(options, stop),
             ]
         );
@@ -71,16 +75,16 @@ internal static class LearningOnBench
     }
 
     /// <summary>A thirtieth of Fashion-MNIST a day, beside a training from nothing on all of it.</summary>
-    private static IEnumerable<BenchRow> LearnDays(string data)
+    private static IEnumerable<BenchRow> LearnDays(string data, int count, string trainer)
     {
-        var days = GrowingFashion.ByDays(data, Days);
+        var days = GrowingFashion.ByDays(data, count);
         using var whole = new LearntVersions(days);
-        var best = whole.Train("small_cnn", Days, "").Evaluations[^1].Metrics["accuracy"];
+        var best = whole.Train("small_cnn", count, trainer).Evaluations[^1].Metrics["accuracy"];
         using var daily = new LearntVersions(days);
-        for (var day = 1; day <= Days; day++)
-            daily.Train("small_cnn", day, "");
+        for (var day = 1; day <= count; day++)
+            daily.Train("small_cnn", day, trainer);
         yield return Row(
-            "thirty days in a row below a training from nothing, accuracy",
+            $"{count} days in a row below a training from nothing, accuracy",
             best - daily.All[^1].Outcome.Evaluations[^1].Metrics["accuracy"],
             "≤ 0.015",
             lost => lost <= 0.015

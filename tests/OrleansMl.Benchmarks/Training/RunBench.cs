@@ -22,25 +22,14 @@ internal static class RunBench
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
         );
-        await client.Datasets.ImportAsync(
-            "fashion",
-            [
-                .. new[]
-                {
-                    "train-images-idx3",
-                    "train-labels-idx1",
-                    "t10k-images-idx3",
-                    "t10k-labels-idx1",
-                }.Select(name => Find(options.Data, $"{name}-ubyte")),
-            ],
-            cancellationToken: cancellationToken
-        );
+        await ImportFashionAsync(client, options, cancellationToken);
+
         var around = new List<double>();
         var longest = 0.0;
         // A run is a measurement in itself: its parts are on one clock, so that two are enough.
         for (var round = 1; round <= Math.Min(options.Rounds, 2); round++)
         {
-            var run = await RunOnceAsync(client, round, cancellationToken);
+            var run = await RunOnceAsync(client, options.Scaled(Epochs), round, cancellationToken);
             var seconds = (run.EndedAt!.Value - run.SubmittedAt).TotalSeconds;
             around.Add(100 * ((seconds / run.TrainingSeconds) - 1));
             longest = Math.Max(longest, seconds - run.TrainingSeconds);
@@ -56,21 +45,42 @@ internal static class RunBench
                     "%",
                     around,
                     3,
-                    $"CNN, {Epochs} epochs; at most {longest:0.0} s a run: queueing, the worker's start, loading the rows, export, the check of the model, uploads, registration."
+                    $"CNN, {options.Scaled(Epochs)} epochs; at most {longest:0.0} s a run: queueing, the worker's start, loading the rows, export, the check of the model, uploads, registration."
                 ),
             ]
         );
     }
 
+    /// <summary>Imports the images of <c>--data</c> as the dataset <c>fashion</c>.</summary>
+    public static async Task ImportFashionAsync(
+        OrleansMlClient client,
+        BenchOptions options,
+        CancellationToken cancellationToken
+    ) =>
+        await client.Datasets.ImportAsync(
+            "fashion",
+            [
+                .. new[]
+                {
+                    "train-images-idx3",
+                    "train-labels-idx1",
+                    "t10k-images-idx3",
+                    "t10k-labels-idx1",
+                }.Select(name => Find(options.Data, $"{name}-ubyte")),
+            ],
+            cancellationToken: cancellationToken
+        );
+
     private static async Task<TrainingRunSnapshot> RunOnceAsync(
         OrleansMlClient client,
+        int epochs,
         int seed,
         CancellationToken cancellationToken
     )
     {
         var id = new TrainingRunId($"around-{seed}");
         await client.Runs.SubmitAsync(
-            TrainingModels.Config("cnn", $"seed: {seed}, epochs: {Epochs}"),
+            TrainingModels.Config("cnn", $"seed: {seed}, epochs: {epochs}"),
             id,
             cancellationToken
         );

@@ -21,24 +21,25 @@ internal static class SharingBench
     private static readonly TimeSpan Between = TimeSpan.FromMinutes(1);
 
     /// <summary>What a round costs with 256 slots, of 128 times what it costs with 2.</summary>
-    public static BenchRow MeasureSums()
+    public static BenchRow MeasureSums(BenchOptions options)
     {
+        var most = options.Scaled(Most, min: 4);
         var plan = TrainingPlanner
             .Plan(
                 TrainingModels.Config("mlp", "epochs: 1"),
-                GrowingFashion.ByDays(BenchOptions.DefaultData, 1).At(1)
+                GrowingFashion.ByDays(options.Data, 1).At(1)
             )
             .Model;
         var folder = Directory.CreateTempSubdirectory("oml-bench-");
         using var parameters = NetworkParameters.Initialize(plan, 1, torch.CPU);
-        var changes = Changes(parameters, folder.FullName);
-        var config = new WorkersConfig { Count = Most };
-        double[] times = [.. new[] { 2, Most }.Select(Measure)];
+        var changes = Changes(parameters, most, folder.FullName);
+        var config = new WorkersConfig { Count = most };
+        double[] times = [.. new[] { 2, most }.Select(Measure)];
         folder.Delete(recursive: true);
         var growth = times[1] / times[0];
         return LearningOnBench.Row(
-            "a round of 256 slots, of 128 rounds of 2",
-            growth / (Most / 2),
+            $"a round of {most} slots, of {most / 2} rounds of 2",
+            growth / (most / 2.0),
             "≤ 1.2",
             share => share <= 1.2
         );
@@ -79,17 +80,47 @@ internal static class SharingBench
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
         );
-        await client.Datasets.ImportAsync(
-            "fashion",
-            [.. Directory.GetFiles(options.Data)],
-            cancellationToken: stop
-        );
+        await RunBench.ImportFashionAsync(client, options, stop);
+
+        // Each further run or killed worker would start LibTorch again.
+        if (options.IsSmokeTest)
+            return
+            [
+                BenchRow.Measured(
+                    "two slots, seconds to the first validation",
+                    "s",
+                    await MeasureAsync(
+                        client,
+                        Config("mlp", "workers: 2", "epochs: 1"),
+                        aim: 0,
+                        "together",
+                        stop
+                    )
+                ),
+            ];
+
         var alone = new List<double>();
         var together = new List<double>();
         for (var round = 0; round < Math.Max(1, options.Rounds / 2); round++)
         {
-            alone.Add(await MeasureAsync(client, "", $"alone-{round}", stop));
-            together.Add(await MeasureAsync(client, "workers: 2", $"together-{round}", stop));
+            alone.Add(
+                await MeasureAsync(
+                    client,
+                    Config("cnn", "", "epochs: 12"),
+                    Aim,
+                    $"alone-{round}",
+                    stop
+                )
+            );
+            together.Add(
+                await MeasureAsync(
+                    client,
+                    Config("cnn", "workers: 2", "epochs: 12"),
+                    Aim,
+                    $"together-{round}",
+                    stop
+                )
+            );
         }
         return
         [
@@ -107,18 +138,19 @@ internal static class SharingBench
 
     private static async Task<double> MeasureAsync(
         OrleansMlClient client,
-        string workers,
+        string config,
+        double aim,
         string id,
         CancellationToken stop
     )
     {
         var run = new TrainingRunId(id);
-        await client.Runs.SubmitAsync(Config("cnn", workers, "epochs: 12"), run, stop);
+        await client.Runs.SubmitAsync(config, run, stop);
         await foreach (var update in client.Runs.WatchAsync(run, stop))
         {
             if (
                 update.Points.FirstOrDefault(point =>
-                    point.Series == "validation" && point.Values["accuracy"] >= Aim
+                    point.Series == "validation" && point.Values["accuracy"] >= aim
                 ) is
                 { } reached
             )
@@ -129,7 +161,7 @@ internal static class SharingBench
             if (update.Run.EndedAt is not null)
                 break;
         }
-        throw new InvalidOperationException($"'{id}' never reached an accuracy of {Aim}.");
+        throw new InvalidOperationException($"'{id}' never reached an accuracy of {aim}.");
     }
 
     /// <summary>A worker that doesn't lead is killed each minute: how much work counted beside an undisturbed minute, and how many bytes it took.</summary>
@@ -220,15 +252,15 @@ internal static class SharingBench
             trainer: { {{trainer}} }
             """;
 
-    private static List<string> Changes(NetworkParameters parameters, string folder)
+    private static List<string> Changes(NetworkParameters parameters, int most, string folder)
     {
-        var config = new WorkersConfig { Count = Most };
+        var config = new WorkersConfig { Count = most };
         var weights = new SharedWeights(parameters, config);
         var change = weights.Read();
         return
         [
             .. Enumerable
-                .Range(1, Most - 1)
+                .Range(1, most - 1)
                 .Select(part =>
                 {
                     var path = Path.Combine(folder, $"change-{part}");

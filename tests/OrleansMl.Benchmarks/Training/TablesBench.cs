@@ -31,10 +31,10 @@ internal static class TablesBench
     {
         var list = Path.Combine(options.Data, "tables.tsv");
         if (!File.Exists(list))
-        {
-            await Console.Out.WriteLineAsync($"No tables are measured: there is no {list}.");
-            return new BenchReport(BenchReport.DescribeMachine(), []);
-        }
+            return BenchReport.Skipped(
+                "tables",
+                $"there is no {list}; name its folder with --data"
+            );
         var tables = Columns(await File.ReadAllLinesAsync(list, cancellationToken), '\t');
         var references = References(options);
         var seeds = Seeds(options);

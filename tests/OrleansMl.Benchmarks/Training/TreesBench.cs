@@ -36,7 +36,8 @@ internal static class TreesBench
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
         );
-        var (features, labels) = Make();
+        var (rows, trees) = (options.Scaled(Rows), options.Scaled(Trees, min: 2));
+        var (features, labels) = Make(rows);
         var file = Path.Combine(silo.Folder, "rows.csv");
         Write(file, features, labels);
         await client.Datasets.ImportAsync(
@@ -51,22 +52,22 @@ internal static class TreesBench
         var (ours, library) = (new List<double>(), new List<double>());
         for (var round = 0; round < options.Rounds; round++)
         {
-            library.Add(LearnAlone(features, labels));
+            library.Add(LearnAlone(features, labels, trees));
             var (_, seconds) = await TrainAsync(
                 client,
                 $"trees-{round}",
-                Trees,
+                trees,
                 round,
                 cancellationToken
             );
             ours.Add(seconds);
         }
-        var calls = await CallAsync(silo, client, options.Rounds, cancellationToken);
+        var calls = await CallAsync(silo, client, options, cancellationToken);
         return new BenchReport(
             BenchReport.DescribeMachine(),
             [
                 BenchRow.Against(
-                    $"Learning {Trees} trees from {Rows:N0} rows of {Width} numbers, beside LightGBM's C functions",
+                    $"Learning {trees} trees from {rows:N0} rows of {Width} numbers, beside LightGBM's C functions",
                     "s",
                     ours,
                     library,
@@ -74,7 +75,7 @@ internal static class TreesBench
                     limit: 1.1
                 ),
                 BenchRow.Against(
-                    $"A call of a model of {ManyTrees} trees, beside ONNX Runtime alone and a linear model's call together",
+                    $"A call of a model of {options.Scaled(ManyTrees)} trees, beside ONNX Runtime alone and a linear model's call together",
                     "µs",
                     calls.Trees,
                     [.. calls.Alone.Zip(calls.Linear, (alone, linear) => alone + linear)],
@@ -85,11 +86,11 @@ internal static class TreesBench
     }
 
     /// <summary>The library as C programs call it: the same rows and settings, on all cores.</summary>
-    private static unsafe double LearnAlone(double[] features, float[] labels)
+    private static unsafe double LearnAlone(double[] features, float[] labels, int trees)
     {
         var began = Stopwatch.GetTimestamp();
         const string Settings = "objective=binary verbosity=-1";
-        var (rows, order) = (Rows, 1);
+        var (rows, order) = (labels.Length, 1);
         nint dataset;
         fixed (double* first = features)
         {
@@ -110,10 +111,10 @@ internal static class TreesBench
         }
         fixed (float* data = labels)
             LightGbm.Check(
-                LightGbm.LGBM_DatasetSetField(dataset, "label", data, Rows, LightGbm.Single)
+                LightGbm.LGBM_DatasetSetField(dataset, "label", data, rows, LightGbm.Single)
             );
         LightGbm.Check(LightGbm.LGBM_BoosterCreate(dataset, Settings, out var booster));
-        for (var i = 0; i < Trees; i++)
+        for (var i = 0; i < trees; i++)
             LightGbm.Check(LightGbm.LGBM_BoosterUpdateOneIter(booster, out _));
         var seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
         LightGbm.Check(LightGbm.LGBM_BoosterFree(booster));
@@ -166,42 +167,49 @@ internal static class TreesBench
     )> CallAsync(
         BenchSilo silo,
         OrleansMlClient client,
-        int rounds,
+        BenchOptions options,
         CancellationToken cancellationToken
     )
     {
-        var (large, _) = await TrainAsync(client, "large", ManyTrees, 0, cancellationToken);
+        var (large, _) = await TrainAsync(
+            client,
+            "many-trees",
+            options.Scaled(ManyTrees),
+            0,
+            cancellationToken
+        );
         await TrainAsync(client, "linear", 0, 0, cancellationToken);
         var path = Path.Combine(silo.Folder, "large.onnx");
         await client.Models.DownloadAsync(
-            "large",
+            "many-trees",
             $"{large.Version!.Value.Version}",
             ModelFile.Onnx,
             path,
             cancellationToken
         );
+        var calls = options.Scaled(Calls);
         using var settings = new SessionOptions { IntraOpNumThreads = 1, InterOpNumThreads = 1 };
         using var session = new InferenceSession(path, settings);
         using var http = new HttpClient { BaseAddress = silo.Url };
         var (trees, linear, alone) = (new List<double>(), new List<double>(), new List<double>());
-        for (var round = 0; round < rounds; round++)
+        for (var round = 0; round < options.Rounds; round++)
         {
-            alone.Add(RunAlone(session));
-            trees.Add(await CallAsync(http, "large", cancellationToken));
-            linear.Add(await CallAsync(http, "linear", cancellationToken));
+            alone.Add(RunAlone(session, calls));
+            trees.Add(await CallAsync(http, "many-trees", calls, cancellationToken));
+            linear.Add(await CallAsync(http, "linear", calls, cancellationToken));
         }
         return (trees, linear, alone);
     }
 
-    private static double RunAlone(InferenceSession session)
+    private static double RunAlone(InferenceSession session, int calls)
     {
         var inputs = session.InputMetadata.ToDictionary(
             input => input.Key,
             _ => OrtValue.CreateTensorValueFromMemory([0.25f], [1, 1])
         );
         using var run = new RunOptions();
-        var times = new double[Calls];
-        for (var i = 0; i < Calls; i++)
+        var times = new double[calls];
+        for (var i = 0; i < calls; i++)
         {
             var began = Stopwatch.GetTimestamp();
             using var outputs = session.Run(run, inputs, session.OutputNames);
@@ -215,6 +223,7 @@ internal static class TreesBench
     private static async Task<double> CallAsync(
         HttpClient http,
         string model,
+        int calls,
         CancellationToken cancellationToken
     )
     {
@@ -228,8 +237,8 @@ internal static class TreesBench
                 data = new[] { 0.25 },
             });
         var body = await JsonContent.Create(new { inputs }).ReadAsByteArrayAsync(cancellationToken);
-        var times = new double[Calls];
-        for (var i = 0; i < Calls; i++)
+        var times = new double[calls];
+        for (var i = 0; i < calls; i++)
         {
             using var content = new ByteArrayContent(body);
             content.Headers.ContentType = new("application/json");
@@ -246,12 +255,12 @@ internal static class TreesBench
     }
 
     /// <summary>Numbers of three places after the point, and what follows from some of them.</summary>
-    private static (double[] Features, float[] Labels) Make()
+    private static (double[] Features, float[] Labels) Make(int rows)
     {
         var random = new Random(1);
-        var features = new double[Rows * Width];
-        var labels = new float[Rows];
-        for (var row = 0; row < Rows; row++)
+        var features = new double[rows * Width];
+        var labels = new float[rows];
+        for (var row = 0; row < labels.Length; row++)
         {
             var values = features.AsSpan(row * Width, Width);
             foreach (ref var value in values)
@@ -270,7 +279,7 @@ internal static class TreesBench
         writer.WriteLine(
             $"label,{string.Join(',', Enumerable.Range(0, Width).Select(i => $"f{i}"))}"
         );
-        for (var row = 0; row < Rows; row++)
+        for (var row = 0; row < labels.Length; row++)
         {
             writer.Write(labels[row] > 0 ? "yes" : "no");
             foreach (var value in features.AsSpan(row * Width, Width))

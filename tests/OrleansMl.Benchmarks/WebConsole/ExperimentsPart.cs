@@ -18,25 +18,30 @@ internal static class ExperimentsPart
         CancellationToken token
     )
     {
+        if (!HeadlessBrowser.IsInstalled)
+            return [BenchRow.Skipped("experiments", "install the package chromium-headless-shell")];
+
         var count = Math.Max(2 * ComparedRuns, (int)(10_000 * options.Scale));
-        await using var silo = await BenchSilo.StartInAsync(
-            options.Keep,
-            ["gateway", "serve"],
-            [],
-            token
-        );
-        await using var mlflow = await MlflowServer.StartAsync(token);
+        await using var silo = options.Keep is null
+            ? await BenchSilo.StartAsync(["gateway", "serve"], token)
+            : await BenchSilo.StartInAsync(options.Keep, ["gateway", "serve"], [], token);
+        var problem = await PythonPeer.FindProblemAsync(options, ["mlflow"], token);
+        await using var mlflow = problem is null
+            ? await MlflowServer.StartAsync(options, token)
+            : null;
         await Task.WhenAll(
             SeededRuns.WriteToSiloAsync(silo.Folder, SweepRuns.Generate(count), token),
-            Task.Run(
-                () =>
-                    SeededRuns.WriteToMlflowAsync(
-                        mlflow.Database,
-                        SweepRuns.Generate(count),
-                        token
-                    ),
-                token
-            )
+            mlflow is null
+                ? Task.CompletedTask
+                : Task.Run(
+                    () =>
+                        SeededRuns.WriteToMlflowAsync(
+                            mlflow.Database,
+                            SweepRuns.Generate(count),
+                            token
+                        ),
+                    token
+                )
         );
 
         await using var browser = await HeadlessBrowser.StartAsync(folder, token);
@@ -48,16 +53,18 @@ internal static class ExperimentsPart
             {
                 var keep = round == 0 ? options.Keep : null;
                 ours.Add(await VisitAsync($"{silo.Url}{page.Ours}", page, keep, "console"));
-                peer.Add(await VisitAsync($"{mlflow.Url}{page.Peer}", page, keep, "mlflow"));
+                if (mlflow is not null)
+                    peer.Add(await VisitAsync($"{mlflow.Url}{page.Peer}", page, keep, "mlflow"));
             }
 
             rows.Add(
                 BenchRow.Against(
-                    $"{page.Name} with {count:N0} runs, against MLflow {mlflow.Version}",
+                    $"{page.Name} with {count:N0} runs, against MLflow {mlflow?.Version}",
                     "ms",
                     ours[1..],
-                    peer[1..],
+                    [.. peer.Skip(1)],
                     largerIsBetter: false,
+                    problem ?? "",
                     limit: 0.5
                 )
             );
@@ -85,7 +92,7 @@ internal static class ExperimentsPart
         var compared = Enumerable
             .Range(0, ComparedRuns)
             .Select(i => i * (count / ComparedRuns))
-            .Select(run => SeededRuns.InfoOf(run, SweepRuns.NameOf(run)))
+            .Select(SweepRuns.InfoOf)
             .ToList();
         var ids = compared.ConvertAll(run => run.Id);
         return

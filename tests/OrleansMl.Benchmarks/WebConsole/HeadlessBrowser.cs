@@ -28,13 +28,18 @@ internal sealed class HeadlessBrowser(Process process) : IAsyncDisposable
     private readonly ClientWebSocket _socket = new();
     private int _lastId;
 
+    public static bool IsInstalled => Programs.IsInstalled(Program);
+
+    private static string Program =>
+        Environment.GetEnvironmentVariable("OML_TEST_CHROMIUM") ?? "chromium-headless-shell";
+
     /// <summary>Starts the program in <c>OML_TEST_CHROMIUM</c>, or else Debian's <c>chromium-headless-shell</c>.</summary>
     /// <exception cref="InvalidOperationException">The browser exited.</exception>
     public static async Task<HeadlessBrowser> StartAsync(string folder, CancellationToken token)
     {
         string[] arguments =
         [
-            Environment.GetEnvironmentVariable("OML_TEST_CHROMIUM") ?? "chromium-headless-shell",
+            Program,
             "--headless",
             "--disable-gpu",
             "--disable-dev-shm-usage",

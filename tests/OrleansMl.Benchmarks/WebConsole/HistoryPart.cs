@@ -28,16 +28,15 @@ internal static class HistoryPart
             "--OrleansMl:History:Enabled=true",
             cancellationToken
         );
-        await using var off = await StartAsync(
-            "--OrleansMl:History:Enabled=false",
-            cancellationToken
-        );
+        await using var off = options.IsSmokeTest
+            ? on
+            : await StartAsync("--OrleansMl:History:Enabled=false", cancellationToken);
         foreach (var silo in new[] { on, off })
         {
             using var client = new OrleansMlClient(silo.Url.ToString());
             await client.Models.ImportAsync(Model, file, cancellationToken: cancellationToken);
             for (var window = 0; window < WarmUps * options.Scale; window++)
-                await LoadAsync(silo, folder, cancellationToken);
+                await LoadAsync(silo, options, folder, cancellationToken);
         }
 
         var (with, without) = (new List<double>(), new List<double>());
@@ -48,7 +47,7 @@ internal static class HistoryPart
             {
                 // The order alternates, so that a change in the machine's speed affects both.
                 foreach (var silo in window % 2 == 0 ? new[] { on, off } : [off, on])
-                    windows.Add((silo, await LoadAsync(silo, folder, cancellationToken)));
+                    windows.Add((silo, await LoadAsync(silo, options, folder, cancellationToken)));
             }
             with.Add(windows.Where(each => each.Silo == on).Average(each => each.Cost));
             without.Add(windows.Where(each => each.Silo == off).Average(each => each.Cost));
@@ -57,7 +56,7 @@ internal static class HistoryPart
         var idle = await MeasureIdleAsync(
             on,
             off,
-            TimeSpan.FromSeconds(Math.Max(20, 60 * options.Scale)),
+            TimeSpan.FromSeconds(options.Scaled(60, min: options.IsSmokeTest ? 1 : 20)),
             cancellationToken
         );
         await RequireRecordedAsync(on, cancellationToken);
@@ -82,6 +81,7 @@ internal static class HistoryPart
 
     private static async Task<double> LoadAsync(
         BenchSilo silo,
+        BenchOptions options,
         string folder,
         CancellationToken cancellationToken
     )
@@ -92,7 +92,8 @@ internal static class HistoryPart
             Callers,
             ServingBench.OneRow,
             folder,
-            cancellationToken
+            cancellationToken,
+            scale: options.IsSmokeTest ? options.Scale : 1
         );
         return figures.Processor;
     }
@@ -103,13 +104,20 @@ internal static class HistoryPart
     )
     {
         using var client = new OrleansMlClient(silo.Url.ToString());
-        var histories = await client.HistoryAsync(
-            HistoryScope.Model,
-            Model,
-            cancellationToken: cancellationToken
-        );
-        if (histories[0].Find(HistoryMetrics.Requests)?.Overall is not > 0)
-            throw new InvalidOperationException("The silo with history recorded no requests.");
+        // A short run can end before the silo's next sample.
+        for (var second = 0; second < 120; second++)
+        {
+            var histories = await client.HistoryAsync(
+                HistoryScope.Model,
+                Model,
+                cancellationToken: cancellationToken
+            );
+            if (histories.Any(history => history.Find(HistoryMetrics.Requests)?.Overall > 0))
+                return;
+            await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, cancellationToken);
+        }
+
+        throw new InvalidOperationException("The silo with history recorded no requests.");
     }
 
     private static async Task<BenchRow> MeasureIdleAsync(

@@ -45,16 +45,12 @@ internal sealed partial class LivePage : IAsyncDisposable
             )
             : Volatile.Read(ref _updates);
 
-    /// <summary>Signs in, loads a page below the console's root, and connects its live parts.</summary>
-    public async Task OpenAsync(string page, string key, CancellationToken token)
+    /// <summary>Signs in if there is a key, loads a page below the console's root, and connects its live parts.</summary>
+    public async Task OpenAsync(string page, string? key, CancellationToken token)
     {
-        var form = await _http.GetStringAsync(Relative("sign-in"), token);
-        await PostAsync(
-            "sign-in",
-            token,
-            ("key", key),
-            ("__RequestVerificationToken", FormToken().Match(form).Groups["value"].Value)
-        );
+        if (key is not null)
+            await SignInAsync(key, token);
+
         var html = await _http.GetStringAsync(Relative(page), token);
 
         var negotiated = await PostAsync("_blazor/negotiate?negotiateVersion=1", token);
@@ -115,6 +111,17 @@ internal sealed partial class LivePage : IAsyncDisposable
         _handler.Dispose();
         _closing.Dispose();
         _sending.Dispose();
+    }
+
+    private async Task SignInAsync(string key, CancellationToken token)
+    {
+        var form = await _http.GetStringAsync(Relative("sign-in"), token);
+        await PostAsync(
+            "sign-in",
+            token,
+            ("key", key),
+            ("__RequestVerificationToken", FormToken().Match(form).Groups["value"].Value)
+        );
     }
 
     private async Task FollowAsync(CancellationToken token)

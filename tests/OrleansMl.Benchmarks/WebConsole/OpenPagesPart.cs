@@ -27,17 +27,20 @@ internal static class OpenPagesPart
         CancellationToken token
     )
     {
+        // The silo that a smoke test shares has no keys.
+        var key = options.IsSmokeTest ? null : Key;
+        var count = options.IsSmokeTest ? Pages.Length : PageCount;
         await using var silo = await BenchSilo.StartAsync(
             ["gateway", "serve", "train"],
             token,
-            $"--Security:ApiKeys=root:{ApiKeyText.Digest(Key)}"
+            key is null ? [] : [$"--Security:ApiKeys=root:{ApiKeyText.Digest(key)}"]
         );
         using var client = new OrleansMlClient(
-            new OrleansMlClientOptions { Endpoints = [silo.Url], ApiKey = Key }
+            new OrleansMlClientOptions { Endpoints = [silo.Url], ApiKey = key }
         );
-        await TrainAsync(client, folder, token);
+        await TrainAsync(client, options, folder, token);
 
-        var window = TimeSpan.FromSeconds(Math.Max(20, 60 * options.Scale));
+        var window = TimeSpan.FromSeconds(options.IsSmokeTest ? 0.2 : options.Scaled(60, min: 20));
         var (costs, baselines, periods) = (
             new List<double>(),
             new List<double>(),
@@ -45,18 +48,25 @@ internal static class OpenPagesPart
         );
         for (var round = 0; round < options.Rounds; round++)
         {
-            var (withPages, updates) = await MeasureOpenAsync(silo, client, window, token);
-            await MeasureAsync(silo, client, TimeSpan.FromSeconds(5), token);
+            var (withPages, updates) = await MeasureOpenAsync(
+                silo,
+                client,
+                key,
+                count,
+                window,
+                token
+            );
+            await MeasureAsync(silo, client, Shorter(TimeSpan.FromSeconds(5), window), token);
             baselines.Add(await MeasureAsync(silo, client, window, token));
             costs.Add(withPages - baselines[^1]);
-            periods.Add(window.TotalSeconds * PageCount / updates);
+            periods.Add(window.TotalSeconds * count / updates);
         }
 
         await client.Runs.CancelAsync(new TrainingRunId("endless"), token);
         return
         [
             BenchRow.Below(
-                $"{PageCount} open pages",
+                $"{count} open pages",
                 "% of a core",
                 costs,
                 5,
@@ -69,28 +79,25 @@ internal static class OpenPagesPart
     private static async Task<(double Percent, int Updates)> MeasureOpenAsync(
         BenchSilo silo,
         OrleansMlClient client,
+        string? key,
+        int count,
         TimeSpan window,
         CancellationToken token
     )
     {
-        List<LivePage> pages =
-        [
-            .. Enumerable.Range(0, PageCount).Select(_ => new LivePage(silo.Url)),
-        ];
+        List<LivePage> pages = [.. Enumerable.Range(0, count).Select(_ => new LivePage(silo.Url))];
         try
         {
             foreach (var (index, page) in pages.Index())
-                await page.OpenAsync(Pages[index % Pages.Length], Key, token);
-            await MeasureAsync(silo, client, Settling, token);
+                await page.OpenAsync(Pages[index % Pages.Length], key, token);
+            await MeasureAsync(silo, client, Shorter(Settling, window), token);
 
             var before = pages.ConvertAll(page => page.Updates);
             var percent = await MeasureAsync(silo, client, window, token);
             var updates = pages.Zip(before, (page, earlier) => page.Updates - earlier).ToList();
-            return updates.IndexOf(0) is >= 0 and var still
-                ? throw new InvalidOperationException(
-                    $"The page {Pages[still % Pages.Length]} was not live."
-                )
-                : (percent, updates.Sum());
+            foreach (var (index, page) in pages.Index())
+                await RequireUpdateAsync(page, before[index], Pages[index % Pages.Length], token);
+            return (percent, updates.Sum());
         }
         finally
         {
@@ -98,6 +105,24 @@ internal static class OpenPagesPart
                 await page.DisposeAsync();
         }
     }
+
+    /// <summary>Checks that a page is live. After a short window, its next update may still be to come.</summary>
+    private static async Task RequireUpdateAsync(
+        LivePage page,
+        int earlier,
+        string name,
+        CancellationToken token
+    )
+    {
+        for (var clock = Stopwatch.StartNew(); page.Updates == earlier; )
+        {
+            if (clock.Elapsed > TimeSpan.FromMinutes(2))
+                throw new InvalidOperationException($"The page {name} was not live.");
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, token);
+        }
+    }
+
+    private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
     /// <summary>Sends ten predictions per second for a while, and returns the silo's CPU use in percent of a core.</summary>
     private static async Task<double> MeasureAsync(
@@ -119,14 +144,16 @@ internal static class OpenPagesPart
 
     private static async Task TrainAsync(
         OrleansMlClient client,
+        BenchOptions options,
         string folder,
         CancellationToken token
     )
     {
         var file = Path.Combine(folder, "sides.csv");
+        var count = options.IsSmokeTest ? 100 : 20_000;
         var rows = Enumerable
-            .Range(0, 20_000)
-            .Select(row => $"{row},{(row < 10_000 ? "left" : "right")}");
+            .Range(0, count)
+            .Select(row => $"{row},{(row < count / 2 ? "left" : "right")}");
         await File.WriteAllLinesAsync(file, rows.Prepend("x,side"), token);
         await client.Datasets.ImportAsync(Model, [file], cancellationToken: token);
 
@@ -136,8 +163,10 @@ internal static class OpenPagesPart
             token
         );
         await client.Runs.WaitAsync(new TrainingRunId("first"), token);
+        // In a smoke test the run stays in the queue, where it costs nothing.
+        var placement = options.IsSmokeTest ? "\ncompute: { labels: { pool: absent } }" : "";
         await client.Runs.SubmitAsync(
-            Config(epochs: 10_000, batchSize: 1),
+            Config(epochs: 10_000, batchSize: 1) + placement,
             new TrainingRunId("endless"),
             token
         );

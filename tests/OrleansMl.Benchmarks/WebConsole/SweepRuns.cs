@@ -10,12 +10,15 @@ internal static class SweepRuns
 
     public static string NameOf(int run) => $"sweep-{run:D5}";
 
+    // The offset keeps these runs apart from the tracking benchmark's, and makes them the newest.
+    public static TrackedRunInfo InfoOf(int run) => SeededRuns.InfoOf(1_000_000 + run, NameOf(run));
+
     public static IEnumerable<(TrackedRunInfo Info, RunBatch Batch)> Generate(int count)
     {
         var random = new Random(1);
         for (var i = 0; i < count; i++)
         {
-            var info = SeededRuns.InfoOf(i, NameOf(i));
+            var info = InfoOf(i);
             var rate = Math.Pow(10, -4 + (3 * random.NextDouble()));
             var layers = random.Next(2, 9);
             var parameters = new Dictionary<string, string>
