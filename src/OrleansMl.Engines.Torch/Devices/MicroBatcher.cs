@@ -21,6 +21,9 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
     /// <summary>The networks' device.</summary>
     public torch.Device Device => device;
 
+    /// <summary>Whether batches always run whole and on the CPU, so that a training step need not go through this class.</summary>
+    public bool IsPlainCpu => device.type == DeviceType.CPU && afterForward is null;
+
     /// <summary>The maximum number of examples in a training micro-batch, or null while batches run whole.</summary>
     public long? TrainingLimit { get; private set; }
 

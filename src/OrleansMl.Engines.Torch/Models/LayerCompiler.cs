@@ -12,8 +12,12 @@ internal sealed class LayerCompiler(
     LayerWrapper? wrap = null
 )
 {
-    private const double Momentum = 0.1;
-    private const double Epsilon = 1e-5;
+    /// <summary>The weight of a batch in the running statistics of batch normalization.</summary>
+    public const double Momentum = 0.1;
+
+    /// <summary>What normalizations add to the variance.</summary>
+    public const double Epsilon = 1e-5;
+
     private static readonly long[] Spatial = [2, 3];
 
     /// <summary>A list of layers as one step.</summary>

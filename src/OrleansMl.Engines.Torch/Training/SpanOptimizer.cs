@@ -1,6 +1,6 @@
 using System.Numerics.Tensors;
-using System.Runtime.InteropServices;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Engines.Torch.Cpu;
 using OrleansMl.Engines.Torch.Models;
 using TorchSharp;
 
@@ -10,31 +10,48 @@ namespace OrleansMl.Engines.Torch.Training;
 internal sealed class SpanOptimizer : Optimizer
 {
     private readonly Dictionary<string, float[][]> _state;
+    private readonly FloatBuffer[] _weights;
 
     public SpanOptimizer(TrainerConfig trainer, NetworkParameters parameters)
-        : base(trainer, parameters) =>
+        : base(trainer, parameters)
+    {
+        _weights = [.. Trained.Select(parameter => FloatBuffer.Of(parameter.Tensor))];
         _state = Slots.ToDictionary(
             slot => slot,
             _ => Trained.Select(parameter => new float[parameter.Spec.Elements]).ToArray()
         );
+    }
 
     public override void Step(double rate, long number)
     {
         using var scope = torch.NewDisposeScope();
-        var gradients = new torch.Tensor?[Trained.Count];
+        var gradients = new FloatBuffer[Trained.Count];
         for (var i = 0; i < gradients.Length; i++)
         {
-            gradients[i] = Trained[i].Tensor.grad;
-            if (gradients[i] is { } gradient && !gradient.is_contiguous())
-                gradients[i] = gradient.contiguous();
+            if (Trained[i].Tensor.grad is not { } gradient)
+                continue;
+            gradients[i] = FloatBuffer.Of(gradient.is_contiguous() ? gradient : gradient.contiguous());
+
+            // The scope keeps the gradient's memory until the step ends.
+            Trained[i].Tensor.grad = null;
         }
+        Step(gradients, rate, number);
+    }
+
+    /// <summary>Clips the given gradients in place and changes the parameters.</summary>
+    /// <param name="gradients">One for each trained parameter; an empty one leaves its parameter as it is.</param>
+    /// <param name="rate">The learning rate.</param>
+    /// <param name="number">The step, from 1.</param>
+    public void Step(ReadOnlySpan<FloatBuffer> gradients, double rate, long number)
+    {
         Clip(gradients);
         var (share, own) = (1.0, rate);
         var (penalty, shrink) = Decay(rate);
         var adam = AdamStep.At(Config, rate, number);
         for (var i = 0; i < gradients.Length; i++)
         {
-            if (gradients[i] is not { } gradient)
+            var gradient = gradients[i];
+            if (gradient.IsEmpty)
                 continue;
             if (Shares[i] != share)
             {
@@ -42,16 +59,16 @@ internal sealed class SpanOptimizer : Optimizer
                 (penalty, shrink) = Decay(own);
                 adam = AdamStep.At(Config, own, number);
             }
-            var weights = Floats(Trained[i].Tensor);
+            var weights = _weights[i].Span;
             switch (Config.Kind)
             {
                 case OptimizerKind.Sgd when Config.Momentum == 0:
-                    UpdateKernels.Descend(weights, Floats(gradient), (float)own, (float)penalty);
+                    UpdateKernels.Descend(weights, gradient.Span, (float)own, (float)penalty);
                     break;
                 case OptimizerKind.Sgd:
                     UpdateKernels.DescendWithMomentum(
                         weights,
-                        Floats(gradient),
+                        gradient.Span,
                         _state[Velocity][i],
                         (float)own,
                         (float)penalty,
@@ -62,7 +79,7 @@ internal sealed class SpanOptimizer : Optimizer
                 default:
                     UpdateKernels.Adam(
                         weights,
-                        Floats(gradient),
+                        gradient.Span,
                         _state[FirstMoment][i],
                         _state[SecondMoment][i],
                         adam,
@@ -71,7 +88,6 @@ internal sealed class SpanOptimizer : Optimizer
                     );
                     break;
             }
-            Trained[i].Tensor.grad = null;
         }
     }
 
@@ -86,15 +102,13 @@ internal sealed class SpanOptimizer : Optimizer
 
     public override void Dispose() { }
 
-    private void Clip(torch.Tensor?[] gradients)
+    private void Clip(ReadOnlySpan<FloatBuffer> gradients)
     {
         if (Trainer.GradientClipping?.Value is { } limit)
         {
             foreach (var gradient in gradients)
             {
-                if (gradient is null)
-                    continue;
-                var values = Floats(gradient);
+                var values = gradient.Span;
                 TensorPrimitives.Clamp(values, (float)-limit, (float)limit, values);
             }
         }
@@ -102,19 +116,14 @@ internal sealed class SpanOptimizer : Optimizer
             return;
         var sum = 0.0;
         foreach (var gradient in gradients)
-            sum += gradient is null ? 0 : UpdateKernels.SumOfSquares(Floats(gradient));
+            sum += UpdateKernels.SumOfSquares(gradient.Span);
         var norm = Math.Sqrt(sum);
         if (norm <= largest)
             return;
         foreach (var gradient in gradients)
         {
-            if (gradient is null)
-                continue;
-            var values = Floats(gradient);
+            var values = gradient.Span;
             TensorPrimitives.Multiply(values, (float)(largest / norm), values);
         }
     }
-
-    private static Span<float> Floats(torch.Tensor tensor) =>
-        MemoryMarshal.Cast<byte, float>(tensor.bytes);
 }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Engines.Torch.Cpu;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Models;
 using TorchSharp;
@@ -31,7 +32,17 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
             Interval.Scores[i] +=
                 heads[i].Type is FeatureType.Representation
                     ? PairLoss.Matched(outputs[i].detach())
-                    : Score(heads[i], outputs[i].detach().cpu(), batch.Targets[i]);
+                    : Score(heads[i], FloatBuffer.Of(outputs[i].detach().cpu()).Span, batch.Targets[i]);
+        Interval.ScoredRows += batch.Rows;
+    }
+
+    /// <summary>Adds a step of a <see cref="CpuNetwork"/>.</summary>
+    /// <exception cref="InvalidInputException">The loss is not finite.</exception>
+    public void Add(long step, float loss, ReadOnlySpan<FloatBuffer> outputs, Batch batch)
+    {
+        AddLoss(step, loss, batch.Rows);
+        for (var i = 0; i < heads.Count; i++)
+            Interval.Scores[i] += Score(heads[i], outputs[i].Span, batch.Targets[i]);
         Interval.ScoredRows += batch.Rows;
     }
 
@@ -96,9 +107,8 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
         Interval.Rows += rows;
     }
 
-    private static double Score(HeadPlan head, torch.Tensor output, torch.Tensor target)
+    private static double Score(HeadPlan head, ReadOnlySpan<float> values, torch.Tensor target)
     {
-        var values = MemoryMarshal.Cast<byte, float>(output.bytes);
         var score = 0.0;
         if (head.Type is FeatureType.Category)
         {

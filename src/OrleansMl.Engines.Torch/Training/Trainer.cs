@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Schedules;
 using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Engines.Torch.Continuing;
+using OrleansMl.Engines.Torch.Cpu;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Models;
@@ -37,6 +38,7 @@ internal sealed class Trainer : TrainingAttempt
     private readonly Distillation? _distillation;
     private readonly StepExtensions _extensions;
     private readonly NetworkRecorder? _recorder;
+    private readonly CpuNetwork? _cpu;
     private readonly TrainingPart _part;
     private readonly WorkersConfig? _workers;
     private readonly LeadingRounds? _rounds;
@@ -79,9 +81,10 @@ internal sealed class Trainer : TrainingAttempt
         _earlyStopping = Config.EarlyStopping is { } stopping ? new EarlyStopping(stopping) : null;
         _order = _buffer is null ? new int[_length.Rows] : [];
         _hasDropout = plan.Model.HasDropout();
-        _loss = _continuation?.Since is null
-            ? Loss
-            : new HeadLoss(plan.Model.Heads, Device, PresentClasses.Of(plan.Model, tables.Train));
+        var present = _continuation?.Since is null
+            ? null
+            : PresentClasses.Of(plan.Model, tables.Train);
+        _loss = present is null ? Loss : new HeadLoss(plan.Model.Heads, Device, present);
         if (
             _continuation is { Consolidation: > 0 and var strength }
             && tables.Earlier is { Rows: > 0 }
@@ -109,6 +112,18 @@ internal sealed class Trainer : TrainingAttempt
             );
         if (job.ResumeFrom is { } path)
             Restore(TrainingCheckpoint.Read(path, plan.Model, Slots, Fingerprint));
+
+        var needsAutograd =
+            _consolidation is not null
+            || _distillation is not null
+            || _extensions.Transform is not null;
+        if (batcher.IsPlainCpu && !needsAutograd)
+            _cpu = CpuNetwork.TryCreate(
+                Network,
+                (int)Math.Min(_length.BatchSize, _length.Rows),
+                Math.Max(job.Threads, Config.Threads),
+                present
+            );
     }
 
     /// <summary>Steps done and to do.</summary>
@@ -150,6 +165,9 @@ internal sealed class Trainer : TrainingAttempt
             if (_step < _length.TotalSteps && CheckpointIsDue(_stepsAtOnce))
                 WriteCheckpoint(ToCheckpoint);
         }
+
+        // Cross-validation keeps the trainer of every fold.
+        _cpu?.Dispose();
         if (_earlyStopping?.BestWeights is { } best)
             Network.Parameters.Set(best);
         _recorder?.Probe(_step);
@@ -203,6 +221,7 @@ internal sealed class Trainer : TrainingAttempt
 
     public override void Dispose()
     {
+        _cpu?.Dispose();
         _extensions.Dispose();
         _distillation?.Dispose();
         _consolidation?.Dispose();
@@ -225,29 +244,44 @@ internal sealed class Trainer : TrainingAttempt
         long? seed = _hasDropout ? (long)(random.Next() >> 1) : null;
 
         var batch = _batches.Assemble(NextRows(), _step);
+        if (_cpu is null)
+            StepWithAutograd(batch, seed);
+        else
+            StepWithKernels(_cpu, batch, seed);
+    }
+
+    private void StepWithAutograd(Batch batch, long? seed)
+    {
         var there = batch.To(Device);
         there = _extensions.Transform?.Apply(there, _step) ?? there;
         var (loss, outputs) = Batcher.Backward(Network, there, seed, all => Objective(all, there));
         _recorder?.BeforeUpdate(_step + 1, loss.item<float>());
-        Update(batch.Rows);
-        _recorder?.AfterUpdate(_step);
+        _optimizer.Step(RateAt(_step), OptimizerStep);
+        EndStep(batch.Rows);
         _meter.Add(_step, loss, outputs, batch);
     }
 
-    /// <summary>Applies the gradients of a batch.</summary>
-    private void Update(int rows)
+    private void StepWithKernels(CpuNetwork network, Batch batch, long? seed)
     {
-        var rate = LearningRateSchedule.At(
-            Config.Schedule,
-            Config.Optimizer.LearningRate,
-            _step,
-            _length
-        );
-        // Who joined later begins with moments of 0, whatever the others' step.
-        _optimizer.Step(rate, _step - _firstStep + 1);
+        var loss = network.Backward(batch, seed);
+        _recorder?.BeforeUpdate(_step + 1, loss, network);
+        ((SpanOptimizer)_optimizer).Step(network.Gradients, RateAt(_step), OptimizerStep);
+        EndStep(batch.Rows);
+        _meter.Add(_step, loss, network.Outputs, batch);
+    }
+
+    /// <summary>The next step as the optimizer counts it. A slot that joined later starts with moments of 0, whatever the others' step.</summary>
+    private long OptimizerStep => _step - _firstStep + 1;
+
+    private double RateAt(long step) =>
+        LearningRateSchedule.At(Config.Schedule, Config.Optimizer.LearningRate, step, _length);
+
+    private void EndStep(int rows)
+    {
         _step++;
         _learnt += rows;
         Clock.Count(rows);
+        _recorder?.AfterUpdate(_step);
     }
 
     private (torch.Tensor Loss, torch.Tensor Cost) Objective(
@@ -330,12 +364,7 @@ internal sealed class Trainer : TrainingAttempt
     private void ReportStep()
     {
         var metrics = _meter.EndInterval();
-        metrics["learning_rate"] = LearningRateSchedule.At(
-            Config.Schedule,
-            Config.Optimizer.LearningRate,
-            _step - 1,
-            _length
-        );
+        metrics["learning_rate"] = RateAt(_step - 1);
         if (_rounds?.Slots is { } slots)
             metrics["slots"] = slots;
         if (Batcher.TrainingLimit is { } limit)

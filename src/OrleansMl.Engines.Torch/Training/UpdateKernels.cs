@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 
@@ -11,6 +12,9 @@ internal static class UpdateKernels
 {
     private const int Lanes = 16;
 
+    /// <summary>The moments of a dead unit decay until they are subnormal, and stay so. Below this size they become 0, which is far faster.</summary>
+    private const float MinMoment = 1e-36f;
+
     /// <summary>Adam (Kingma and Ba 2015, algorithm 1), with decoupled decay when <paramref name="shrink"/> is below 1 (Loshchilov and Hutter 2019).</summary>
     /// <param name="weights">Updated.</param>
     /// <param name="gradient">As long.</param>
@@ -19,6 +23,7 @@ internal static class UpdateKernels
     /// <param name="step">The step's numbers.</param>
     /// <param name="penalty">Added to the gradient as penalty·weight.</param>
     /// <param name="shrink">What weights are multiplied by first.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Adam(
         Span<float> weights,
         ReadOnlySpan<float> gradient,
@@ -45,8 +50,8 @@ internal static class UpdateKernels
             var square =
                 (Vector512.LoadUnsafe(ref v, at) * step.Beta2)
                 + (slope * slope * step.OneMinusBeta2);
-            mean.StoreUnsafe(ref m, at);
-            square.StoreUnsafe(ref v, at);
+            Flush(mean).StoreUnsafe(ref m, at);
+            Flush(square).StoreUnsafe(ref v, at);
             var root =
                 (Vector512.Sqrt(square) * step.InverseRootCorrection2)
                 + Vector512.Create(step.Epsilon);
@@ -60,10 +65,12 @@ internal static class UpdateKernels
             second[i] = (second[i] * step.Beta2) + (slope * slope * step.OneMinusBeta2);
             var root = (MathF.Sqrt(second[i]) * step.InverseRootCorrection2) + step.Epsilon;
             weights[i] = weight - (first[i] * step.CorrectedRate / root);
+            (first[i], second[i]) = (Flush(first[i]), Flush(second[i]));
         }
     }
 
     /// <summary>Gradient descent.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Descend(
         Span<float> weights,
         ReadOnlySpan<float> gradient,
@@ -87,6 +94,7 @@ internal static class UpdateKernels
     }
 
     /// <summary>Gradient descent with momentum, Nesterov's when asked (Sutskever et al. 2013). The velocity starts as the first gradient.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void DescendWithMomentum(
         Span<float> weights,
         ReadOnlySpan<float> gradient,
@@ -108,7 +116,7 @@ internal static class UpdateKernels
             var weight = Vector512.LoadUnsafe(ref w, at);
             var slope = Vector512.LoadUnsafe(ref g, at) + (weight * penalty);
             var speed = (Vector512.LoadUnsafe(ref b, at) * momentum) + slope;
-            speed.StoreUnsafe(ref b, at);
+            Flush(speed).StoreUnsafe(ref b, at);
             var move = nesterov ? slope + (speed * momentum) : speed;
             (weight - (move * rate)).StoreUnsafe(ref w, at);
         }
@@ -117,6 +125,7 @@ internal static class UpdateKernels
             var slope = gradient[i] + (weights[i] * penalty);
             velocity[i] = (velocity[i] * momentum) + slope;
             weights[i] -= (nesterov ? slope + (velocity[i] * momentum) : velocity[i]) * rate;
+            velocity[i] = Flush(velocity[i]);
         }
     }
 
@@ -138,6 +147,12 @@ internal static class UpdateKernels
             sum += (double)values[i] * values[i];
         return sum;
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector512<float> Flush(Vector512<float> moments) =>
+        Vector512.AndNot(moments, Vector512.LessThan(Vector512.Abs(moments), Vector512.Create(MinMoment)));
+
+    private static float Flush(float moment) => MathF.Abs(moment) < MinMoment ? 0 : moment;
 
     private static void CheckLengths(int expected, params ReadOnlySpan<int> lengths)
     {

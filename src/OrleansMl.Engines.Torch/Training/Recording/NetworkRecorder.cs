@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Diagnostics;
+using OrleansMl.Engines.Torch.Cpu;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Training.Steps;
 using TorchSharp;
@@ -54,7 +55,8 @@ internal sealed class NetworkRecorder
     /// <summary>Records a step's loss, and its gradients if the step is sampled. Call it before the optimizer.</summary>
     /// <param name="step">The step, from 1.</param>
     /// <param name="loss">The batch's loss.</param>
-    public void BeforeUpdate(long step, float loss)
+    /// <param name="kernels">What computed the gradients; null: autograd.</param>
+    public void BeforeUpdate(long step, float loss, CpuNetwork? kernels = null)
     {
         loss = Finite(loss);
         var isSpike = loss > Spike * History.PeakLoss && History.Steps.Count < 3 * Samples;
@@ -67,10 +69,9 @@ internal sealed class NetworkRecorder
         _pending = [];
         foreach (var (name, weights) in _layers)
         {
-            if (weights.Tensor.grad is not { } gradient)
+            var values = kernels is null ? GradientOf(weights) : kernels.GradientOf(weights);
+            if (values.IsEmpty)
                 continue;
-
-            var values = Floats(gradient);
 
             // A new large array for each sample would cause full garbage collections.
             if (!_copies.TryGetValue(name, out var before))
@@ -163,6 +164,9 @@ internal sealed class NetworkRecorder
     /// <summary>Returns a tensor's values, which are valid until the step's scope is disposed.</summary>
     private static ReadOnlySpan<float> Floats(torch.Tensor tensor) =>
         MemoryMarshal.Cast<byte, float>(tensor.detach().cpu().contiguous().bytes);
+
+    private static ReadOnlySpan<float> GradientOf(NetworkParameter parameter) =>
+        parameter.Tensor.grad is { } gradient ? Floats(gradient) : [];
 
     private static float Norm(ReadOnlySpan<float> values) =>
         Finite(MathF.Sqrt(VectorSums.Summarize(values).SumOfSquares));
