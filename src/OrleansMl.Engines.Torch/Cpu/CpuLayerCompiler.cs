@@ -83,8 +83,13 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
     {
         for (var i = first; i < layers.Count && !IsTooLarge; i++)
         {
-            if (Compile(ParameterNames.Layer(list, i), layers[i], x) is not { } layer)
+            var next = layers.ElementAtOrDefault(i + 1);
+            if (Compile(ParameterNames.Layer(list, i), layers[i], next, x) is not { } layer)
                 continue;
+
+            // A convolution includes the pooling after it.
+            if (layer is CpuConvolution && next is MaxPool2dLayer)
+                i++;
             _layers.Add(layer);
             x = layer.Output;
         }
@@ -142,7 +147,7 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
     }
 
     /// <summary>Returns null for a layer that leaves the values as they are.</summary>
-    private CpuLayer? Compile(string name, Layer layer, Activations x)
+    private CpuLayer? Compile(string name, Layer layer, Layer? next, Activations x)
     {
         switch (layer)
         {
@@ -152,13 +157,9 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
                 MultiplyAdds += Weight(name).Source.Spec.Elements;
                 return new CpuLinear(x, Weight(name), Bias(name), _multiplier, Allocate(linear.Outputs));
             case Conv2dLayer conv:
-                ArgumentOutOfRangeException.ThrowIfNotEqual(x.Channels, conv.InputChannels, name);
-                var y = Windows(x, conv.OutputChannels, conv.KernelSize, conv.Stride, conv.Padding);
-                MultiplyAdds += Weight(name).Source.Spec.Elements * y.Height * y.Width;
-                return new CpuConvolution(conv, x, Weight(name), Bias(name), _multiplier, _workspace, y);
+                return Convolution(name, conv, x, next as MaxPool2dLayer);
             case MaxPool2dLayer pool:
-                var pooled = Windows(x, x.Channels, pool.KernelSize, pool.Stride, padding: 0);
-                return new CpuMaxPool(pool, x, (int*)Scratch(pooled), pooled);
+                return MaxPool(pool, x);
             case FlattenLayer:
                 return x.Channels == 1 || x.Channels == x.Size ? null : new CpuFlatten(x, Allocate(x.Size));
             case ActivationLayer { Kind: ActivationKind.Relu }:
@@ -181,6 +182,29 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
         }
     }
 
+    private CpuConvolution Convolution(string name, Conv2dLayer conv, Activations x, MaxPool2dLayer? pool)
+    {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(x.Channels, conv.InputChannels, name);
+        var height = Positions(x.Height + (2 * conv.Padding), conv.KernelSize, conv.Stride);
+        var width = Positions(x.Width + (2 * conv.Padding), conv.KernelSize, conv.Stride);
+        MultiplyAdds += Weight(name).Source.Spec.Elements * height * width;
+
+        var rows = pool is null ? _maxRows : CpuConvolution.GroupRows((long)conv.OutputChannels * height * width);
+        var convolved = new Activations(_workspace, rows, conv.OutputChannels, height, width);
+        var pooling = pool is null ? null : MaxPool(pool, convolved);
+        return new(conv, x, Weight(name), Bias(name), _multiplier, _workspace, convolved, pooling);
+    }
+
+    private CpuMaxPool MaxPool(MaxPool2dLayer pool, Activations x)
+    {
+        var pooled = Allocate(
+            x.Channels,
+            Positions(x.Height, pool.KernelSize, pool.Stride),
+            Positions(x.Width, pool.KernelSize, pool.Stride)
+        );
+        return new CpuMaxPool(pool, x, (int*)Scratch(pooled), pooled);
+    }
+
     private Activations Allocate(int channels, int height = 1, int width = 1) =>
         new(_workspace, _maxRows, channels, height, width);
 
@@ -188,13 +212,8 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
 
     private float* Scratch(Activations like) => _workspace.Allocate((long)_maxRows * like.Size);
 
-    /// <summary>Allocates one pixel for each position of a window that slides over an image.</summary>
-    private Activations Windows(Activations x, int channels, int kernel, int stride, int padding)
-    {
-        return Allocate(channels, Positions(x.Height), Positions(x.Width));
-
-        int Positions(int side) => ((side + (2 * padding) - kernel) / stride) + 1;
-    }
+    /// <summary>Returns how many positions a sliding window takes along one side of an image.</summary>
+    private static int Positions(int side, int kernel, int stride) => ((side - kernel) / stride) + 1;
 
     private CpuParameter Weight(string layer) =>
         _parameters[ParameterNames.Parameter(layer, ParameterNames.Weight)];

@@ -11,6 +11,9 @@ namespace OrleansMl.Engines.Torch.Datasets;
 /// </summary>
 internal sealed class BatchAssembler : IDisposable
 {
+    /// <summary>How many rows ahead of the one that is copied are prefetched.</summary>
+    private const int Lookahead = 4;
+
     private readonly SplitTable _table;
     private readonly ModelPlan _plan;
     private readonly PixelConverter?[] _converters;
@@ -114,7 +117,11 @@ internal sealed class BatchAssembler : IDisposable
     {
         var values = MemoryMarshal.Cast<byte, float>(destination);
         for (var i = 0; i < rows.Length; i++)
+        {
+            if (i + Lookahead < rows.Length)
+                source.Prefetch(rows[i + Lookahead]);
             source[rows[i]].CopyTo(values[(i * source.Width)..]);
+        }
     }
 
     private static void GatherImages(
@@ -128,6 +135,8 @@ internal sealed class BatchAssembler : IDisposable
         var width = image.Pixels.Width;
         for (var i = 0; i < rows.Length; i++)
         {
+            if (i + Lookahead < rows.Length)
+                image.Pixels.Prefetch(rows[i + Lookahead]);
             ReadOnlySpan<byte> pixels = image.Pixels[rows[i]];
             var brightness = 1f;
             if (augmenter is not null)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -9,6 +10,8 @@ internal sealed class RowStore<T> : IRowStore
     where T : unmanaged
 {
     private const int PieceElements = 1 << 26;
+    private const int CacheLineBytes = 64;
+    private const int MaxPrefetchBytes = 1024;
     private readonly T[][] _pieces;
     private readonly int _rowsPerPiece;
     private readonly long _own;
@@ -107,6 +110,20 @@ internal sealed class RowStore<T> : IRowStore
                 return _file.Row<T>(row, Width);
             var (piece, place) = Math.DivRem(row, _rowsPerPiece);
             return _pieces[piece].AsSpan(place * Width, Width);
+        }
+    }
+
+    /// <summary>Asks the processor to load the start of a row into its cache. A shuffled row would otherwise stall it.</summary>
+    public unsafe void Prefetch(int row)
+    {
+        if (!Sse.IsSupported || Spill is not null)
+            return;
+
+        var bytes = MemoryMarshal.AsBytes(this[row]);
+        fixed (byte* start = bytes)
+        {
+            for (var i = 0; i < Math.Min(bytes.Length, MaxPrefetchBytes); i += CacheLineBytes)
+                Sse.Prefetch0(start + i);
         }
     }
 

@@ -5,8 +5,10 @@ namespace OrleansMl.Benchmarks.Overhead;
 /// <summary>Trains on a label-sorted table of four times the memory limit, and compares that with the same training in memory.</summary>
 internal static class StreamingPart
 {
-    private const long FullLimit = 512L << 20;
-    private const long MinLimit = 2L << 20;
+    /// <summary>The smallest limit that leaves room for rows next to the runtime and LibTorch.</summary>
+    private const long FullLimit = 320L << 20;
+
+    private const long MinLimit = 512L << 10;
 
     public static async Task<IReadOnlyList<BenchRow>> RunAsync(
         BenchOptions options,
@@ -15,13 +17,16 @@ internal static class StreamingPart
     {
         var limit = Math.Max(MinLimit, (long)(FullLimit * options.Scale));
         var count = 4 * limit / SortedTable.RowBytes;
+
+        // A run is long and is measured in CPU time, so one counts for five rounds of the other parts.
+        var rounds = Math.Max(1, options.Rounds / BenchOptions.LeastRounds);
         List<BenchRow> rows = [];
         foreach (var model in new[] { "network", "linear" })
         {
             List<StreamingResult> streamed = [],
                 held = [],
                 tenth = [];
-            for (var round = 0; round < options.Rounds; round++)
+            for (var round = 0; round < rounds; round++)
             {
                 streamed.Add(await TrainAsync(model, count, limit, cancellationToken));
                 held.Add(await TrainAsync(model, count, limit: null, cancellationToken));

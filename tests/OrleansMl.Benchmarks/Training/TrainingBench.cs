@@ -1,67 +1,102 @@
+using System.ComponentModel;
+using System.Globalization;
 using System.Text.Json;
+using OrleansMl.Benchmarks.Reports;
 
 namespace OrleansMl.Benchmarks.Training;
 
 /// <summary>
-/// Training beside Debian's PyTorch (python3-torch): the same models, data, batch size, optimizer, one thread, and the
-/// environment that a silo gives its workers on both sides; each measurement in a process of its own, the sides in turn.
+/// Compares training with PyTorch 2.10, from the Python of <c>--python</c>. Both sides have the same models, data, batch size and optimizer,
+/// one thread, and the environment that a silo gives its workers. They take turns, each measurement in a process of its own.
 /// </summary>
 internal static class TrainingBench
 {
-    private const string Python = "/usr/bin/python3";
+    private const int MinSteps = 3;
 
     /// <summary>As WorkerLauncher sets it.</summary>
     private static readonly Dictionary<string, string> WorkerEnvironment = new()
     {
         ["OMP_NUM_THREADS"] = "1",
+        ["MKL_NUM_THREADS"] = "1",
         ["OPENBLAS_NUM_THREADS"] = "1",
         ["OMP_WAIT_POLICY"] = "passive",
         ["MALLOC_MMAP_THRESHOLD_"] = "1000000000",
         ["MALLOC_TRIM_THRESHOLD_"] = "1000000000",
     };
 
-    private static readonly (
-        string Model,
-        string What,
-        int Amount,
-        string Name,
-        string Unit,
-        bool Larger
-    )[] Comparisons =
-    [
-        ("mlp", "speed", 3_000, "MLP 784-128-10, batch 128", "examples/s", true),
-        ("cnn", "speed", 350, "CNN 32-64-128-10, batch 128", "examples/s", true),
-        ("cnn", "accuracy", 15, "CNN, time to 0.90 on the test images", "s", false),
-    ];
-
-    /// <summary>Measures.</summary>
-    public static async Task<BenchReport> RunAsync(BenchOptions options, CancellationToken stop)
+    /// <summary>Measures all parts, or the one that <c>--only</c> selects.</summary>
+    public static Task<BenchReport> RunAsync(BenchOptions options, CancellationToken stop)
     {
-        var (peer, problem) = await DescribePeerAsync(stop);
-        var rows = new List<BenchRow>();
-        foreach (var (model, what, amount, name, unit, larger) in Comparisons)
+        var parts = new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal)
         {
-            var ours = new List<double>();
-            var theirs = new List<double>();
-            for (var round = 1; round <= options.Rounds; round++)
+            ["mlp"] = async (_, _, _) => [await SpeedAsync(options, "mlp", "MLP 784-128-10", 3_600, 1.5, stop)],
+            ["cnn"] = async (_, _, _) => [await SpeedAsync(options, "cnn", "CNN 32-64-128-10", 300, 1.2, stop)],
+            ["time-to-accuracy"] = async (_, folder, _) => [await AccuracyAsync(options, folder, stop)],
+            ["overhead"] = async (_, _, _) => [await OverheadAsync(options, stop)],
+            ["memory"] = async (_, _, _) => [await MemoryAsync(options, stop)],
+        };
+        return ReportsBench.RunPartsAsync(parts, options, stop);
+    }
+
+    private static async Task<BenchRow> SpeedAsync(
+        BenchOptions options,
+        string model,
+        string name,
+        int steps,
+        double goal,
+        CancellationToken stop
+    )
+    {
+        var (ours, theirs, note) = await CompareAsync(
+            options,
+            round => Task.FromResult<string[]>(["speed", model, $"{options.Scaled(steps, MinSteps)}", $"{round}", options.Data]),
+            stop
+        );
+        return BenchRow.Against($"{name}, batch 128", "examples/s", ours, theirs, largerIsBetter: true, note, goal);
+    }
+
+    private static async Task<BenchRow> AccuracyAsync(BenchOptions options, string folder, CancellationToken stop)
+    {
+        var target = (0.9 * options.Scale).ToString("0.00", CultureInfo.InvariantCulture);
+        var (ours, theirs, note) = await CompareAsync(
+            options,
+            async round =>
             {
-                string[] arguments = [what, model, $"{amount}", $"{round}", options.Data];
-                // Whoever goes first alternates: neither always finds the machine as the other left it.
-                if (round % 2 == 1)
-                    await MeasureOursAsync(arguments, ours, stop);
-                if (problem is null)
-                    theirs.Add(await MeasurePeerAsync(arguments, stop));
-                if (round % 2 == 0)
-                    await MeasureOursAsync(arguments, ours, stop);
-                await Console.Error.WriteLineAsync(
-                    $"{name}, round {round}: ours {ours[^1]:0.##}, peer {(problem is null ? $"{theirs[^1]:0.##}" : problem)} {unit}"
-                );
-            }
-            rows.Add(BenchRow.Against(name, unit, ours, theirs, larger, problem ?? ""));
+                string[] rest = ["cnn", "15", $"{round}", options.Data, folder, target];
+                await MeasureSelfAsync(["start", .. rest], stop);
+                return ["accuracy", .. rest];
+            },
+            stop
+        );
+        return BenchRow.Against($"CNN, time to {target} on the test images", "s", ours, theirs, largerIsBetter: false, note);
+    }
+
+    /// <summary>Measures both sides in each round. The note names the peer, or says why it has no values.</summary>
+    private static async Task<(List<double> Ours, List<double> Theirs, string Note)> CompareAsync(
+        BenchOptions options,
+        Func<int, Task<string[]>> prepare,
+        CancellationToken stop
+    )
+    {
+        var (note, hasPeer) = await DescribePeerAsync(options, stop);
+        List<double> ours = [];
+        List<double> theirs = [];
+        for (var round = 1; round <= options.Rounds; round++)
+        {
+            var arguments = await prepare(round);
+
+            // The sides take turns going first, so neither always finds the machine as the other left it.
+            if (round % 2 == 1)
+                ours.Add(Value(await MeasureSelfAsync(arguments, stop)));
+            if (hasPeer)
+                theirs.Add(Value(await RunPeerAsync(options, arguments, stop)));
+            if (round % 2 == 0)
+                ours.Add(Value(await MeasureSelfAsync(arguments, stop)));
+            await Console.Error.WriteLineAsync(
+                $"{arguments[0]} of the {arguments[1]}, round {round}: ours {ours[^1]:0.##}, peer {theirs.LastOrDefault(double.NaN):0.##}"
+            );
         }
-        rows.Add(await OverheadAsync(options, stop));
-        rows.Add(await MemoryAsync(options, stop));
-        return new BenchReport($"{BenchReport.DescribeMachine()}; peer: {peer}", rows);
+        return (ours, theirs, note);
     }
 
     /// <summary>Step metrics every 20 steps and a checkpoint every 5 s (the default is every 60 s) against neither.</summary>
@@ -70,7 +105,7 @@ internal static class TrainingBench
         var overheads = new List<double>();
         for (var round = 1; round <= options.Rounds; round++)
         {
-            string[] rest = ["cnn", "500", $"{round}", options.Data];
+            string[] rest = ["cnn", $"{options.Scaled(600, MinSteps)}", $"{round}", options.Data];
             var bare = Value(await MeasureSelfAsync(["bare", .. rest], stop));
             var full = Value(await MeasureSelfAsync(["full", .. rest], stop));
             overheads.Add(100 * ((bare / full) - 1));
@@ -89,72 +124,42 @@ internal static class TrainingBench
 
     private static async Task<BenchRow> MemoryAsync(BenchOptions options, CancellationToken stop)
     {
-        var result = await MeasureSelfAsync(["memory", "small_cnn", "50", "1", options.Data], stop);
+        var epochs = options.Scaled(50, min: 5);
+        var result = await MeasureSelfAsync(["memory", "small_cnn", $"{epochs}", "1", options.Data], stop);
         return BenchRow.Below(
-            "Memory growth over 50 epochs",
+            $"Memory growth over {epochs} epochs",
             "MiB",
             [Value(result)],
             5,
-            $"resident: {result.GetProperty("early").GetDouble():0} MiB in epochs 11 to 20, {result.GetProperty("late").GetDouble():0} in the last ten, checkpoints included."
+            $"resident: {result.GetProperty("early").GetDouble():0} MiB in the second fifth of the epochs, {result.GetProperty("late").GetDouble():0} in the last fifth, checkpoints included."
         );
     }
-
-    private static async Task MeasureOursAsync(
-        string[] arguments,
-        List<double> values,
-        CancellationToken stop
-    ) => values.Add(Value(await MeasureSelfAsync(arguments, stop)));
 
     private static Task<JsonElement> MeasureSelfAsync(string[] arguments, CancellationToken stop) =>
         Measurement.RunSelfAsync(["training", .. arguments], WorkerEnvironment, stop);
 
-    private static async Task<double> MeasurePeerAsync(string[] arguments, CancellationToken stop)
-    {
-        var folder = Directory.CreateTempSubdirectory("oml-bench-start-");
-        try
-        {
-            if (arguments is not ["accuracy", .. var rest])
-                return Value(await RunPeerAsync(arguments, stop));
-            await MeasureSelfAsync(["start", .. rest, folder.FullName], stop);
-            return Value(await RunPeerAsync([.. arguments, folder.FullName], stop));
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
-    }
-
-    private static Task<JsonElement> RunPeerAsync(string[] arguments, CancellationToken stop) =>
+    private static Task<JsonElement> RunPeerAsync(BenchOptions options, string[] arguments, CancellationToken stop) =>
         Measurement.RunAsync(
-            Python,
+            options.Python,
             [Path.Combine(AppContext.BaseDirectory, "peers", "train_torch.py"), .. arguments],
             WorkerEnvironment,
             stop
         );
 
-    /// <summary>What the peer is, and why it can't be compared with, or null.</summary>
-    private static async Task<(string Peer, string? Problem)> DescribePeerAsync(
-        CancellationToken stop
-    )
+    private static async Task<(string Note, bool CanRun)> DescribePeerAsync(BenchOptions options, CancellationToken stop)
     {
+        const string Fix = "name a Python that has PyTorch 2.10 and NumPy with --python";
         try
         {
-            var peer = await RunPeerAsync(["describe"], stop);
+            var peer = await RunPeerAsync(options, ["describe"], stop);
             var description = peer.GetProperty("description").GetString()!;
-            return peer.GetProperty("reference_blas").GetBoolean()
-                ? (
-                    description,
-                    "the peer runs on the slow reference BLAS; install libopenblas0-pthread"
-                )
-                : (description, null);
+            return peer.GetProperty("is_comparable").GetBoolean()
+                ? ($"peer: {description}", true)
+                : ($"{description} is too old or lacks an optimized BLAS; {Fix}", false);
         }
-        catch (Exception error)
-            when (error is InvalidOperationException or System.ComponentModel.Win32Exception)
+        catch (Exception error) when (error is InvalidOperationException or Win32Exception)
         {
-            return (
-                "none",
-                $"the peer can't run; install python3-torch and libopenblas0-pthread ({error.Message.ReplaceLineEndings(" ")})"
-            );
+            return ($"{Fix} ({error.Message.ReplaceLineEndings(" ")})", false);
         }
     }
 

@@ -11,8 +11,6 @@ namespace OrleansMl.Benchmarks.Training;
 /// <summary>Our side of a measurement: the engine that a worker hosts, in a process of its own.</summary>
 internal static class TrainingChild
 {
-    private const int WarmUpSteps = 100;
-
     /// <summary>Runs one measurement and prints a line of JSON.</summary>
     public static int Run(string[] args)
     {
@@ -25,17 +23,9 @@ internal static class TrainingChild
         );
         var result = what switch
         {
-            "speed" => Speed(model, steps, seed, data, $"log_every_steps: {WarmUpSteps}", "{}"),
-            "bare" => Speed(model, steps, seed, data, $"log_every_steps: {WarmUpSteps}", "{}"),
-            "full" => Speed(
-                model,
-                steps,
-                seed,
-                data,
-                "log_every_steps: 20",
-                "{ every_seconds: 5 }"
-            ),
-            "accuracy" => TimeToAccuracy(model, steps, seed, data),
+            "speed" or "bare" => Speed(model, steps, seed, data, logEvery: 100, "{}"),
+            "full" => Speed(model, steps, seed, data, logEvery: 20, "{ every_seconds: 5 }"),
+            "accuracy" => TimeToAccuracy(model, steps, seed, data, double.Parse(args[6], CultureInfo.InvariantCulture)),
             "memory" => MemoryGrowth(model, steps, seed, data),
             "start" => Start(model, steps, seed, data, args[5]),
             _ => throw new ArgumentOutOfRangeException(nameof(args), what, "unknown measurement"),
@@ -50,33 +40,50 @@ internal static class TrainingChild
         int steps,
         int seed,
         string data,
-        string trainer,
+        int logEvery,
         string checkpoints
     )
     {
-        using var observer = new BenchObserver();
-        Train(
-            new FashionMnist(data, 60_000, validate: false),
-            TrainingModels.Config(
-                model,
-                $"seed: {seed}, epochs: 100, max_steps: {steps}, {trainer}",
-                checkpoints
-            ),
-            observer
-        );
+        // The first sixth of the steps is the warm-up, as in the peer. The clock is read when metrics are logged.
+        var warmUp = Math.Max(1, steps / 6);
+        var period = Enumerable.Range(1, logEvery).Last(candidate => warmUp % candidate == 0);
+        BenchObserver? watched = null;
+        using var observer = new BenchObserver(point =>
+        {
+            if (point.Step == steps)
+                watched!.End();
+        });
+        watched = observer;
+        try
+        {
+            Train(
+                new FashionMnist(data, 60_000, validate: false),
+                TrainingModels.Config(
+                    model,
+                    $"seed: {seed}, epochs: 100, max_steps: {steps}, log_every_steps: {period}",
+                    checkpoints
+                ),
+                observer
+            );
+        }
+        catch (OperationCanceledException) when (observer.Stop.IsCancellationRequested)
+        {
+            // Scoring and exporting the model are not measured.
+        }
         return new()
         {
-            ["value"] = observer.StepsPerSecond(WarmUpSteps) * TrainingModels.BatchSize,
+            ["value"] = observer.StepsPerSecond(warmUp) * TrainingModels.BatchSize,
             ["checkpoints"] = observer.Checkpoints,
         };
     }
 
-    /// <summary>Seconds from the first step until the 10,000 test images are classified with an accuracy of 0.90, scoring after each epoch included.</summary>
+    /// <summary>Seconds from the first step until the 10,000 test images are classified with the target accuracy, scoring after each epoch included.</summary>
     private static Dictionary<string, double> TimeToAccuracy(
         string model,
         int epochs,
         int seed,
-        string data
+        string data,
+        double target
     )
     {
         var reached = 0.0;
@@ -99,7 +106,7 @@ internal static class TrainingChild
         return reached > 0
             ? new() { ["value"] = reached, ["accuracy"] = best }
             : throw new InvalidOperationException(
-                $"{epochs} epochs gave an accuracy of {best}, 0.90 was expected."
+                $"{epochs} epochs gave an accuracy of {best}, {target} was expected."
             );
 
         void Watch(MetricPoint point)
@@ -107,14 +114,14 @@ internal static class TrainingChild
             if (point.Series != "validation" || reached > 0)
                 return;
             best = Math.Max(best, point.Values["accuracy"]);
-            if (best < 0.90)
+            if (best < target)
                 return;
             reached = Stopwatch.GetElapsedTime(watched!.Steps[0].Timestamp).TotalSeconds;
             watched.End();
         }
     }
 
-    /// <summary>MiB by which the process is larger in the last ten epochs than in epochs 11 to 20, native memory included; checkpoints are written.</summary>
+    /// <summary>MiB by which the process is larger in the last fifth of the epochs than in the second fifth, native memory included; checkpoints are written.</summary>
     private static Dictionary<string, double> MemoryGrowth(
         string model,
         int epochs,
@@ -135,8 +142,9 @@ internal static class TrainingChild
             TrainingModels.Config(model, $"seed: {seed}, epochs: {epochs}", "{ every_steps: 100 }"),
             observer
         );
-        var early = BenchRow.Median(sizes[10..20]);
-        var late = BenchRow.Median(sizes[^10..]);
+        var fifth = epochs / 5;
+        var early = BenchRow.Median(sizes[fifth..(2 * fifth)]);
+        var late = BenchRow.Median(sizes[^fifth..]);
         return new()
         {
             ["value"] = late - early,

@@ -2,15 +2,17 @@
 
     train_torch.py describe
     train_torch.py speed MODEL STEPS SEED DATA
-    train_torch.py accuracy MODEL EPOCHS SEED DATA START
+    train_torch.py accuracy MODEL EPOCHS SEED DATA START TARGET
 
-Tensors in memory, rows gathered by index_select, bytes to floats a batch at a time, gradients set to None. Prints a
-line of JSON last. START is a folder with the first weights and the orders of rows that the other side has too.
+Tensors in memory, rows gathered by index_select, bytes to floats a batch at a time, gradients set to None, and the
+fastest settings of eager mode: fused Adam, channels-last convolutions and flushed subnormal numbers. Prints a line of
+JSON last. START is a folder with the first weights and the orders of rows that the other side has too.
 """
 
 import gzip
 import json
 import os
+import re
 import sys
 import time
 
@@ -20,7 +22,6 @@ from torch import nn
 from torch.nn.functional import cross_entropy
 
 BATCH = 128
-WARM_UP_STEPS = 100
 
 
 def read(folder, part, kind, header, shape):
@@ -58,9 +59,13 @@ class Training:
         torch.manual_seed(seed)
         self.images, self.labels = images, labels
         self.network = build(model)
-        # The faster of the two ways that this version has, for many small parameters.
-        self.optimizer = torch.optim.Adam(self.network.parameters(), lr=0.002, foreach=True)
+        self.optimizer = None
         self.loss = 0.0
+
+    def prepare(self):
+        torch.set_flush_denormal(True)
+        self.network.to(memory_format=torch.channels_last)
+        self.optimizer = torch.optim.Adam(self.network.parameters(), lr=0.002, fused=True)
 
     def start_from(self, path):
         with open(path, "rb") as file:
@@ -93,20 +98,23 @@ class Training:
 
 def speed(model, steps, seed, folder):
     training = Training(model, seed, *load(folder, "train"))
+    training.prepare()
+    warm_up = max(1, steps // 6)
     done, started = 0, 0.0
     while True:
         for images, labels in training.batches():
             training.step(images, labels)
             done += 1
-            if done == WARM_UP_STEPS:
+            if done == warm_up:
                 started = time.perf_counter()
             if done == steps:
-                return {"value": (steps - WARM_UP_STEPS) * BATCH / (time.perf_counter() - started)}
+                return {"value": (steps - warm_up) * BATCH / (time.perf_counter() - started)}
 
 
-def accuracy(model, epochs, seed, folder, start):
+def accuracy(model, epochs, seed, folder, start, target):
     training = Training(model, seed, *load(folder, "train"))
     training.start_from(os.path.join(start, "weights.safetensors"))
+    training.prepare()
     orders = numpy.fromfile(os.path.join(start, "orders.i32"), numpy.int32).astype(numpy.int64)
     orders = torch.from_numpy(orders.reshape(epochs, -1))
     images, labels = load(folder, "t10k")
@@ -122,20 +130,17 @@ def accuracy(model, epochs, seed, folder, start):
             )
         training.network.train()
         best = max(best, right / len(labels))
-        if best >= 0.90:
+        if best >= float(target):
             return {"value": time.perf_counter() - started, "accuracy": best}
-    sys.exit(f"{epochs} epochs gave an accuracy of {best}, 0.90 was expected.")
+    sys.exit(f"{epochs} epochs gave an accuracy of {best}, {target} was expected.")
 
 
 def describe():
-    torch.ones(8, 8) @ torch.ones(8, 8)
-    with open("/proc/self/maps", encoding="utf-8") as maps:
-        names = {os.path.realpath(line.split()[-1]) for line in maps if ".so" in line}
-    blas = sorted(os.path.relpath(n, "/usr/lib") for n in names if "blas" in n or "mkl" in n)
-    fast = any("openblas" in n or "mkl" in n or "blis" in n for n in blas)
+    blas = re.search(r"BLAS_INFO=(\w+)", torch.__config__.show())
+    library = blas[1] if blas else "none"
     return {
-        "description": f"PyTorch {torch.__version__} with {', '.join(blas) or 'no BLAS'}",
-        "reference_blas": not fast,
+        "description": f"PyTorch {torch.__version__} (BLAS: {library})",
+        "is_comparable": torch.__version__ >= "2.10" and library not in ("none", "generic"),
     }
 
 

@@ -41,14 +41,15 @@ public sealed class CpuNetworkTests
         [
             new Conv2dLayer(3, 11, 3, 1, 1),
             new ActivationLayer(activation),
+            new MaxPool2dLayer(1, 1),
             new Conv2dLayer(11, 19, kernel, stride, kernel / 2),
             new MaxPool2dLayer(pool, pool),
             new ActivationLayer(activation),
             new FlattenLayer(),
-            new LinearLayer(19 * Side(9) * Side(13), 70),
+            new LinearLayer(19 * Side(15) * Side(21), 70),
             new DropoutLayer(0.6),
         ];
-        var image = new ImageTransform(9, 13, 3, [0.5f, 0.5f, 0.5f], [0.3f, 0.3f, 0.3f]);
+        var image = new ImageTransform(15, 21, 3, [0.5f, 0.5f, 0.5f], [0.3f, 0.3f, 0.3f]);
         var city = new CategoryTransform(false, ["a", "b", "c"]);
         InputPlan[] inputs =
         [

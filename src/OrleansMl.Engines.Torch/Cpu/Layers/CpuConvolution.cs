@@ -4,13 +4,20 @@ using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Cpu.Layers;
 
-/// <summary>A convolution as a matrix product with the input's patches (im2col), for a few output pixels at a time so that the patches stay in the cache.</summary>
+/// <summary>
+/// A convolution as a matrix product with the input's patches (im2col), for a few output pixels at a time so that the patches stay in the
+/// cache. Max pooling that follows it is applied to a few images at a time, so the large unpooled images stay in the cache too.
+/// </summary>
 internal sealed unsafe class CpuConvolution : CpuLayer
 {
     private const int ChunkPixels = 192;
+    private const int GroupFloats = 1 << 16;
 
     private readonly Conv2dLayer _layer;
     private readonly Activations _input;
+    private readonly Activations _convolved;
+    private readonly CpuMaxPool? _pool;
+    private readonly int _groupRows;
     private readonly CpuParameter _weight;
     private readonly CpuParameter? _bias;
     private readonly MatrixMultiplier _multiplier;
@@ -29,10 +36,12 @@ internal sealed unsafe class CpuConvolution : CpuLayer
         CpuParameter? bias,
         MatrixMultiplier multiplier,
         Workspace workspace,
-        Activations output
+        Activations convolved,
+        CpuMaxPool? pool
     )
-        : base(output)
+        : base(pool?.Output ?? convolved)
     {
+        (_convolved, _pool, _groupRows) = (convolved, pool, GroupRows(convolved.Size));
         (_layer, _input, _weight, _bias, _multiplier) = (layer, input, weight, bias, multiplier);
         _patchSize = layer.KernelSize * layer.KernelSize * layer.InputChannels;
         _patches = Allocate(ChunkPixels);
@@ -47,26 +56,67 @@ internal sealed unsafe class CpuConvolution : CpuLayer
     public override bool NeedsGradient =>
         _input.NeedsGradient || _weight.NeedsGradient || _bias is { NeedsGradient: true };
 
+    /// <summary>Returns how many convolved images of a size are pooled together.</summary>
+    public static int GroupRows(long size) => (int)Math.Max(1, GroupFloats / size);
+
     public override void Forward(Batch batch)
     {
         TransposeEachFilter(_weight.Values, _layer.InputChannels, _filters.Data);
-        var filters = _filters.Transposed.CopyTo(_transposedFilters, Output.Channels);
-
-        var pixels = ByPixel(Output.Values(batch.Rows));
-        for (var first = 0; first < pixels.Rows; first += ChunkPixels)
+        var filters = _filters.Transposed.CopyTo(_transposedFilters, _convolved.Channels);
+        var images = _input.Values(batch.Rows);
+        if (_pool is null)
         {
-            var values = pixels.Block(first, 0, ChunkPixels, pixels.Columns);
-            var patches = _patches.Block(0, 0, values.Rows, _patchSize);
-            MovePatches(_input.Values(batch.Rows), first, patches, toImages: false);
-            values.Fill(_bias is null ? null : _bias.Values);
-            _multiplier.AddProduct(patches, filters, values);
+            Convolve(images, filters, Output.Values(batch.Rows));
+            return;
+        }
+
+        for (var first = 0; first < batch.Rows; first += _groupRows)
+        {
+            var group = images.Block(first, 0, _groupRows, images.Columns);
+            Convolve(group, filters, _convolved.Values(group.Rows));
+            _pool.Pool(_convolved.Values(group.Rows), first);
         }
     }
 
     public override void Backward(Batch batch)
     {
         _filterGradients.Fill(null);
-        var pixels = ByPixel(Output.Gradients(batch.Rows));
+        if (_pool is null)
+            Propagate(Output.Gradients(batch.Rows), firstRow: 0);
+
+        for (var first = 0; _pool is not null && first < batch.Rows; first += _groupRows)
+        {
+            var gradients = _convolved.Gradients(Math.Min(_groupRows, batch.Rows - first));
+            gradients.Buffer.Span.Clear();
+            _pool.Unpool(gradients, first);
+            Propagate(gradients, first);
+        }
+
+        var positions = _layer.KernelSize * _layer.KernelSize;
+        TransposeEachFilter(_filterGradients.Data, positions, _weight.Gradient.Data);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void Convolve(in Matrix images, in Matrix filters, in Matrix results)
+    {
+        var pixels = ByPixel(results);
+        for (var first = 0; first < pixels.Rows; first += ChunkPixels)
+        {
+            var values = pixels.Block(first, 0, ChunkPixels, pixels.Columns);
+            var patches = _patches.Block(0, 0, values.Rows, _patchSize);
+            MovePatches(images, first, patches, toImages: false);
+            values.Fill(_bias is null ? null : _bias.Values);
+            _multiplier.AddProduct(patches, filters, values);
+        }
+    }
+
+    /// <summary>Carries the gradients of some consecutive rows of the batch to the parameters and the input.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void Propagate(in Matrix results, int firstRow)
+    {
+        var (rows, end, pixels) = (results.Rows, firstRow + results.Rows, ByPixel(results));
+        var images = _input.Values(end).Block(firstRow, 0, rows, _input.Size);
+        var imageGradients = _input.Gradients(end).Block(firstRow, 0, rows, _input.Size);
         for (var first = 0; first < pixels.Rows; first += ChunkPixels)
         {
             var gradients = pixels.Block(first, 0, ChunkPixels, pixels.Columns);
@@ -75,28 +125,25 @@ internal sealed unsafe class CpuConvolution : CpuLayer
                 gradients.AddTo(_bias.Gradient.Data, stride: 0);
             if (_weight.NeedsGradient)
             {
-                MovePatches(_input.Values(batch.Rows), first, patches, toImages: false);
+                MovePatches(images, first, patches, toImages: false);
                 _multiplier.AddProduct(gradients.Transposed, patches, _filterGradients);
             }
             if (_input.NeedsGradient)
             {
-                patches.Fill(null);
+                patches.Buffer.Span.Clear();
                 _multiplier.AddProduct(gradients, _filters, patches);
-                MovePatches(_input.Gradients(batch.Rows), first, patches, toImages: true);
+                MovePatches(imageGradients, first, patches, toImages: true);
             }
         }
-
-        var positions = _layer.KernelSize * _layer.KernelSize;
-        TransposeEachFilter(_filterGradients.Data, positions, _weight.Gradient.Data);
     }
 
     private Matrix ByPixel(in Matrix images) =>
-        new(images.Data, images.Rows * Output.Height * Output.Width, Output.Channels);
+        new(images.Data, images.Rows * _convolved.Height * _convolved.Width, _convolved.Channels);
 
     /// <summary>Converts filters between channels-first and channels-last, by transposing each as a matrix of so many rows.</summary>
     private void TransposeEachFilter(float* source, int rows, float* target)
     {
-        for (var start = 0; start < Output.Channels * _patchSize; start += _patchSize)
+        for (var start = 0; start < _convolved.Channels * _patchSize; start += _patchSize)
             new Matrix(source + start, rows, _patchSize / rows).Transposed.CopyTo(
                 target + start,
                 rows
@@ -109,8 +156,8 @@ internal sealed unsafe class CpuConvolution : CpuLayer
     {
         var (kernel, stride, padding) = (_layer.KernelSize, _layer.Stride, _layer.Padding);
         var (channels, height, width) = (_input.Channels, _input.Height, _input.Width);
-        var (image, pixel) = Math.DivRem(first, Output.Height * Output.Width);
-        var (y, x) = Math.DivRem(pixel, Output.Width);
+        var (image, pixel) = Math.DivRem(first, _convolved.Height * _convolved.Width);
+        var (y, x) = Math.DivRem(pixel, _convolved.Width);
         for (var row = 0; row < patches.Rows; row++)
         {
             var (top, left) = ((y * stride) - padding, (x * stride) - padding);
@@ -132,9 +179,9 @@ internal sealed unsafe class CpuConvolution : CpuLayer
                 inPatch += kernel * channels;
             }
 
-            if (++x == Output.Width)
+            if (++x == _convolved.Width)
                 (x, y) = (0, y + 1);
-            if (y == Output.Height)
+            if (y == _convolved.Height)
                 (y, image) = (0, image + 1);
         }
     }

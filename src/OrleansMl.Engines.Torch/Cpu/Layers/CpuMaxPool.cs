@@ -8,7 +8,7 @@ namespace OrleansMl.Engines.Torch.Cpu.Layers;
 /// <summary>Max pooling. As in LibTorch, the first of equal values gets the gradient, and NaN is larger than any number.</summary>
 /// <param name="layer">The window.</param>
 /// <param name="input">The images.</param>
-/// <param name="winners">Memory for one integer per output value: the position of its maximum in the input.</param>
+/// <param name="winners">Memory for one integer per output value: the position of its maximum in the image.</param>
 /// <param name="output">The pooled images.</param>
 internal sealed unsafe class CpuMaxPool(
     MaxPool2dLayer layer,
@@ -19,40 +19,50 @@ internal sealed unsafe class CpuMaxPool(
 {
     public override bool NeedsGradient => input.NeedsGradient;
 
+    public override void Forward(Batch batch) => Pool(input.Values(batch.Rows), first: 0);
+
+    public override void Backward(Batch batch) => Unpool(input.Gradients(batch.Rows), first: 0);
+
+    /// <summary>Pools the images of some consecutive rows of the batch.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public override void Forward(Batch batch)
+    public void Pool(in Matrix images, int first)
     {
-        var images = input.Values(batch.Rows).Data;
-        var pooled = Output.Values(batch.Rows).Data;
-        var (channels, line, at) = (input.Channels, input.Width * input.Channels, 0);
-        for (var row = 0; row < batch.Rows; row++)
+        var pooled = Output.Values(first + images.Rows).Data;
+        var (channels, line, at) = (input.Channels, input.Width * input.Channels, first * Output.Size);
+        for (var row = 0; row < images.Rows; row++)
         {
+            var image = images[row];
             for (var y = 0; y < Output.Height; y++)
             {
-                var corner = (row * input.Size) + (y * layer.Stride * line);
+                var corner = y * layer.Stride * line;
                 for (var x = 0; x < Output.Width; x++, at += channels)
                 {
                     // The lanes beyond the last channel are overwritten by the next pixel.
                     for (var c = 0; c < channels; c += Vector<float>.Count)
-                        Pool(images, corner + c, line, channels, pooled + at + c, winners + at + c);
+                        PoolWindow(image, corner + c, line, channels, pooled + at + c, winners + at + c);
                     corner += layer.Stride * channels;
                 }
             }
         }
     }
 
+    /// <summary>Adds to the images' gradients for some consecutive rows of the batch.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public override void Backward(Batch batch)
+    public void Unpool(in Matrix gradients, int first)
     {
-        var pooled = Output.Gradients(batch.Rows).Data;
-        var images = input.Gradients(batch.Rows).Data;
-        var count = batch.Rows * Output.Size;
-        for (var i = 0; i < count; i++)
-            images[winners[i]] += pooled[i];
+        var (pooled, size) = (Output.Gradients(first + gradients.Rows), Output.Size);
+        for (var row = 0; row < gradients.Rows; row++)
+        {
+            var source = pooled[first + row];
+            var positions = winners + ((first + row) * size);
+            var target = gradients[row];
+            for (nint i = 0; i < size; i++)
+                target[positions[i]] += source[i];
+        }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Pool(float* images, int corner, int line, int channels, float* value, int* winner)
+    private void PoolWindow(float* image, int corner, int line, int channels, float* value, int* winner)
     {
         var best = Vector.Create(float.NegativeInfinity);
         var position = Vector.Create(corner);
@@ -61,7 +71,7 @@ internal sealed unsafe class CpuMaxPool(
         {
             for (int x = 0, at = corner; x < kernel; x++, at += channels)
             {
-                var candidate = Vector.Load(images + at);
+                var candidate = Vector.Load(image + at);
                 var wins = Vector.GreaterThan(candidate, best) | ~Vector.Equals(candidate, candidate);
                 best = Vector.ConditionalSelect(wins, candidate, best);
                 position = Vector.ConditionalSelect(wins, Vector.Create(at), position);
