@@ -43,20 +43,23 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
 
     /// <summary>Returns whether every layer of a plan has a kernel.</summary>
     public static bool Supports(ModelPlan plan) =>
-        plan.Inputs.SelectMany(input => input.Encoder)
+        plan
+            .Inputs.SelectMany(input => input.Encoder)
             .Concat(plan.Combiner)
             .Concat(plan.Heads.SelectMany(head => head.Layers))
-            .All(layer => layer
-            is LinearLayer
-                or Conv2dLayer
-                or EmbeddingLayer
-                or OneHotLayer
-                or BatchNorm1dLayer
-                or LayerNormLayer
-                or ActivationLayer
-                or DropoutLayer
-                or FlattenLayer
-                or MaxPool2dLayer);
+            .All(layer =>
+                layer
+                    is LinearLayer
+                        or Conv2dLayer
+                        or EmbeddingLayer
+                        or OneHotLayer
+                        or BatchNorm1dLayer
+                        or LayerNormLayer
+                        or ActivationLayer
+                        or DropoutLayer
+                        or FlattenLayer
+                        or MaxPool2dLayer
+            );
 
     /// <summary>Adds the encoders and returns their concatenated outputs.</summary>
     public Activations AddEncoders(ModelPlan plan)
@@ -155,13 +158,21 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
                 // The kernels do not check addresses, so a plan that does not match its weights must stop here.
                 ArgumentOutOfRangeException.ThrowIfNotEqual(x.Size, linear.Inputs, name);
                 MultiplyAdds += Weight(name).Source.Spec.Elements;
-                return new CpuLinear(x, Weight(name), Bias(name), _multiplier, Allocate(linear.Outputs));
+                return new CpuLinear(
+                    x,
+                    Weight(name),
+                    Bias(name),
+                    _multiplier,
+                    Allocate(linear.Outputs)
+                );
             case Conv2dLayer conv:
                 return Convolution(name, conv, x, next as MaxPool2dLayer);
             case MaxPool2dLayer pool:
                 return MaxPool(pool, x);
             case FlattenLayer:
-                return x.Channels == 1 || x.Channels == x.Size ? null : new CpuFlatten(x, Allocate(x.Size));
+                return x.Channels == 1 || x.Channels == x.Size
+                    ? null
+                    : new CpuFlatten(x, Allocate(x.Size));
             case ActivationLayer { Kind: ActivationKind.Relu }:
                 return new CpuRelu(x, Like(x));
             case ActivationLayer activation:
@@ -172,9 +183,20 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
                 _masks.Add(torch.empty(_maxRows, x.Size).DetachFromDisposeScope());
                 return new CpuDropout(dropout.Probability, x, _masks[^1], Generator, Like(x));
             case LayerNormLayer or BatchNorm1dLayer:
-                ArgumentOutOfRangeException.ThrowIfNotEqual(x.Size, Weight(name).Source.Spec.Elements, name);
+                ArgumentOutOfRangeException.ThrowIfNotEqual(
+                    x.Size,
+                    Weight(name).Source.Spec.Elements,
+                    name
+                );
                 var running = layer is BatchNorm1dLayer ? RunningStatistics(name) : null;
-                return new CpuNormalization(x, Weight(name), Bias(name)!, running, Like(x), Like(x));
+                return new CpuNormalization(
+                    x,
+                    Weight(name),
+                    Bias(name)!,
+                    running,
+                    Like(x),
+                    Like(x)
+                );
             default:
                 throw new NotSupportedException(
                     $"The layer type {layer.GetType().Name} is not supported at {name}."
@@ -182,14 +204,21 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
         }
     }
 
-    private CpuConvolution Convolution(string name, Conv2dLayer conv, Activations x, MaxPool2dLayer? pool)
+    private CpuConvolution Convolution(
+        string name,
+        Conv2dLayer conv,
+        Activations x,
+        MaxPool2dLayer? pool
+    )
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(x.Channels, conv.InputChannels, name);
         var height = Positions(x.Height + (2 * conv.Padding), conv.KernelSize, conv.Stride);
         var width = Positions(x.Width + (2 * conv.Padding), conv.KernelSize, conv.Stride);
         MultiplyAdds += Weight(name).Source.Spec.Elements * height * width;
 
-        var rows = pool is null ? _maxRows : CpuConvolution.GroupRows((long)conv.OutputChannels * height * width);
+        var rows = pool is null
+            ? _maxRows
+            : CpuConvolution.GroupRows((long)conv.OutputChannels * height * width);
         var convolved = new Activations(_workspace, rows, conv.OutputChannels, height, width);
         var pooling = pool is null ? null : MaxPool(pool, convolved);
         return new(conv, x, Weight(name), Bias(name), _multiplier, _workspace, convolved, pooling);
@@ -213,7 +242,8 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
     private float* Scratch(Activations like) => _workspace.Allocate((long)_maxRows * like.Size);
 
     /// <summary>Returns how many positions a sliding window takes along one side of an image.</summary>
-    private static int Positions(int side, int kernel, int stride) => ((side - kernel) / stride) + 1;
+    private static int Positions(int side, int kernel, int stride) =>
+        ((side - kernel) / stride) + 1;
 
     private CpuParameter Weight(string layer) =>
         _parameters[ParameterNames.Parameter(layer, ParameterNames.Weight)];

@@ -59,7 +59,11 @@ internal sealed class CpuNetwork : IDisposable
             return null;
 
         var compiler = new CpuLayerCompiler(network.Parameters, maxRows, MaxBytes);
-        var trunk = compiler.Add(ParameterNames.Combiner, plan.Combiner, compiler.AddEncoders(plan));
+        var trunk = compiler.Add(
+            ParameterNames.Combiner,
+            plan.Combiner,
+            compiler.AddEncoders(plan)
+        );
         var losses = new CpuLoss[plan.Heads.Count];
         for (var i = 0; i < losses.Length; i++)
         {
@@ -83,7 +87,7 @@ internal sealed class CpuNetwork : IDisposable
     public float Backward(Batch batch, long? seed)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(batch.Rows, _maxRows);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(batch.Rows, _maxRows, nameof(batch));
         if (seed is { } value)
             _compiler.Generator.manual_seed(value);
 
@@ -107,7 +111,9 @@ internal sealed class CpuNetwork : IDisposable
 
     /// <summary>Returns the last batch's gradient of a trained parameter; empty if it is frozen.</summary>
     public ReadOnlySpan<float> GradientOf(NetworkParameter parameter) =>
-        _gradients[Array.FindIndex(_parameters, own => ReferenceEquals(own.Source, parameter))].Span;
+        _gradients[
+            Array.FindIndex(_parameters, own => ReferenceEquals(own.Source, parameter))
+        ].Span;
 
     public void Dispose()
     {

@@ -30,7 +30,9 @@ internal sealed class SpanOptimizer : Optimizer
         {
             if (Trained[i].Tensor.grad is not { } gradient)
                 continue;
-            gradients[i] = FloatBuffer.Of(gradient.is_contiguous() ? gradient : gradient.contiguous());
+            gradients[i] = FloatBuffer.Of(
+                gradient.is_contiguous() ? gradient : gradient.contiguous()
+            );
 
             // The scope keeps the gradient's memory until the step ends.
             Trained[i].Tensor.grad = null;

@@ -32,7 +32,11 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
             Interval.Scores[i] +=
                 heads[i].Type is FeatureType.Representation
                     ? PairLoss.Matched(outputs[i].detach())
-                    : Score(heads[i], FloatBuffer.Of(outputs[i].detach().cpu()).Span, batch.Targets[i]);
+                    : Score(
+                        heads[i],
+                        FloatBuffer.Of(outputs[i].detach().cpu()).Span,
+                        batch.Targets[i]
+                    );
         Interval.ScoredRows += batch.Rows;
     }
 

@@ -150,7 +150,10 @@ internal static class UpdateKernels
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector512<float> Flush(Vector512<float> moments) =>
-        Vector512.AndNot(moments, Vector512.LessThan(Vector512.Abs(moments), Vector512.Create(MinMoment)));
+        Vector512.AndNot(
+            moments,
+            Vector512.LessThan(Vector512.Abs(moments), Vector512.Create(MinMoment))
+        );
 
     private static float Flush(float moment) => MathF.Abs(moment) < MinMoment ? 0 : moment;
 

@@ -29,9 +29,12 @@ internal static class TrainingBench
     {
         var parts = new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal)
         {
-            ["mlp"] = async (_, _, _) => [await SpeedAsync(options, "mlp", "MLP 784-128-10", 3_600, 1.5, stop)],
-            ["cnn"] = async (_, _, _) => [await SpeedAsync(options, "cnn", "CNN 32-64-128-10", 300, 1.2, stop)],
-            ["time-to-accuracy"] = async (_, folder, _) => [await AccuracyAsync(options, folder, stop)],
+            ["mlp"] = async (_, _, _) =>
+                [await SpeedAsync(options, "mlp", "MLP 784-128-10", 3_600, 1.5, stop)],
+            ["cnn"] = async (_, _, _) =>
+                [await SpeedAsync(options, "cnn", "CNN 32-64-128-10", 300, 1.2, stop)],
+            ["time-to-accuracy"] = async (_, folder, _) =>
+                [await AccuracyAsync(options, folder, stop)],
             ["overhead"] = async (_, _, _) => [await OverheadAsync(options, stop)],
             ["memory"] = async (_, _, _) => [await MemoryAsync(options, stop)],
         };
@@ -49,13 +52,32 @@ internal static class TrainingBench
     {
         var (ours, theirs, note) = await CompareAsync(
             options,
-            round => Task.FromResult<string[]>(["speed", model, $"{options.Scaled(steps, MinSteps)}", $"{round}", options.Data]),
+            round =>
+                Task.FromResult<string[]>([
+                    "speed",
+                    model,
+                    $"{Scaled(options, steps, MinSteps)}",
+                    $"{round}",
+                    options.Data,
+                ]),
             stop
         );
-        return BenchRow.Against($"{name}, batch 128", "examples/s", ours, theirs, largerIsBetter: true, note, goal);
+        return BenchRow.Against(
+            $"{name}, batch 128",
+            "examples/s",
+            ours,
+            theirs,
+            largerIsBetter: true,
+            note,
+            goal
+        );
     }
 
-    private static async Task<BenchRow> AccuracyAsync(BenchOptions options, string folder, CancellationToken stop)
+    private static async Task<BenchRow> AccuracyAsync(
+        BenchOptions options,
+        string folder,
+        CancellationToken stop
+    )
     {
         var target = (0.9 * options.Scale).ToString("0.00", CultureInfo.InvariantCulture);
         var (ours, theirs, note) = await CompareAsync(
@@ -68,7 +90,14 @@ internal static class TrainingBench
             },
             stop
         );
-        return BenchRow.Against($"CNN, time to {target} on the test images", "s", ours, theirs, largerIsBetter: false, note);
+        return BenchRow.Against(
+            $"CNN, time to {target} on the test images",
+            "s",
+            ours,
+            theirs,
+            largerIsBetter: false,
+            note
+        );
     }
 
     /// <summary>Measures both sides in each round. The note names the peer, or says why it has no values.</summary>
@@ -105,7 +134,7 @@ internal static class TrainingBench
         var overheads = new List<double>();
         for (var round = 1; round <= options.Rounds; round++)
         {
-            string[] rest = ["cnn", $"{options.Scaled(600, MinSteps)}", $"{round}", options.Data];
+            string[] rest = ["cnn", $"{Scaled(options, 600, MinSteps)}", $"{round}", options.Data];
             var bare = Value(await MeasureSelfAsync(["bare", .. rest], stop));
             var full = Value(await MeasureSelfAsync(["full", .. rest], stop));
             overheads.Add(100 * ((bare / full) - 1));
@@ -124,8 +153,11 @@ internal static class TrainingBench
 
     private static async Task<BenchRow> MemoryAsync(BenchOptions options, CancellationToken stop)
     {
-        var epochs = options.Scaled(50, min: 5);
-        var result = await MeasureSelfAsync(["memory", "small_cnn", $"{epochs}", "1", options.Data], stop);
+        var epochs = Scaled(options, 50, min: 5);
+        var result = await MeasureSelfAsync(
+            ["memory", "small_cnn", $"{epochs}", "1", options.Data],
+            stop
+        );
         return BenchRow.Below(
             $"Memory growth over {epochs} epochs",
             "MiB",
@@ -138,7 +170,11 @@ internal static class TrainingBench
     private static Task<JsonElement> MeasureSelfAsync(string[] arguments, CancellationToken stop) =>
         Measurement.RunSelfAsync(["training", .. arguments], WorkerEnvironment, stop);
 
-    private static Task<JsonElement> RunPeerAsync(BenchOptions options, string[] arguments, CancellationToken stop) =>
+    private static Task<JsonElement> RunPeerAsync(
+        BenchOptions options,
+        string[] arguments,
+        CancellationToken stop
+    ) =>
         Measurement.RunAsync(
             options.Python,
             [Path.Combine(AppContext.BaseDirectory, "peers", "train_torch.py"), .. arguments],
@@ -146,7 +182,10 @@ internal static class TrainingBench
             stop
         );
 
-    private static async Task<(string Note, bool CanRun)> DescribePeerAsync(BenchOptions options, CancellationToken stop)
+    private static async Task<(string Note, bool CanRun)> DescribePeerAsync(
+        BenchOptions options,
+        CancellationToken stop
+    )
     {
         const string Fix = "name a Python that has PyTorch 2.10 and NumPy with --python";
         try
@@ -162,6 +201,9 @@ internal static class TrainingBench
             return ($"{Fix} ({error.Message.ReplaceLineEndings(" ")})", false);
         }
     }
+
+    private static int Scaled(BenchOptions options, int full, int min) =>
+        Math.Max(min, (int)(full * options.Scale));
 
     private static double Value(JsonElement result)
     {

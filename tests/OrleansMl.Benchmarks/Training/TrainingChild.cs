@@ -25,7 +25,13 @@ internal static class TrainingChild
         {
             "speed" or "bare" => Speed(model, steps, seed, data, logEvery: 100, "{}"),
             "full" => Speed(model, steps, seed, data, logEvery: 20, "{ every_seconds: 5 }"),
-            "accuracy" => TimeToAccuracy(model, steps, seed, data, double.Parse(args[6], CultureInfo.InvariantCulture)),
+            "accuracy" => TimeToAccuracy(
+                model,
+                steps,
+                seed,
+                data,
+                double.Parse(args[6], CultureInfo.InvariantCulture)
+            ),
             "memory" => MemoryGrowth(model, steps, seed, data),
             "start" => Start(model, steps, seed, data, args[5]),
             _ => throw new ArgumentOutOfRangeException(nameof(args), what, "unknown measurement"),

@@ -70,13 +70,32 @@ public sealed class CpuNetworkTests
         var plan = Plans.All["several heads"];
         HeadPlan[] heads =
         [
-            plan.Heads[0] with { ClassWeights = [1, 2, 0.5f, 3, 1], LabelSmoothing = 0.1f, Weight = 2 },
-            plan.Heads[1] with { ClassWeights = [0.5f, 3], LabelSmoothing = 0.2f },
-            plan.Heads[2] with { Loss = loss, HuberDelta = 4.3f, Share = 0.8f, TargetShift = loss is LossKind.Huber ? 20 : 2, Weight = 0.5f },
+            plan.Heads[0] with
+            {
+                ClassWeights = [1, 2, 0.5f, 3, 1],
+                LabelSmoothing = 0.1f,
+                Weight = 2,
+            },
+            plan.Heads[1] with
+            {
+                ClassWeights = [0.5f, 3],
+                LabelSmoothing = 0.2f,
+            },
+            plan.Heads[2] with
+            {
+                Loss = loss,
+                HuberDelta = 4.3f,
+                Share = 0.8f,
+                TargetShift = loss is LossKind.Huber ? 20 : 2,
+                Weight = 0.5f,
+            },
         ];
 
         AssertSameAsAutograd(
-            plan with { Heads = heads },
+            plan with
+            {
+                Heads = heads,
+            },
             change: batch =>
                 soft
                     ? batch with
@@ -100,7 +119,10 @@ public sealed class CpuNetworkTests
             plan,
             change: batch => batch with { Targets = [batch.Targets[0].remainder(2).mul(3)] },
             isFrozen: name => name.StartsWith("combiner", StringComparison.Ordinal),
-            present: [[0, 2, 3]]
+            present:
+            [
+                [0, 2, 3],
+            ]
         );
     }
 
@@ -109,7 +131,11 @@ public sealed class CpuNetworkTests
     [InlineData("resnet", 16, 1)]
     [InlineData("cnn", 1_000_000, 1)]
     [InlineData("cnn", 15_000, 2)]
-    public void Other_layers_and_large_steps_are_left_to_libtorch(string name, int rows, int threads)
+    public void Other_layers_and_large_steps_are_left_to_libtorch(
+        string name,
+        int rows,
+        int threads
+    )
     {
         using var parameters = NetworkParameters.Initialize(Plans.All[name], 1, torch.CPU);
 

@@ -33,7 +33,8 @@ public sealed class MatrixMultiplierTests
             {
                 var (row, column) = Math.DivRem(i, columns);
                 for (var k = 0; k < depth; k++)
-                    expected[i] += 2 * leftValues[(row * depth) + k] * rightValues[(k * columns) + column];
+                    expected[i] +=
+                        2 * leftValues[(row * depth) + k] * rightValues[(k * columns) + column];
             }
 
             multiplier.AddProduct<Avx512Width, Vector512<float>>(left, right, target);

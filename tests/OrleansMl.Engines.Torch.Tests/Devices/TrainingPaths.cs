@@ -42,6 +42,7 @@ internal sealed class TrainingPaths : IDisposable
             {{Outputs}}
             {{Steps}}{{Sgd}}, gradient_clipping: { norm: 0.5 } }
             """,
+        // With the default epsilon, Adam would turn the rounding error of gradients that cancel into a full step.
         ["regression"] = $$"""
             input_features: [{ name: city, type: category }]
             combiner: { hidden: [4], activation: silu }
@@ -49,7 +50,7 @@ internal sealed class TrainingPaths : IDisposable
               - { name: spent, type: number, loss: { type: huber } }
               - { name: age, type: number, loss: { type: mean_absolute } }
               - { name: visits, type: number, loss: { type: quantile, quantile: 0.8 } }
-            {{Steps}}optimizer: { type: adamw, weight_decay: 0.1 }, gradient_clipping: { value: 0.1 } }
+            {{Steps}}optimizer: { type: adamw, weight_decay: 0.1, epsilon: 0.001 }, gradient_clipping: { value: 0.1 } }
             """,
         ["batch-norm"] =
             Inputs

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Runtime.CompilerServices;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Engines.Torch.Datasets;
@@ -155,34 +156,70 @@ internal sealed unsafe class CpuConvolution : CpuLayer
     private void MovePatches(in Matrix images, int first, in Matrix patches, bool toImages)
     {
         var (kernel, stride, padding) = (_layer.KernelSize, _layer.Stride, _layer.Padding);
-        var (channels, height, width) = (_input.Channels, _input.Height, _input.Width);
-        var (image, pixel) = Math.DivRem(first, _convolved.Height * _convolved.Width);
-        var (y, x) = Math.DivRem(pixel, _convolved.Width);
-        for (var row = 0; row < patches.Rows; row++)
+        var (height, width) = (_convolved.Height, _convolved.Width);
+        var lastInside = (_input.Width - kernel + padding) / stride;
+        for (int row = 0, count; row < patches.Rows; row += count)
         {
+            var (image, pixel) = Math.DivRem(first + row, height * width);
+            var (y, x) = Math.DivRem(pixel, width);
             var (top, left) = ((y * stride) - padding, (x * stride) - padding);
-            var (fromY, toY) = (Math.Max(0, top), Math.Min(height, top + kernel));
-            var (fromX, toX) = (Math.Max(0, left), Math.Min(width, left + kernel));
-            if (!toImages && (toY - fromY < kernel || toX - fromX < kernel))
-                VectorMath.Clear(patches[row], _patchSize);
-
-            var inImage = images[image] + (((fromY * width) + fromX) * channels);
-            var inPatch = patches[row] + ((((fromY - top) * kernel) + fromX - left) * channels);
-            var run = (toX - fromX) * channels;
-            for (var line = fromY; line < toY; line++)
+            var isInside =
+                Math.Min(top, left) >= 0
+                && top + kernel <= _input.Height
+                && left + kernel <= _input.Width;
+            if (isInside && !toImages)
             {
-                if (toImages)
-                    VectorMath.Add(inPatch, inImage, run);
-                else
-                    VectorMath.Copy(inImage, inPatch, run);
-                inImage += width * channels;
-                inPatch += kernel * channels;
+                count = Math.Min(lastInside - x + 1, patches.Rows - row);
+                CopyInnerPatches(images[image] + Offset(top, left), patches[row], count);
+                continue;
             }
 
-            if (++x == _convolved.Width)
-                (x, y) = (0, y + 1);
-            if (y == _convolved.Height)
-                (y, image) = (0, image + 1);
+            count = Math.Min(toImages ? width - x : 1, patches.Rows - row);
+            for (var i = 0; i < count; i++)
+                MovePatch(images[image], top, left + (i * stride), patches[row + i], toImages);
         }
     }
+
+    /// <summary>Copies the patches of neighboring pixels that do not touch the padding.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private void CopyInnerPatches(float* corner, float* target, int count)
+    {
+        var (kernel, line) = (_layer.KernelSize, Offset(1, 0));
+        var (run, step) = (Offset(0, kernel), Offset(0, _layer.Stride));
+        for (; count > 0; count--, corner += step)
+        {
+            var source = corner;
+            for (var y = 0; y < kernel; y++, source += line, target += run)
+            {
+                // What the last vector writes beyond this run is overwritten by the next.
+                for (nint i = 0; i < run; i += Vector<float>.Count)
+                    Vector.Load(source + i).Store(target + i);
+            }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private void MovePatch(float* image, int top, int left, float* patch, bool toImage)
+    {
+        var kernel = _layer.KernelSize;
+        var (fromY, toY) = (Math.Max(0, top), Math.Min(_input.Height, top + kernel));
+        var (fromX, toX) = (Math.Max(0, left), Math.Min(_input.Width, left + kernel));
+        if (!toImage)
+            VectorMath.Clear(patch, _patchSize);
+
+        var (run, imageLine, patchLine) = (Offset(0, toX - fromX), Offset(1, 0), Offset(0, kernel));
+        image += Offset(fromY, fromX);
+        patch += ((fromY - top) * patchLine) + Offset(0, fromX - left);
+        for (var y = fromY; y < toY; y++, image += imageLine, patch += patchLine)
+        {
+            if (toImage)
+                VectorMath.Add(patch, image, run);
+            else
+                VectorMath.Copy(image, patch, run);
+        }
+    }
+
+    /// <summary>Returns the position of a pixel's first channel in an input image.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private nint Offset(int y, int x) => ((y * _input.Width) + x) * _input.Channels;
 }

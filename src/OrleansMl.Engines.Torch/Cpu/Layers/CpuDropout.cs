@@ -36,5 +36,11 @@ internal sealed unsafe class CpuDropout(
         AddKept(Output.Gradients(batch.Rows), input.Gradients(batch.Rows));
 
     private void AddKept(in Matrix source, in Matrix target) =>
-        VectorMath.AddProduct(source.Data, _kept.Data, _scale, target.Data, source.Rows * input.Size);
+        VectorMath.AddProduct(
+            source.Data,
+            _kept.Data,
+            _scale,
+            target.Data,
+            source.Rows * input.Size
+        );
 }

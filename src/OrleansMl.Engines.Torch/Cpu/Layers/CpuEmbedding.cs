@@ -25,7 +25,8 @@ internal sealed unsafe class CpuEmbedding(
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(
                 (ulong)indices[row],
-                (ulong)layer.Count
+                (ulong)layer.Count,
+                nameof(batch)
             );
             VectorMath.Copy(table.Values + (indices[row] * width), values[row] + column, width);
         }

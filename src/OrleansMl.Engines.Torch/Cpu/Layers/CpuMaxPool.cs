@@ -28,7 +28,11 @@ internal sealed unsafe class CpuMaxPool(
     public void Pool(in Matrix images, int first)
     {
         var pooled = Output.Values(first + images.Rows).Data;
-        var (channels, line, at) = (input.Channels, input.Width * input.Channels, first * Output.Size);
+        var (channels, line, at) = (
+            input.Channels,
+            input.Width * input.Channels,
+            first * Output.Size
+        );
         for (var row = 0; row < images.Rows; row++)
         {
             var image = images[row];
@@ -39,7 +43,14 @@ internal sealed unsafe class CpuMaxPool(
                 {
                     // The lanes beyond the last channel are overwritten by the next pixel.
                     for (var c = 0; c < channels; c += Vector<float>.Count)
-                        PoolWindow(image, corner + c, line, channels, pooled + at + c, winners + at + c);
+                        PoolWindow(
+                            image,
+                            corner + c,
+                            line,
+                            channels,
+                            pooled + at + c,
+                            winners + at + c
+                        );
                     corner += layer.Stride * channels;
                 }
             }
@@ -62,7 +73,14 @@ internal sealed unsafe class CpuMaxPool(
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void PoolWindow(float* image, int corner, int line, int channels, float* value, int* winner)
+    private void PoolWindow(
+        float* image,
+        int corner,
+        int line,
+        int channels,
+        float* value,
+        int* winner
+    )
     {
         var best = Vector.Create(float.NegativeInfinity);
         var position = Vector.Create(corner);
@@ -72,7 +90,8 @@ internal sealed unsafe class CpuMaxPool(
             for (int x = 0, at = corner; x < kernel; x++, at += channels)
             {
                 var candidate = Vector.Load(image + at);
-                var wins = Vector.GreaterThan(candidate, best) | ~Vector.Equals(candidate, candidate);
+                var wins =
+                    Vector.GreaterThan(candidate, best) | ~Vector.Equals(candidate, candidate);
                 best = Vector.ConditionalSelect(wins, candidate, best);
                 position = Vector.ConditionalSelect(wins, Vector.Create(at), position);
             }

@@ -53,7 +53,10 @@ internal sealed unsafe class CpuNormalization(
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override void Backward(Batch batch)
     {
-        var (values, scaled) = (standardized.Values(batch.Rows), standardized.Gradients(batch.Rows));
+        var (values, scaled) = (
+            standardized.Values(batch.Rows),
+            standardized.Gradients(batch.Rows)
+        );
         var gradients = Output.Gradients(batch.Rows);
         gradients.AddTo(bias.Gradient.Data, stride: 0);
         scaled.Fill(null);
@@ -64,7 +67,11 @@ internal sealed unsafe class CpuNormalization(
         }
 
         if (input.NeedsGradient)
-            AddInputGradients(ByGroup(values), ByGroup(scaled), ByGroup(input.Gradients(batch.Rows)));
+            AddInputGradients(
+                ByGroup(values),
+                ByGroup(scaled),
+                ByGroup(input.Gradients(batch.Rows))
+            );
     }
 
     /// <summary>Returns a view with one row for each group of values that is standardized together.</summary>
