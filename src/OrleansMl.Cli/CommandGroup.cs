@@ -1,6 +1,4 @@
-using System.CommandLine;
-
 namespace OrleansMl.Cli;
 
 /// <summary>Top-level commands that <c>oml --help</c> lists under one heading.</summary>
-internal sealed record CommandGroup(string Title, IReadOnlyList<Command> Commands);
+internal sealed record CommandGroup(string Title, IReadOnlyList<CommandEntry> Commands);

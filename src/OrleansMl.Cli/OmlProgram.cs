@@ -27,7 +27,8 @@ internal sealed class OmlProgram(CliEnvironment environment)
     /// <returns>The exit code, see <see cref="ExitCodes"/>.</returns>
     public async Task<int> RunAsync(IReadOnlyList<string> args, CancellationToken cancellationToken)
     {
-        var result = Build().Parse(InstalledExamples.Place(args, AppContext.BaseDirectory));
+        var root = args is [var name, ..] ? BuildFor(name) : Build();
+        var result = root.Parse(InstalledExamples.Place(args, AppContext.BaseDirectory));
         if (result.Action is ParseErrorAction error)
             // The message alone: a screen of help would hide it.
             error.ShowHelp = false;
@@ -46,7 +47,20 @@ internal sealed class OmlProgram(CliEnvironment environment)
     }
 
     /// <summary>All commands.</summary>
-    public static RootCommand Build()
+    public static RootCommand Build() => Build(Groups());
+
+    /// <summary>Builds only the top-level command of that name, because building all of them slows every start. Any other word gets all.</summary>
+    public static RootCommand BuildFor(string name)
+    {
+        foreach (var group in Groups())
+        {
+            if (group.Commands.FirstOrDefault(entry => entry.Name == name) is { } named)
+                return Build([group with { Commands = [named] }]);
+        }
+        return Build();
+    }
+
+    private static RootCommand Build(CommandGroup[] groups)
     {
         var root = new RootCommand(
             "oml: import data, train, register and serve models on an OrleansMl cluster."
@@ -57,9 +71,8 @@ internal sealed class OmlProgram(CliEnvironment environment)
             GlobalOptions.Json,
             GlobalOptions.NoColor,
         };
-        var groups = BuildGroups();
-        foreach (var command in groups.SelectMany(group => group.Commands))
-            root.Subcommands.Add(command);
+        foreach (var entry in groups.SelectMany(group => group.Commands))
+            root.Subcommands.Add(entry.Build());
 
         root.Examples(
             "oml up                                        start a single-process cluster",
@@ -72,71 +85,71 @@ internal sealed class OmlProgram(CliEnvironment environment)
         return root;
     }
 
-    private static CommandGroup[] BuildGroups() =>
+    private static CommandGroup[] Groups() =>
         [
             new(
                 "Data and features",
                 [
-                    DatasetCommand.Build(),
-                    FeatureCommand.Build(),
-                    LabelCommand.Build(),
-                    LineageCommand.Build(),
+                    new("dataset", DatasetCommand.Build),
+                    new("feature", FeatureCommand.Build),
+                    new("label", LabelCommand.Build),
+                    new("lineage", LineageCommand.Build),
                 ]
             ),
             new(
                 "Training",
                 [
-                    AutoCommand.Build(),
-                    TrainCommand.Build(),
-                    SearchCommand.Build(),
-                    NotebookCommand.Build(),
-                    ScriptCommand.Build(),
-                    RunsCommand.Build(),
-                    ExperimentCommand.Build(),
-                    EvaluateCommand.Build(),
-                    FlCommand.Build(),
+                    new("auto", AutoCommand.Build),
+                    new("train", TrainCommand.Build),
+                    new("search", SearchCommand.Build),
+                    new("notebook", NotebookCommand.Build),
+                    new("script", ScriptCommand.Build),
+                    new("runs", RunsCommand.Build),
+                    new("experiment", ExperimentCommand.Build),
+                    new("evaluate", EvaluateCommand.Build),
+                    new("fl", FlCommand.Build),
                 ]
             ),
             new(
                 "Models and predictions",
                 [
-                    ModelCommand.Build(),
-                    PredictCommand.Build(),
-                    FeedbackCommand.Build(),
-                    PipelineCommand.Build(),
-                    BatchCommand.Build(),
-                    JobCommand.Build(),
+                    new("model", ModelCommand.Build),
+                    new("predict", PredictCommand.Build),
+                    new("feedback", FeedbackCommand.Build),
+                    new("pipeline", PipelineCommand.Build),
+                    new("batch", BatchCommand.Build),
+                    new("job", JobCommand.Build),
                 ]
             ),
             new(
                 "Automation",
                 [
-                    FlowCommand.Build(),
-                    ScheduleCommand.Build(),
-                    TopicCommand.Build(),
-                    SubscriptionCommand.Build(),
-                    WorkCommand.Build(),
+                    new("flow", FlowCommand.Build),
+                    new("schedule", ScheduleCommand.Build),
+                    new("topic", TopicCommand.Build),
+                    new("subscription", SubscriptionCommand.Build),
+                    new("work", WorkCommand.Build),
                 ]
             ),
             new(
                 "Cluster",
                 [
-                    UpCommand.Build(),
-                    DownCommand.Build(),
-                    StatusCommand.Build(),
-                    DoctorCommand.Build(),
-                    UpgradeCommand.Build(),
+                    new("up", UpCommand.Build),
+                    new("down", DownCommand.Build),
+                    new("status", StatusCommand.Build),
+                    new("doctor", DoctorCommand.Build),
+                    new("upgrade", UpgradeCommand.Build),
                 ]
             ),
             new(
                 "Security",
                 [
-                    ProjectCommand.Build(),
-                    KeyCommand.Build(),
-                    TokenCommand.Build(),
-                    AuditCommand.Build(),
+                    new("project", ProjectCommand.Build),
+                    new("key", KeyCommand.Build),
+                    new("token", TokenCommand.Build),
+                    new("audit", AuditCommand.Build),
                 ]
             ),
-            new("Shell", [CompletionCommand.Build()]),
+            new("Shell", [new("completion", CompletionCommand.Build)]),
         ];
 }

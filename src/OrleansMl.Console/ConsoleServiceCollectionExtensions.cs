@@ -67,6 +67,8 @@ public static class ConsoleServiceCollectionExtensions
         services.AddSingleton<Schedules.ScheduleReader>();
         services.AddSingleton<Projects.QuotaReader>();
         services.AddSingleton<Problems.ClusterProblems>();
+        // Otherwise SignalR compiles about 90 expression trees at startup, for return types that Blazor's hub does not use.
+        AppContext.SetSwitch("Microsoft.AspNetCore.SignalR.Hub.IsCustomAwaitableSupported", false);
         services.AddRazorComponents().AddInteractiveServerComponents();
         services
             .AddOptions<CircuitOptions>()

@@ -159,6 +159,17 @@ public sealed class OmlProgramTests
     }
 
     [Fact]
+    public void A_command_line_builds_only_the_command_that_it_names() =>
+        Assert.All(
+            OmlProgram.Build().Subcommands,
+            command =>
+                Assert.Equal(
+                    command.Name,
+                    Assert.Single(OmlProgram.BuildFor(command.Name).Subcommands).Name
+                )
+        );
+
+    [Fact]
     public async Task The_help_lists_commands_under_their_task()
     {
         var run = await CliRun.Of(null, "", false, Token, "--help");
