@@ -17,6 +17,7 @@ using OrleansMl.Engines.Torch.Privacy;
 using OrleansMl.Engines.Torch.Reports;
 using OrleansMl.Engines.Torch.Screening;
 using OrleansMl.Engines.Torch.Solving;
+using OrleansMl.Engines.Torch.Solving.KernelRidge;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;
@@ -207,6 +208,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                     events!
                 )
             : isFitted ? Fit()
+            : plan.Model.IsKernel() ? new KernelTrainer(job, plan, Load(plan), course, _time, batcher.Value)
             : plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
                 ? new NewtonTrainer(job, plan, Load(plan), course, _time, batcher.Value)
             : new Trainer(job, plan, Load(plan), course, _time, batcher.Value, rounds, record);

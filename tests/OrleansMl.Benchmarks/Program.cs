@@ -1,4 +1,5 @@
 using OrleansMl.Benchmarks;
+using OrleansMl.Benchmarks.Auto;
 using OrleansMl.Benchmarks.Capacity;
 using OrleansMl.Benchmarks.Code;
 using OrleansMl.Benchmarks.Datasets;

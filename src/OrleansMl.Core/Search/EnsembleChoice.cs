@@ -1,83 +1,82 @@
-using OrleansMl.Core.Training.Metrics;
-
 namespace OrleansMl.Core.Search;
 
 /// <summary>
-/// Chooses models whose mean answer is better than each of them: again and again the one that helps most, which may be chosen several times
-/// (Caruana et al. 2004). Judged by answers to rows that none of them had learnt.
+/// Greedy ensemble selection (Caruana et al. 2004): repeatedly adds the model that lowers the loss of the mean prediction most. A
+/// model may be added several times, which gives it more weight. The loss is that of out-of-fold predictions.
 /// </summary>
 internal sealed class EnsembleChoice
 {
-    private const int Rounds = 20;
-    private const double Least = 1e-15;
+    private const int Rounds = 12;
+    private const double MinProbability = 1e-15;
 
-    /// <summary>What a model must add, as a share of the loss: less is luck.</summary>
-    private const double Worth = 1e-4;
+    /// <summary>The fraction of the loss that a larger ensemble must save.</summary>
+    private const double MinGain = 1e-3;
 
-    private readonly IReadOnlyList<float[]> _answers;
-    private readonly float[] _truths;
-    private readonly int _classes;
+    /// <summary>By candidate and row: the error of a number, or the probability of the true class.</summary>
+    private readonly double[][] _outcomes;
     private readonly bool _isNumber;
 
     /// <summary>Prepares to choose.</summary>
     /// <param name="answers">Of each candidate: probabilities by row and class, that of true, or numbers; NaN where there is none.</param>
-    /// <param name="truths">What is true, a row: a class, 0 or 1, or a number.</param>
+    /// <param name="truths">Each row's class, 0 or 1, or number.</param>
     /// <param name="isNumber">Whether numbers are predicted, and not classes.</param>
     public EnsembleChoice(IReadOnlyList<float[]> answers, float[] truths, bool isNumber)
     {
-        (_answers, _truths, _isNumber) = (answers, truths, isNumber);
-        _classes = answers[0].Length / Math.Max(1, truths.Length);
+        _isNumber = isNumber;
+        var classes = answers[0].Length / Math.Max(1, truths.Length);
+        var rows = Enumerable
+            .Range(0, truths.Length)
+            .Where(row => answers.Any(answer => !float.IsNaN(answer[row * classes])))
+            .ToArray();
+        _outcomes = [.. answers.Select(answer => Array.ConvertAll(rows, row => Outcome(answer, row)))];
+
+        double Outcome(float[] answer, int row)
+        {
+            if (isNumber)
+                return (double)answer[row] - truths[row];
+            if (classes > 1)
+                return answer[(row * classes) + (int)truths[row]];
+            return truths[row] < 0.5f ? 1.0 - answer[row] : answer[row];
+        }
     }
 
-    /// <summary>How often each candidate is chosen.</summary>
-    /// <param name="most">The most different ones.</param>
+    /// <summary>Returns how often each candidate is chosen.</summary>
+    /// <param name="most">The most distinct candidates.</param>
     public int[] Choose(int most)
     {
-        var counts = new int[_answers.Count];
-        var sum = new double[_answers[0].Length];
-        var best = double.PositiveInfinity;
-        for (var round = 0; round < Rounds; round++)
+        var counts = new int[_outcomes.Length];
+        var sum = new double[_outcomes[0].Length];
+        var (best, bestLoss) = (counts.ToArray(), double.MaxValue);
+
+        // A round without a gain does not end the selection: a weaker model may help only with a small weight.
+        for (var round = 1; round <= Rounds; round++)
         {
-            var (next, loss) = (-1, double.PositiveInfinity);
-            for (var i = 0; i < counts.Length; i++)
-            {
-                if (counts[i] == 0 && counts.Count(count => count > 0) >= most)
-                    continue;
-                var here = Loss(sum, _answers[i], round + 1);
-                if (here < loss)
-                    (next, loss) = (i, here);
-            }
-            if (
-                next < 0
-                || !(loss < best - (Worth * Math.Abs(best == double.PositiveInfinity ? 0 : best)))
-            )
+            var isFull = counts.Count(count => count > 0) >= most;
+            var (loss, next) = Enumerable
+                .Range(0, counts.Length)
+                .Where(i => counts[i] > 0 || !isFull)
+                .Min(i => (Loss(sum, _outcomes[i], round), i));
+            if (double.IsPositiveInfinity(loss))
                 break;
-            best = loss;
+
             counts[next]++;
-            for (var i = 0; i < sum.Length; i++)
-                sum[i] += _answers[next][i];
+            for (var row = 0; row < sum.Length; row++)
+                sum[row] += _outcomes[next][row];
+            if (loss < bestLoss - (MinGain * Math.Abs(bestLoss)))
+                (best, bestLoss) = (counts.ToArray(), loss);
         }
-        return counts;
+        return best;
     }
 
-    /// <summary>The loss of the mean of what is summed up and one answer more.</summary>
-    private double Loss(double[] sum, float[] more, int count)
+    /// <summary>Returns the loss of the mean of a sum and one more prediction; infinite if a prediction is missing.</summary>
+    private double Loss(double[] sum, double[] more, int count)
     {
-        var (loss, rows) = (0.0, 0);
-        for (var row = 0; row < _truths.Length; row++)
+        var loss = 0.0;
+        for (var row = 0; row < sum.Length; row++)
         {
-            var place = (row * _classes) + (_isNumber || _classes == 1 ? 0 : (int)_truths[row]);
-            var answer = (sum[place] + more[place]) / count;
-            // Not each row was answered.
-            if (double.IsNaN(answer))
-                continue;
-            rows++;
-            loss += _isNumber
-                ? (answer - _truths[row]) * (answer - _truths[row])
-                : -Math.Log(
-                    Math.Max(Least, _classes == 1 && _truths[row] < 0.5f ? 1 - answer : answer)
-                );
+            var mean = (sum[row] + more[row]) / count;
+            loss += _isNumber ? mean * mean : -Math.Log(Math.Max(MinProbability, mean));
         }
-        return rows == 0 ? double.PositiveInfinity : loss / rows;
+        return sum.Length == 0 || double.IsNaN(loss) ? double.PositiveInfinity : loss / sum.Length;
     }
 }

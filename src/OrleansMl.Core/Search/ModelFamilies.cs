@@ -16,6 +16,7 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     public const string Trees = "trees";
     public const string ExtraTrees = "extra trees";
     public const string Network = "network";
+    public const string Kernel = "kernel";
 
     /// <summary>The boosting iterations of a quick default.</summary>
     public const int QuickIterations = 100;
@@ -43,6 +44,8 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     {
         if (space.StartsWith(Trees, StringComparison.Ordinal))
             return ModelFamily.BoostedTrees + space[Trees.Length..];
+        if (space.StartsWith(Kernel, StringComparison.Ordinal))
+            return ModelFamily.Kernel + space[Kernel.Length..];
         if (space.StartsWith(Network, StringComparison.Ordinal))
             return ModelFamily.Network + space[Network.Length..];
         return space.StartsWith(Linear, StringComparison.Ordinal)
@@ -79,6 +82,12 @@ internal sealed class ModelFamilies(string head, TableCost cost)
             families.Add(
                 (LinearModels(), TableCost.TorchLoadSeconds + (folds * cost.LinearSeconds))
             );
+        if (cost.Features <= KernelFamily.MaxFeatures)
+        {
+            var kernels = new KernelFamily(head, cost);
+            families.Add((kernels.Create(secondsPerFold), TableCost.TorchLoadSeconds + (folds * kernels.QuickSeconds)));
+        }
+
         return
         [
             .. families

@@ -45,6 +45,16 @@ internal static class SearchCoverage
                 ],
             };
 
+        if (state.IsAnytime && spaces.All(space => space.Family != ModelFamilies.Kernel))
+            state = state with
+            {
+                Notes =
+                [
+                    .. state.Notes,
+                    $"Kernel models were left out of the search, because the inputs have more than {KernelFamily.MaxFeatures} features after encoding.",
+                ],
+            };
+
         var untried = FindUntried(state, spaces);
         if (untried.Count == 0)
             return state;

@@ -34,15 +34,17 @@ internal sealed class SearchPlan(
     public SearchTrial? Next(IReadOnlyList<SearchTrial> trials)
     {
         var number = trials.Count + 1;
-        var known = trials.Take(Math.Max(0, number - _window)).ToList();
-        if (known.Any(trial => !trial.IsEnded))
-            return null;
         var place = number - 1;
         foreach (var (space, values) in Begin())
         {
             if (place-- == 0)
                 return Of(space, values);
         }
+
+        var known = trials.Take(Math.Max(0, number - _window)).ToList();
+        if (known.Any(trial => !trial.IsEnded))
+            return null;
+
         var random = SplitMix64.For(seed, RandomPurpose.Search, number);
         for (var i = 0; i < Tries; i++)
         {
@@ -79,7 +81,7 @@ internal sealed class SearchPlan(
             };
     }
 
-    /// <summary>Whether a trial that answered the first part goes on: it is among the best third of those up to it.</summary>
+    /// <summary>Whether a trial that answered the first part goes on: it is the best of its space, or among the best third of those up to it.</summary>
     /// <returns>Null: an earlier one hasn't got there.</returns>
     public bool? SurvivesPruning(SearchTrial trial, IReadOnlyList<SearchTrial> trials)
     {
@@ -87,6 +89,11 @@ internal sealed class SearchPlan(
         if (before.Any(other => other.Folds == 0 && other.Error is null))
             return null;
         var ranked = Rank(before.Select(AtFirstFold)).ToList();
+
+        // The best trial of each model family is a candidate for the ensemble.
+        if (ranked.Find(other => other.Space == trial.Space)?.Number == trial.Number)
+            return true;
+
         return ranked.FindIndex(other => other.Number == trial.Number)
             < Math.Max(Halving, (ranked.Count + Halving - 1) / Halving);
     }

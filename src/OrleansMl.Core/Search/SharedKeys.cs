@@ -22,8 +22,6 @@ internal sealed class SharedKeys
         (_ask, _dataset, _model) = (ask, dataset, model);
         _time = ask.Time ?? dataset.Splits.Time;
         Outputs = [.. TargetChooser.Choose(dataset, ask.Targets, findsTags: true)];
-        Cost = TableCost.Of(dataset, Outputs);
-        Folds = SearchFolds.For(ask, dataset, isAnytime ? Cost : null);
 
         // Every validated group is new to the model, so its identifier can only be memorized.
         _except =
@@ -41,6 +39,8 @@ internal sealed class SharedKeys
                 )
                 .Where(choice => choice.Type is not null),
         ];
+        Cost = TableCost.Of(dataset, Outputs, _inputs);
+        Folds = SearchFolds.For(ask, dataset, isAnytime ? Cost : null);
     }
 
     public IReadOnlyList<(string Column, string Name, FeatureType Type)> Outputs { get; }

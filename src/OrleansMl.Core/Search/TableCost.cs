@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Search;
@@ -15,8 +16,17 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
     /// <summary>The seconds that loading LibTorch takes, which trees do not need.</summary>
     public const double TorchLoadSeconds = 1;
 
+    /// <summary>The trend, months, weekdays and hours of a date.</summary>
+    private const int DateFeatures = 44;
+
+    /// <summary>What a text, an image or a category with uncounted values counts as.</summary>
+    private const int ManyFeatures = 10_000;
+
     /// <summary>Rows × inputs × classes up to which a linear model is solved in seconds.</summary>
     private const long SolvableWork = 250_000_000;
+
+    /// <summary>The input features after one-hot encoding.</summary>
+    public int Features { get; init; } = Columns;
 
     /// <summary>Whether a linear model is worth trying.</summary>
     public bool IsSolvable => Rows * Math.Max(8, Columns) * Classes <= SolvableWork;
@@ -32,7 +42,8 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
     /// <summary>Measures a table.</summary>
     public static TableCost Of(
         DatasetManifest dataset,
-        IEnumerable<(string Column, string Name, FeatureType Type)> outputs
+        IEnumerable<(string Column, string Name, FeatureType Type)> outputs,
+        IEnumerable<ColumnChoice> inputs
     ) =>
         new(
             DefaultSpaces.LearntRows(dataset),
@@ -45,7 +56,10 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
                         .Max(column => column.Values.Count)
                     : 1
             )
-        );
+        )
+        {
+            Features = inputs.Sum(input => FeaturesOf(dataset, input)),
+        };
 
     /// <summary>Rounds a budget to 12, 24, 48, … seconds, so that the second that an import takes rarely changes the trials.</summary>
     public static double NominalSeconds(TimeSpan budget) =>
@@ -53,4 +67,14 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
 
     /// <summary>Returns the seconds of one optimizer step of a small network.</summary>
     public double StepSeconds(int batch) => 3e-4 + (batch * (100 + Columns) * 1.5e-8);
+
+    private static int FeaturesOf(DatasetManifest dataset, ColumnChoice input) =>
+        input.Type switch
+        {
+            FeatureType.Number or FeatureType.Binary => 1,
+            FeatureType.Date => DateFeatures,
+            FeatureType.Category => 2 + (SearchFolds.CountValues(dataset, input.Column) ?? ManyFeatures),
+            FeatureType.Vector => dataset.Schema.Single(column => column.Name == input.Column).Shape[0],
+            _ => ManyFeatures,
+        };
 }

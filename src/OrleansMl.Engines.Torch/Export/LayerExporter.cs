@@ -1,5 +1,6 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
+using OrleansMl.Engines.Torch.Export.Ir;
 using static OrleansMl.Engines.Torch.Export.GraphWriter;
 
 namespace OrleansMl.Engines.Torch.Export;
@@ -23,6 +24,7 @@ internal sealed class LayerExporter(GraphWriter graph, Func<string, NamedParamet
                 WithBias(x, prefix, linear.Bias),
                 [Integer("transB", 1)]
             ),
+            KernelLayer => Kernel(x, prefix),
             Conv2dLayer convolution => graph.Node(
                 "Conv",
                 WithBias(x, prefix, convolution.Bias),
@@ -106,6 +108,46 @@ internal sealed class LayerExporter(GraphWriter graph, Func<string, NamedParamet
         var erf = graph.Node("Erf", [graph.Node("Mul", [x, graph.Floats([], 1 / MathF.Sqrt(2))])]);
         var twoPhi = graph.Node("Add", [erf, graph.Floats([], 1)]);
         return graph.Node("Mul", [graph.Node("Mul", [x, graph.Floats([], 0.5f)]), twoPhi]);
+    }
+
+    private string Kernel(string x, string prefix)
+    {
+        var rows = graph.Node("MatMul", [Widen(x), Wide(ParameterNames.Projection)]);
+        var centers = Wide(ParameterNames.Centers);
+        var lengths = graph.Node(
+            "Add",
+            [SquaredLengths(rows, keepsColumn: true), SquaredLengths(centers, keepsColumn: false)]
+        );
+        var squares = graph.Node(
+            "Gemm",
+            [rows, centers, lengths],
+            [Real("alpha", -2), Integer("transB", 1)]
+        );
+        var distances = graph.Node(
+            "Sqrt",
+            [graph.Node("Max", [squares, graph.Double(KernelLayer.MinSquaredDistance)])]
+        );
+
+        var decay = graph.Node("Exp", [graph.Node("Neg", [distances])]);
+        var similarities = graph.Node("Mul", [graph.Node("Add", [distances, graph.Double(1)]), decay]);
+        var scores = graph.Node(
+            "Gemm",
+            [similarities, Wide(ParameterNames.Weight)],
+            [Integer("transB", 1)]
+        );
+        return graph.Node("Cast", [scores], [Integer("to", (long)TensorProto.Types.DataType.Float)]);
+
+        string Wide(string name) => Widen(Parameter(prefix, name));
+
+        string Widen(string value) =>
+            graph.Node("Cast", [value], [Integer("to", (long)TensorProto.Types.DataType.Double)]);
+
+        string SquaredLengths(string matrix, bool keepsColumn) =>
+            graph.Node(
+                "ReduceSumSquare",
+                [matrix],
+                [IntegerList("axes", 1), Integer("keepdims", keepsColumn ? 1 : 0)]
+            );
     }
 
     private string Flatten(string x) => graph.Node("Flatten", [x], [Integer("axis", 1)]);

@@ -5,6 +5,7 @@ using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Export.Trees;
 using OrleansMl.Engines.Torch.Fitting.Trees;
+using OrleansMl.Engines.Torch.Solving.KernelRidge;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;
@@ -34,7 +35,7 @@ internal sealed class NetworkTrainer(
 
     /// <summary>Returns whether <see cref="Learn"/> uses LibTorch for a model. Other models can train on any thread.</summary>
     public static bool NeedsTorch(TrainingPlan plan) =>
-        plan.Model.Trees is null && plan.Trainer.Optimizer.Kind is not OptimizerKind.Newton;
+        plan.Model.IsKernel() || (plan.Model.Trees is null && plan.Trainer.Optimizer.Kind is not OptimizerKind.Newton);
 
     /// <summary>Returns whether a table is too small for several threads to share one model's training.</summary>
     public static bool IsSmall(SplitTable rows) =>
@@ -98,8 +99,10 @@ internal sealed class NetworkTrainer(
         );
         var alone = plan with { Checkpoints = new CheckpointConfig { EverySteps = long.MaxValue } };
         var part = job with { ResumeFrom = null };
-        var training = new Trainer(part, alone, tables, observer, time, batcher(), record: record);
+        TrainingAttempt training = plan.Model.IsKernel()
+            ? new KernelTrainer(part, alone, tables, observer, time, batcher())
+            : new Trainer(part, alone, tables, observer, time, batcher(), record: record);
         training.Run();
-        return new FittedNetwork(training, training.BestEpoch);
+        return new FittedNetwork(training, (training as Trainer)?.BestEpoch ?? 1);
     }
 }

@@ -69,6 +69,8 @@ internal sealed class LayerCompiler(
             case LinearLayer:
                 var (weight, bias) = Affine(name);
                 return (x, _) => linear(x, weight, bias);
+            case KernelLayer:
+                return CompileKernel(name);
             case Conv2dLayer conv:
                 var (kernel, shift) = Affine(name);
                 long[] stride = [conv.Stride, conv.Stride];
@@ -129,6 +131,19 @@ internal sealed class LayerCompiler(
                     $"The layer type {layer.GetType().Name} is not supported."
                 );
         }
+    }
+
+    private LayerStep CompileKernel(string name)
+    {
+        var projection = parameters[ParameterNames.Parameter(name, ParameterNames.Projection)];
+        var centers = parameters[ParameterNames.Parameter(name, ParameterNames.Centers)];
+        var weight = parameters[ParameterNames.Parameter(name, ParameterNames.Weight)];
+        return (x, _) =>
+            linear(
+                    MaternKernel.Of(x.@double().mm(projection.@double()), centers.@double()),
+                    weight.@double()
+                )
+                .@float();
     }
 
     private LayerStep Observe(string name, ActivationKind kind, LayerStep activation)

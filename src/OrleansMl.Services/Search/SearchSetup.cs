@@ -93,6 +93,8 @@ public sealed class SearchSetup(
                 "Configurations with 'adversarial'",
                 cancellationToken
             );
+        if (config.HasKernel)
+            await upgrade.RequireAsync(IClusterUpgrade.Since020, "Kernel models", cancellationToken);
         if (config.HasExtraTreesKey)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,

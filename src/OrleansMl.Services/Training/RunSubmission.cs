@@ -344,6 +344,9 @@ public sealed class RunSubmission(
                 cancellationToken
             );
 
+        if (config.HasKernel)
+            await upgrade.RequireAsync(IClusterUpgrade.Since020, "Kernel models", cancellationToken);
+
         if (config.HasExtraTreesKey)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,

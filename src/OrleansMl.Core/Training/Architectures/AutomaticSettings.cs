@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Architectures.Kernels;
 using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -23,7 +24,7 @@ internal static class AutomaticSettings
     private const int MostReplay = 100_000;
 
     /// <summary>Keys that only steps have: who writes one wants steps.</summary>
-    private static readonly string[] StepKeys =
+    public static readonly string[] StepKeys =
     [
         "trainer.optimizer",
         "trainer.schedule",
@@ -71,6 +72,7 @@ internal static class AutomaticSettings
         var newton = config.Trainer.Optimizer.Kind is OptimizerKind.Newton;
         var solved =
             newton
+            || config.Combiner.Kind is CombinerKind.Kernel
             || (
                 IsLinear(config)
                 && !StepKeys.Any(config.HasKey)
@@ -139,7 +141,9 @@ internal static class AutomaticSettings
         var optimizer = newton
             ? config.Trainer.Optimizer
             : new OptimizerConfig { Kind = OptimizerKind.Newton };
-        if (!newton && TargetPrecision.NeedsExactFit(config, dataset))
+        if (!newton && config.Combiner.Kind is CombinerKind.Kernel)
+            optimizer = optimizer with { Penalty = KernelPlanner.DefaultPenalty };
+        else if (!newton && TargetPrecision.NeedsExactFit(config, dataset))
             optimizer = optimizer with { Penalty = TargetPrecision.NegligiblePenalty };
         if (!newton)
             chosen.Add(

@@ -17,4 +17,7 @@ public sealed record ModelPlan(
 {
     /// <summary>How the trees are learnt that stand in place of layers; null: it is a network.</summary>
     public TreesConfig? Trees { get; init; }
+
+    /// <summary>Returns whether the model is kernel ridge regression.</summary>
+    public bool IsKernel() => Combiner is [KernelLayer];
 }

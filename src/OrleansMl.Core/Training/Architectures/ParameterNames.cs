@@ -29,6 +29,12 @@ public static class ParameterNames
     /// <summary>Batch normalization: the variance that evaluation uses.</summary>
     public const string RunningVariance = "running_var";
 
+    /// <summary>Kernel: the matrix that rows are multiplied by before distances are measured.</summary>
+    public const string Projection = "projection";
+
+    /// <summary>Kernel: the projected training rows.</summary>
+    public const string Centers = "centers";
+
     /// <summary>What stands before the names of an optimizer's arrays that a version keeps beside its weights; whoever reads weights passes over them.</summary>
     public const string OptimizerPrefix = "optimizer.";
 
@@ -88,6 +94,12 @@ public static class ParameterNames
                 bias: false
             ),
             LayerNormLayer norm => Affine(name, [norm.Features], norm.Features, bias: true),
+            KernelLayer kernel =>
+            [
+                new(Parameter(name, Projection), [kernel.Inputs, kernel.Inputs], Trained: true),
+                new(Parameter(name, Centers), [kernel.Centers, kernel.Inputs], Trained: true),
+                new(Parameter(name, Weight), [kernel.Outputs, kernel.Centers], Trained: true),
+            ],
             BatchNorm1dLayer norm => BatchNorm(name, norm.Features),
             BatchNorm2dLayer norm => BatchNorm(name, norm.Channels),
             ResidualLayer residual => OfLayers(Body(name), residual.Body)

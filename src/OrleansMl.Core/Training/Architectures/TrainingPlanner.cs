@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Adversarial;
+using OrleansMl.Core.Training.Architectures.Kernels;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration;
@@ -74,6 +75,7 @@ public static class TrainingPlanner
             : (config, [], []);
         start = start is null ? null : FeatureMatching.Align(start, listed);
         ProbabilisticTargets.CheckInputs(listed, dataset, reading);
+        KernelPlanner.Check(listed, reading);
         StartRules.Check(listed, dataset, start, reading);
         DeclaredStatistics.RequireDeclared(listed, dataset, reading);
         PrivacyPlanner.RequireNoTuning(listed, dataset, reading);
@@ -202,6 +204,13 @@ public static class TrainingPlanner
         {
             Trees = trees,
         };
+        if (config.Combiner.Kind is CombinerKind.Kernel)
+            model = KernelPlanner.Plan(
+                model,
+                config.Combiner,
+                columns.TrainRows + columns.ValidationRows,
+                reading
+            );
         CheckModel(model, config, reading);
         ThresholdPlanner.Check(config, model, columns, reading);
         return new TrainingPlan(config.Name, model, config.Trainer)

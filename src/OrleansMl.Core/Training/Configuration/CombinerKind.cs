@@ -8,4 +8,7 @@ public enum CombinerKind
 
     /// <summary>Joined and nothing more: with inputs passed through, a linear or logistic model.</summary>
     Linear,
+
+    /// <summary>Joined, then compared with training rows: kernel ridge regression.</summary>
+    Kernel,
 }

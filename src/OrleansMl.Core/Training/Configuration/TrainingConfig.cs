@@ -192,6 +192,11 @@ public sealed record TrainingConfig : IUsesResources
     public bool HasExtraTreesKey =>
         Places.Keys.Any(key => key.EndsWith("trees.extra_trees", StringComparison.Ordinal));
 
+    /// <summary>Whether it, or a member of its ensemble, is a kernel model, which release 0.2.0 cannot read.</summary>
+    public bool HasKernel =>
+        Combiner.Kind is CombinerKind.Kernel
+        || Members.Any(member => member.Combiner.Kind is CombinerKind.Kernel);
+
     /// <summary>Whether it, or a member of its ensemble, uses adversarial training, which release 0.2.0 cannot read.</summary>
     public bool HasAdversarialKey =>
         Places.Keys.Any(key => key.EndsWith("trainer.adversarial", StringComparison.Ordinal));

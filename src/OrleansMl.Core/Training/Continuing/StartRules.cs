@@ -28,7 +28,13 @@ internal static class StartRules
             );
             return;
         }
-        if (config.ModelType is ModelKind.Trees != start.Plan.Trees is not null)
+        if (start.Plan.IsKernel())
+            reading.ReportKey(
+                "",
+                "start_from",
+                $"{start.Version} is a kernel model, which cannot be fine-tuned; remove start_from to train it again on all rows."
+            );
+        else if (config.ModelType is ModelKind.Trees != start.Plan.Trees is not null)
             reading.ReportKey(
                 "",
                 "start_from",

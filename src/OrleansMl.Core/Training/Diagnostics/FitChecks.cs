@@ -122,6 +122,9 @@ public sealed class FitChecks(
         if (IsTrees)
             advice =
                 "Raise trees.num_iterations, trees.learning_rate or trees.num_leaves, or lower trees.min_data_in_leaf and the penalties.";
+        else if (plan.Members.Count == 0 && plan.Model.IsKernel())
+            advice =
+                "Lower trainer.optimizer.penalty or combiner.length_scale, or raise combiner.centers.";
         else if (IsStillFalling())
             advice =
                 "The loss was still falling: raise trainer.epochs, trainer.max_steps or the learning rate. If that does not help, use a larger model.";

@@ -14,6 +14,9 @@ public static class ModelFamily
     /// <summary>Linear or logistic regression.</summary>
     public const string Linear = "linear model";
 
+    /// <summary>Kernel ridge regression.</summary>
+    public const string Kernel = "kernel model";
+
     /// <summary>Any other network.</summary>
     public const string Network = "neural network";
 
@@ -25,6 +28,7 @@ public static class ModelFamily
         {
             ModelKind.Trees => config.Trees.ExtraTrees ? "extra trees" : BoostedTrees,
             ModelKind.Ensemble => "ensemble",
+            _ when config.Combiner.Kind is CombinerKind.Kernel => Kernel,
             _ when config.Inputs.Any(input =>
                     input is { Type: FeatureType.Image, Encoder.Kind: not EncoderKind.Flatten }
                 ) => Network,

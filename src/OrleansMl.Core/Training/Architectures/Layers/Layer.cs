@@ -14,6 +14,7 @@ namespace OrleansMl.Core.Training.Architectures.Layers;
 [JsonDerivedType(typeof(EmbeddingLayer), "embedding")]
 [JsonDerivedType(typeof(FlattenLayer), "flatten")]
 [JsonDerivedType(typeof(GlobalAveragePool2dLayer), "global_average_pool_2d")]
+[JsonDerivedType(typeof(KernelLayer), "kernel")]
 [JsonDerivedType(typeof(LayerNormLayer), "layer_norm")]
 [JsonDerivedType(typeof(LinearLayer), "linear")]
 [JsonDerivedType(typeof(MaxPool2dLayer), "max_pool_2d")]
