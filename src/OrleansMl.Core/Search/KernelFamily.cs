@@ -22,11 +22,8 @@ internal sealed class KernelFamily(string head, TableCost cost)
     /// <summary>The seconds per row and pair of centers.</summary>
     private const double PairSeconds = 3e-11;
 
-    /// <summary>The estimated seconds of one fold of the quick default.</summary>
-    public double QuickSeconds => 0.05 + (cost.Rows * QuickCenters * (2e-8 + (QuickCenters * PairSeconds)));
-
-    /// <summary>Returns the space, with as many centers as the time allows.</summary>
-    public NamedSpace Create(double secondsPerFold)
+    /// <summary>Returns the space, with as many centers as the time allows, and the estimated seconds of one fold of its first trial.</summary>
+    public (NamedSpace Space, double Seconds) Create(double secondsPerFold)
     {
         var affordable = Math.Sqrt(TrialFraction * secondsPerFold / (cost.Rows * PairSeconds));
         var most = Math.Min(MaxCenters, MaxStoredValues / Math.Max(1, cost.Features));
@@ -46,10 +43,9 @@ internal sealed class KernelFamily(string head, TableCost cost)
         var quick = Values(lengthScale: 0.7, iterations: 1, penalty: 0.05);
         if (cost.Rows > 2 * QuickCenters)
             quick["combiner.centers"] = $"{QuickCenters}";
-        return new(
-            ModelFamilies.Kernel,
-            space,
-            [quick, Values(0.5, 2, 0.02), Values(1, 2, 0.4), Values(0.3, 0, 0.1)]
+        return (
+            new(ModelFamilies.Kernel, space, [quick, Values(0.5, 2, 0.02), Values(1, 2, 0.4), Values(0.3, 0, 0.1)]),
+            0.05 + (cost.Rows * QuickCenters * (2e-8 + (QuickCenters * PairSeconds)))
         );
     }
 

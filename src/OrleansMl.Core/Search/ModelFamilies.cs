@@ -21,23 +21,17 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     /// <summary>The boosting iterations of a quick default.</summary>
     public const int QuickIterations = 100;
 
-    private const int QuickSteps = 400;
-    private const int MaxSteps = 6_000;
-
-    /// <summary>The fraction of the budget that the folds of one trial may take.</summary>
-    private const double TrialFraction = 0.08;
-
-    /// <summary>The same for trees, which mostly stop early.</summary>
+    /// <summary>The fraction of the budget that the folds of one tree trial may take. Most stop early.</summary>
     private const double TreeTrialFraction = 0.15;
 
     /// <summary>The product of trees and learning rate that fits a typical table.</summary>
     private const double TreeSteps = 10;
 
-    /// <summary>Below this many rows, small trees and small batches tend to be better.</summary>
-    private const long FewRows = 2_000;
+    /// <summary>Trials on few rows get this fraction of their usual time, because many short trials find more there.</summary>
+    private const double FewRowsFraction = 0.6;
 
-    /// <summary>From this many rows, networks train in large batches.</summary>
-    private const long ManyRows = 20_000;
+    /// <summary>A linear trial that takes more of the budget than this has no presets. Tuning still finds it if it scores well.</summary>
+    private const double LinearFraction = 0.02;
 
     /// <summary>Returns the name of a default space in the words of <see cref="ModelFamily"/>.</summary>
     public static string Describe(string space)
@@ -58,41 +52,38 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     /// <param name="folds">The folds that a trial trains.</param>
     public List<NamedSpace> CheapestFirst(TimeSpan budget, int folds)
     {
-        var secondsPerFold = TableCost.NominalSeconds(budget) / folds;
+        var secondsPerFold =
+            TableCost.NominalSeconds(budget) / folds * (cost.Rows < TableCost.FewRows ? FewRowsFraction : 1);
         var iterations = IterationsIn(secondsPerFold);
         var quickIterations = Math.Min(QuickIterations, iterations);
-        var batch = BatchSize(small: 64);
-        var steps = Math.Clamp(
-            TrialFraction * secondsPerFold / cost.StepSeconds(batch),
-            QuickSteps,
-            MaxSteps
-        );
-
-        var treeSeconds = folds * quickIterations * cost.IterationSeconds;
+        var treeSeconds = quickIterations * cost.IterationSeconds;
         List<(NamedSpace Space, double Seconds)> families =
         [
             (BoostedTrees(iterations, quickIterations), treeSeconds),
             (RandomizedTrees(iterations, quickIterations), treeSeconds),
-            (
-                Networks(batch, (long)steps),
-                TableCost.TorchLoadSeconds + (folds * QuickSteps * cost.StepSeconds(batch))
-            ),
         ];
+
         if (cost.IsSolvable)
-            families.Add(
-                (LinearModels(), TableCost.TorchLoadSeconds + (folds * cost.LinearSeconds))
-            );
-        if (cost.Features <= KernelFamily.MaxFeatures)
         {
-            var kernels = new KernelFamily(head, cost);
-            families.Add((kernels.Create(secondsPerFold), TableCost.TorchLoadSeconds + (folds * kernels.QuickSeconds)));
+            var linear = LinearModels();
+            var isSlow = cost.LinearSeconds > LinearFraction * secondsPerFold;
+            families.Add((isSlow ? linear with { First = [linear.First[0]] } : linear, cost.LinearSeconds));
         }
 
+        var withTorch = new NetworkFamily(head, cost).Create(secondsPerFold);
+        if (cost.Features <= KernelFamily.MaxFeatures)
+            withTorch = withTorch.Append(new KernelFamily(head, cost).Create(secondsPerFold));
+        families.AddRange(
+            withTorch.Select(family => (family.Space, family.Seconds + (TableCost.TorchLoadSeconds / folds)))
+        );
+
+        // A family's second space, such as wide networks, waits until every family has had a turn.
+        var ordered = families.OrderBy(family => family.Seconds).Select(family => family.Space);
         return
         [
-            .. families
-                .OrderBy(family => family.Seconds)
-                .Select(family => family.Space with { StartupTrials = 2 }),
+            .. ordered
+                .OrderBy(space => space.Name != space.Family)
+                .Select(space => space with { StartupTrials = 2 }),
         ];
     }
 
@@ -100,15 +91,10 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     public List<NamedSpace> OfRelease020(TimeSpan budget)
     {
         var iterations = IterationsIn(budget.TotalSeconds);
-        var batch = BatchSize(small: 32);
         List<NamedSpace> spaces =
         [
             new(Trees, TreeSpace(iterations, MinRate(iterations)), TreePortfolio(iterations)),
-            new(
-                Network,
-                NetworkSpace(batch, Epochs(MaxSteps, batch, least: 4), maxRate: 0.01),
-                [Layers("[128]", 0.1, 0.003, 0.3), Layers("[128, 64]", 0.2, 0.002, 1)]
-            ),
+            new NetworkFamily(head, cost).OfRelease020(),
         ];
         return cost.IsSolvable ? [LinearModels(), .. spaces] : spaces;
     }
@@ -131,7 +117,7 @@ internal sealed class ModelFamilies(string head, TableCost cost)
             TreeSpace(iterations, MinRate(iterations)),
             [
                 Quick(
-                    Tree(quickIterations, 0.15, cost.Rows < FewRows ? 8 : 31, 10, 0.7),
+                    Tree(quickIterations, 0.15, cost.Rows < TableCost.FewRows ? 8 : 31, 10, 0.7),
                     quickIterations
                 ),
                 .. TreePortfolio(iterations),
@@ -142,7 +128,7 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     {
         // Random splits gain less per tree, so the learning rates are those for half as many trees.
         var effective = iterations / 2;
-        var isSmall = cost.Rows < FewRows;
+        var isSmall = cost.Rows < TableCost.FewRows;
         var quick = Tree(quickIterations, 0.2, isSmall ? 16 : 31, 3, 0.9, l2: 0.1);
         return new(
             ExtraTrees,
@@ -153,19 +139,6 @@ internal sealed class ModelFamilies(string head, TableCost cost)
                 Tree(effective, 0.08, isSmall ? 31 : 64, 3, 0.8, l2: 0.1),
                 Tree(effective, 0.08, isSmall ? 6 : 16, 5, 0.6),
             ]
-        );
-    }
-
-    private NamedSpace Networks(int batch, long steps)
-    {
-        // Fewer steps need a higher learning rate.
-        var rate = Math.Round(Math.Min(0.01, 0.003 * Math.Sqrt((double)MaxSteps / steps)), 4);
-        var quick = Layers("[128]", 0, 0.01, 0.1);
-        quick["trainer.epochs"] = Text(Epochs(QuickSteps, batch, least: 1));
-        return new(
-            Network,
-            NetworkSpace(batch, Epochs(steps, batch, least: 2), maxRate: 0.02),
-            [quick, Layers("[128, 64]", 0.1, rate, 0.3), Layers("[128]", 0.2, rate / 2, 1)]
         );
     }
 
@@ -201,7 +174,7 @@ internal sealed class ModelFamilies(string head, TableCost cost)
         var small = Tree(iterations, 0.05, 8, 5, 0.5);
         var large = Tree(iterations, 0.1, 31, 20, 0.8);
         var tiny = Tree(iterations, 0.1, 4, 10, 0.5);
-        return cost.Rows < FewRows ? [small, large, tiny] : [large, small, tiny];
+        return cost.Rows < TableCost.FewRows ? [small, large, tiny] : [large, small, tiny];
     }
 
     private static Dictionary<string, string> Tree(
@@ -224,50 +197,6 @@ internal sealed class ModelFamilies(string head, TableCost cost)
 
     private static Dictionary<string, string> Quick(Values tree, int iterations) =>
         new(tree) { ["trees.num_iterations"] = Text(iterations), ["trees.max_bin"] = "63" };
-
-    private int BatchSize(int small) =>
-        cost.Rows switch
-        {
-            < FewRows => small,
-            < ManyRows => 128,
-            _ => 512,
-        };
-
-    private long Epochs(long steps, int batch, int least) =>
-        Math.Clamp(steps * batch / Math.Max(1, cost.Rows), least, 200);
-
-    private SearchSpace NetworkSpace(int batch, long epochs, double maxRate) =>
-        SearchSpace.Read(
-            head
-                + $$"""
-                combiner:
-                  type: concat
-                  hidden: { choices: [[32], [128], [64, 64], [128, 64]] }
-                  dropout: { from: 0, to: 0.4 }
-                trainer:
-                  epochs: {{epochs}}
-                  batch_size: {{batch}}
-                  schedule: { type: cosine }
-                  optimizer:
-                    type: adamw
-                    learning_rate: { from: 0.0005, to: {{Text(maxRate)}}, scale: log }
-                    weight_decay: { from: 0.001, to: 3, scale: log }
-                """
-        );
-
-    private static Dictionary<string, string> Layers(
-        string hidden,
-        double dropout,
-        double rate,
-        double decay
-    ) =>
-        new()
-        {
-            ["combiner.hidden"] = hidden,
-            ["combiner.dropout"] = Text(dropout),
-            ["trainer.optimizer.learning_rate"] = Text(rate),
-            ["trainer.optimizer.weight_decay"] = Text(decay),
-        };
 
     private static string Text(IFormattable value) =>
         value.ToString(null, CultureInfo.InvariantCulture);

@@ -13,8 +13,11 @@ namespace OrleansMl.Core.Search;
 /// <param name="Classes">The classes of all category targets, plus one for each other target.</param>
 internal sealed record TableCost(long Rows, int Columns, int Classes)
 {
-    /// <summary>The seconds that loading LibTorch takes, which trees do not need.</summary>
+    /// <summary>The seconds that loading LibTorch takes, which trees and linear models do not need.</summary>
     public const double TorchLoadSeconds = 1;
+
+    /// <summary>Below this many rows, small trees and small batches tend to be better.</summary>
+    public const long FewRows = 2_000;
 
     /// <summary>The trend, months, weekdays and hours of a date.</summary>
     private const int DateFeatures = 44;

@@ -40,8 +40,8 @@ public sealed class AnytimeSearchTests
             trials.Add(next);
 
         Assert.Equal(
-            ["extra trees", "linear", "network", "trees"],
-            trials.Take(4).Select(t => t.Space).Order()
+            ["extra trees", "kernel", "linear", "network", "trees"],
+            trials.Take(5).Select(t => t.Space).Order()
         );
         var networks = trials.FindAll(trial => trial.Space == "network").ConvertAll(Plan);
         Assert.True(networks[0].Trainer.Epochs < networks[1].Trainer.Epochs);
@@ -81,9 +81,9 @@ public sealed class AnytimeSearchTests
             Spaces
         );
 
-        Assert.Equal(["extra trees", "network"], state.UntriedFamilies.Order());
-        Assert.Equal(120, state.SuggestedBudgetSeconds);
-        Assert.Contains("Try a budget of 2m or more", Assert.Single(state.Warnings!).Message);
+        Assert.Equal(["extra trees", "kernel", "network"], state.UntriedFamilies.Order());
+        Assert.Equal(180, state.SuggestedBudgetSeconds);
+        Assert.Contains("Try a budget of 3m or more", Assert.Single(state.Warnings!).Message);
 
         var all = State([.. Spaces.Select((space, i) => Trial(i + 1, space.Name, 1))]);
         Assert.Null(SearchCoverage.Report(all, Search, Spaces).Warnings);

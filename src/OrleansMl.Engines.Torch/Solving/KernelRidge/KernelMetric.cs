@@ -19,6 +19,9 @@ internal static class KernelMetric
     /// <summary>The paper's exponent is 0.5. A smaller one discards weak directions more slowly, which suits small tables.</summary>
     private const double Exponent = 0.35;
 
+    /// <summary>Keeps every direction in the distance. A model can be flat around each value of a category and still depend on it.</summary>
+    private const double Floor = 0.003;
+
     /// <summary>Returns the projection, inputs × inputs.</summary>
     /// <param name="layer">The hyperparameters.</param>
     /// <param name="features">A sample of the rows.</param>
@@ -46,7 +49,7 @@ internal static class KernelMetric
             if (!(variances.max().item<double>() > 0))
                 break;
 
-            var stretched = directions * variances.clamp_min(0).pow(Exponent);
+            var stretched = directions * (variances + (variances.mean() * Floor)).pow(Exponent);
             projection.copy_(Rescale(stretched, features, layer));
         }
 

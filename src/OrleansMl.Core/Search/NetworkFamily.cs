@@ -1,0 +1,135 @@
+using System.Globalization;
+
+namespace OrleansMl.Core.Search;
+
+/// <summary>Builds the search spaces of neural networks for one table.</summary>
+/// <param name="head">The YAML that all spaces share.</param>
+/// <param name="cost">The table's shape.</param>
+internal sealed class NetworkFamily(string head, TableCost cost)
+{
+    private const int QuickSteps = 400;
+    private const int MaxSteps = 6_000;
+    private const int MaxWideSteps = 20_000;
+
+    /// <summary>The fraction of the budget that the folds of one trial may take.</summary>
+    private const double TrialFraction = 0.08;
+
+    /// <summary>The same for a wide network, which only pays if it trains long enough.</summary>
+    private const double WideTrialFraction = 0.13;
+
+    /// <summary>From this many rows, networks train in large batches.</summary>
+    private const long ManyRows = 20_000;
+
+    /// <summary>Returns the small and the wide networks, each with the estimated seconds of one fold of its first trial.</summary>
+    public IEnumerable<(NamedSpace Space, double Seconds)> Create(double secondsPerFold)
+    {
+        var batch = BatchSize(small: 64);
+        var stepSeconds = cost.StepSeconds(batch);
+        var steps = Math.Clamp(TrialFraction * secondsPerFold / stepSeconds, QuickSteps, MaxSteps);
+        yield return (Small(batch, (long)steps), QuickSteps * stepSeconds);
+
+        // Each step of two layers of 256 units costs this much more.
+        stepSeconds += 1e-4 + (batch * 7e-6);
+        steps = Math.Min(WideTrialFraction * secondsPerFold / stepSeconds, MaxWideSteps);
+        if (steps >= QuickSteps)
+            yield return (Wide(batch, (long)steps), steps * stepSeconds);
+    }
+
+    /// <summary>Returns the space that release 0.2.0 tries.</summary>
+    public NamedSpace OfRelease020()
+    {
+        var batch = BatchSize(small: 32);
+        return new(
+            ModelFamilies.Network,
+            SmallSpace(batch, Epochs(MaxSteps, batch, least: 4), maxRate: 0.01),
+            [Layers("[128]", 0.1, 0.003, 0.3), Layers("[128, 64]", 0.2, 0.002, 1)]
+        );
+    }
+
+    private NamedSpace Small(int batch, long steps)
+    {
+        // Fewer steps need a higher learning rate.
+        var rate = Math.Round(Math.Min(0.01, 0.003 * Math.Sqrt((double)MaxSteps / steps)), 4);
+        var quick = Layers("[128]", 0, 0.01, 0.1);
+        quick["trainer.epochs"] = Text(Epochs(QuickSteps, batch, least: 1));
+        return new(
+            ModelFamilies.Network,
+            SmallSpace(batch, Epochs(steps, batch, least: 2), maxRate: 0.02),
+            [quick, Layers("[128, 64]", 0.1, rate, 0.3), Layers("[128]", 0.2, rate / 2, 1)]
+        );
+    }
+
+    private NamedSpace Wide(int batch, long steps)
+    {
+        var space = SearchSpace.Read(
+            head
+                + $$"""
+                combiner:
+                  type: concat
+                  hidden: [256, 256]
+                  normalization: batch
+                  dropout: { choices: [0, 0.1, 0.3] }
+                trainer:
+                  epochs: {{Math.Min(60, Epochs(steps, batch, least: 1))}}
+                  batch_size: {{batch}}
+                  schedule: { type: cosine }
+                  optimizer:
+                    type: adamw
+                    learning_rate: { from: 0.001, to: 0.02, scale: log }
+                    weight_decay: { from: 0.01, to: 3, scale: log }
+                """
+        );
+        return new($"{ModelFamilies.Network} (wide)", space, [Settings(0, 0.008, 0.1)])
+        {
+            Family = ModelFamilies.Network,
+        };
+    }
+
+    private int BatchSize(int small) =>
+        cost.Rows switch
+        {
+            < TableCost.FewRows => small,
+            < ManyRows => 128,
+            _ => 512,
+        };
+
+    private long Epochs(long steps, int batch, int least) =>
+        Math.Clamp(steps * batch / Math.Max(1, cost.Rows), least, 200);
+
+    private SearchSpace SmallSpace(int batch, long epochs, double maxRate) =>
+        SearchSpace.Read(
+            head
+                + $$"""
+                combiner:
+                  type: concat
+                  hidden: { choices: [[32], [128], [64, 64], [128, 64]] }
+                  dropout: { from: 0, to: 0.4 }
+                trainer:
+                  epochs: {{epochs}}
+                  batch_size: {{batch}}
+                  schedule: { type: cosine }
+                  optimizer:
+                    type: adamw
+                    learning_rate: { from: 0.0005, to: {{Text(maxRate)}}, scale: log }
+                    weight_decay: { from: 0.001, to: 3, scale: log }
+                """
+        );
+
+    private static Dictionary<string, string> Layers(
+        string hidden,
+        double dropout,
+        double rate,
+        double decay
+    ) => Settings(dropout, rate, decay).Prepend(new("combiner.hidden", hidden)).ToDictionary();
+
+    private static Dictionary<string, string> Settings(double dropout, double rate, double decay) =>
+        new()
+        {
+            ["combiner.dropout"] = Text(dropout),
+            ["trainer.optimizer.learning_rate"] = Text(rate),
+            ["trainer.optimizer.weight_decay"] = Text(decay),
+        };
+
+    private static string Text(IFormattable value) =>
+        value.ToString(null, CultureInfo.InvariantCulture);
+}
