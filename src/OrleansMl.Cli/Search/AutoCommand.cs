@@ -67,6 +67,10 @@ internal static class AutoCommand
             "--features VIEW",
             "A feature view whose features are added by a point-in-time join; repeatable or comma-separated."
         );
+        var excluded = command.Option<string[]>(
+            "--exclude-models FAMILY",
+            "A model family to leave out of the search: trees, extra_trees, linear, kernel or network; repeatable or comma-separated."
+        );
         var threshold = ThresholdOption.AddTo(command);
         var positive = command.Option<string?>(
             "--positive-class LABEL",
@@ -108,6 +112,7 @@ internal static class AutoCommand
                         ["time"] = session.Get(time),
                         ["group"] = session.Get(group),
                         ["except"] = ColumnsOf(session.Get(except) ?? [], dataset),
+                        ["exclude_models"] = session.Get(excluded)?.SelectMany(SplitList).ToArray(),
                         ["features"] = session.Get(features)?.SelectMany(SplitList).ToArray(),
                     }
                 ),

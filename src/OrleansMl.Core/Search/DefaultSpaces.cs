@@ -45,10 +45,28 @@ internal static class DefaultSpaces
         List<NamedSpace> SpacesWith(string head)
         {
             var families = new ModelFamilies(head, keys.Cost);
-            return isAnytime
-                ? families.CheapestFirst(ask.Budget, keys.Folds.Tried ?? keys.Folds.Folds)
-                : families.OfRelease020(ask.Budget);
+            return WithoutExcluded(
+                isAnytime
+                    ? families.CheapestFirst(ask.Budget, keys.Folds.Tried ?? keys.Folds.Folds)
+                    : families.OfRelease020(ask.Budget),
+                ask
+            );
         }
+    }
+
+    private static List<NamedSpace> WithoutExcluded(List<NamedSpace> spaces, SearchDocument ask)
+    {
+        if (ask.ExcludeModels.FirstOrDefault(name => !ModelFamilies.Keys.Contains(name)) is { } unknown)
+            throw new InvalidInputException(
+                $"search: exclude_models: expected one of {string.Join(", ", ModelFamilies.Keys)}, got '{unknown}'."
+            );
+
+        var kept = spaces.FindAll(space => !ask.ExcludeModels.Contains(ModelFamilies.KeyOf(space.Family)));
+        return kept.Count > 0
+            ? kept
+            : throw new InvalidInputException(
+                "search: exclude_models: no model family that suits this table is left; exclude fewer."
+            );
     }
 
     /// <summary>Rows that a model may learn from: all but those of the test.</summary>

@@ -33,6 +33,13 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     /// <summary>A linear trial that takes more of the budget than this has no presets. Tuning still finds it if it scores well.</summary>
     private const double LinearFraction = 0.02;
 
+    /// <summary>The families as <c>exclude_models</c> spells them.</summary>
+    public static IReadOnlyList<string> Keys { get; } =
+        [.. new[] { Trees, ExtraTrees, Linear, Kernel, Network }.Select(KeyOf)];
+
+    /// <summary>Returns a family's name in <see cref="Keys"/>.</summary>
+    public static string KeyOf(string family) => family.Replace(' ', '_');
+
     /// <summary>Returns the name of a default space in the words of <see cref="ModelFamily"/>.</summary>
     public static string Describe(string space)
     {
@@ -65,9 +72,10 @@ internal sealed class ModelFamilies(string head, TableCost cost)
 
         if (cost.IsSolvable)
         {
+            // Trees are the safest single trial, so a cheaper linear model still comes after them.
             var linear = LinearModels();
             var isSlow = cost.LinearSeconds > LinearFraction * secondsPerFold;
-            families.Add((isSlow ? linear with { First = [linear.First[0]] } : linear, cost.LinearSeconds));
+            families.Add((isSlow ? linear with { First = [linear.First[0]] } : linear, Math.Max(treeSeconds, cost.LinearSeconds)));
         }
 
         var withTorch = new NetworkFamily(head, cost).Create(secondsPerFold);

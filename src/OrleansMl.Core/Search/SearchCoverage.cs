@@ -35,7 +35,7 @@ internal static class SearchCoverage
         if (search.Training is not null)
             return state;
 
-        if (spaces.All(space => space.Family != ModelFamilies.Linear))
+        if (IsUnsuitable(ModelFamilies.Linear))
             state = state with
             {
                 Notes =
@@ -45,7 +45,7 @@ internal static class SearchCoverage
                 ],
             };
 
-        if (state.IsAnytime && spaces.All(space => space.Family != ModelFamilies.Kernel))
+        if (state.IsAnytime && IsUnsuitable(ModelFamilies.Kernel))
             state = state with
             {
                 Notes =
@@ -86,6 +86,9 @@ internal static class SearchCoverage
             SuggestedBudgetSeconds = seconds,
             Warnings = [warning],
         };
+
+        bool IsUnsuitable(string family) =>
+            !search.ExcludeModels.Contains(family) && spaces.All(space => space.Family != family);
     }
 
     /// <summary>Extrapolates from the tried families, doubled because the later families cost more, and rounds up.</summary>

@@ -17,7 +17,7 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>What is trained, with what is tried.</summary>
     [Key(
         "A training configuration in which any value may be a range such as { from: 4, to: 64, scale: log } or a list of options such as { choices: [...] }. Alternatively, omit this key and set dataset and targets.",
-        Unset = "boosted trees, extra trees, linear models and networks, with their main hyperparameters"
+        Unset = "boosted trees, extra trees, linear models, kernel models and networks, with their main hyperparameters"
     )]
     [Form(typeof(SearchSpaceRule))]
     public SearchSpace? Training { get; init; }
@@ -67,6 +67,15 @@ public sealed record SearchDocument : IUsesResources
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     [Count(0, 10_000)]
     public IReadOnlyList<string> Except { get; init; } = [];
+
+    /// <summary>The model families that an automatic search leaves out.</summary>
+    [Key(
+        "Model families to leave out: trees, extra_trees, linear, kernel or network. Applies only when no training configuration is given.",
+        Unset = "none"
+    )]
+    [Text("a model family", 50)]
+    [Count(0, 5)]
+    public IReadOnlyList<string> ExcludeModels { get; init; } = [];
 
     /// <summary>The feature views, without a configuration.</summary>
     [Key(

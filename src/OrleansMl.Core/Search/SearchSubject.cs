@@ -25,6 +25,10 @@ public static class SearchSubject
             throw new InvalidInputException(
                 "search: 'time', 'group', 'except' and 'features' cannot be combined with 'training'. Instead, set these keys in the training configuration: cross_validation.time, cross_validation.group, input_features.except and features."
             );
+        if (ask is { Training: not null, ExcludeModels.Count: > 0 })
+            throw new InvalidInputException(
+                "search: 'exclude_models' cannot be combined with 'training', which already defines the model. Remove one of them."
+            );
         if (ask.Training is { } space)
             return ask.Dataset is null && ask.Targets.Count == 0
                 ? ConfigOf(space).Dataset.ToString()

@@ -38,7 +38,8 @@ internal static class AutoBench
             await Console.Out.WriteLineAsync($"The comparison is skipped: {options.Python} has no AutoGluon.");
 
         List<BenchRow> rows = [];
-        var budgets = (options.More.Length == 0 ? DefaultBudgets : options.More).Split(' ');
+        var defaults = options.IsSmokeTest ? "5" : DefaultBudgets;
+        var budgets = (options.More.Length == 0 ? defaults : options.More).Split(' ');
         foreach (var budget in budgets.Select(text => int.Parse(text, CultureInfo.InvariantCulture)).Order())
         {
             List<Match> matches = [];

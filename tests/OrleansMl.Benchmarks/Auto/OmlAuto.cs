@@ -23,7 +23,7 @@ internal static class OmlAuto
     {
         var started = Stopwatch.GetTimestamp();
         var output = await silo.OmlAsync(
-            ["auto", $"{table.Stem}.train.csv", "--target", table.Target, "--budget", $"{budget}s", "--name", table.Name, "--json"],
+            ["auto", $"{table.Stem}.train.csv", "--target", table.Target, "--budget", $"{budget}s", "--name", $"auto-{table.Name}", "--json"],
             cancellationToken
         );
         var seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;

@@ -28,6 +28,7 @@ public sealed class CombinationTests(CasesSilo silo)
             $"input_features: {{ except: [at, city, km, note, late, wet, rushed] }}, {Network}"
         ),
         new("trees", ["km", "вес"], [Late], $"{Numbers}, {Trees}"),
+        new("kernel", ["km", "вес"], [Late], $"{Numbers}, combiner: {{ type: kernel, centers: 100 }}"),
         new(
             "ensemble",
             ["km", "вес"],
@@ -108,6 +109,7 @@ public sealed class CombinationTests(CasesSilo silo)
     private static readonly Dictionary<string, string> Rejected = new()
     {
         ["ensemble × rows: new"] = "model_type: ensemble",
+        ["kernel × rows: new"] = "kernel model",
         ["imported × explanations"] = "watch.reference",
         ["imported × rows: new"] = "was imported",
         ["converted-classifier × rows: new"] = "was imported",

@@ -59,6 +59,22 @@ public sealed class AnytimeSearchTests
     }
 
     [Fact]
+    public void Excluded_families_are_neither_tried_nor_reported_as_missing()
+    {
+        var search = Search with { ExcludeModels = ["kernel", "extra_trees", "network"] };
+
+        var spaces = DefaultSpaces.Of(search, Vowels, "m");
+        var state = State(Trial(1, "trees", 1), Trial(2, "linear", 1)) with { IsAnytime = true };
+
+        Assert.Equal(["trees", "linear"], spaces.Select(space => space.Name));
+        Assert.Empty(SearchCoverage.Report(state, search, spaces).Notes);
+        var error = Assert.Throws<Contracts.InvalidInputException>(() =>
+            DefaultSpaces.Of(Search with { ExcludeModels = ["svm"] }, Vowels, "m")
+        );
+        Assert.Contains("got 'svm'", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_search_stored_by_the_previous_release_keeps_its_spaces()
     {
         var stored = System.Text.Json.JsonSerializer.Deserialize<SearchState>(

@@ -27,7 +27,7 @@ public sealed class FoundConfigurationTests
             "leavers"
         );
         Assert.Equal(
-            ["trees", "extra trees", "linear", "network"],
+            ["trees", "extra trees", "linear", "kernel", "network", "network (wide)"],
             spaces.Select(space => space.Name)
         );
         foreach (var space in spaces)
@@ -65,7 +65,7 @@ public sealed class FoundConfigurationTests
             "leavers"
         );
         var chosen = spaces
-            .Where(space => space.Name != "extra trees")
+            .Where(space => space.Name is "linear" or "trees" or "network")
             .OrderBy(space => space.Name != "linear")
             .Select(
                 (space, i) =>
@@ -98,6 +98,15 @@ public sealed class FoundConfigurationTests
                 .Select(l => l.Outputs)
         );
         Assert.Equal((5, 1), (all.CrossValidation!.Folds, all.CrossValidation.Tried));
+    }
+
+    [Fact]
+    public void A_weaker_model_joins_with_a_small_weight()
+    {
+        // The errors are opposite, so that a weight of 4 to 1 cancels them. An equal weight is worse than the first model alone.
+        var choice = new EnsembleChoice([[1f, -1f], [-4f, 4f]], [0, 0], isNumber: true);
+
+        Assert.Equal([4, 1], choice.Choose(2));
     }
 
     [Fact]

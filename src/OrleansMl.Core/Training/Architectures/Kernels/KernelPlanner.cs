@@ -37,6 +37,15 @@ internal static class KernelPlanner
             );
     }
 
+    /// <summary>Returns the notice that a kernel model discloses its training rows. An automatic search may have chosen it unasked.</summary>
+    public static IEnumerable<string> Notes(TrainingConfig config) =>
+        config.HasKernel
+            ?
+            [
+                "The model file contains the inputs of training rows, because a kernel model compares each new row with them. Share the file only with people who may see the data. To keep kernel models out of oml auto, pass --exclude-models kernel.",
+            ]
+            : [];
+
     /// <summary>Puts the kernel layer between a linear model's inputs and its heads.</summary>
     /// <param name="linear">The plan without hidden layers.</param>
     /// <param name="kernel">The kernel's hyperparameters.</param>
