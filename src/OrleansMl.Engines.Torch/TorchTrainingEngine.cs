@@ -208,7 +208,8 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                     events!
                 )
             : isFitted ? Fit()
-            : plan.Model.IsKernel() ? new KernelTrainer(job, plan, Load(plan), course, _time, batcher.Value)
+            : plan.Model.IsKernel()
+                ? new KernelTrainer(job, plan, Load(plan), course, _time, batcher.Value)
             : plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
                 ? new NewtonTrainer(job, plan, Load(plan), course, _time, batcher.Value)
             : new Trainer(job, plan, Load(plan), course, _time, batcher.Value, rounds, record);

@@ -56,12 +56,17 @@ internal static class DefaultSpaces
 
     private static List<NamedSpace> WithoutExcluded(List<NamedSpace> spaces, SearchDocument ask)
     {
-        if (ask.ExcludeModels.FirstOrDefault(name => !ModelFamilies.Keys.Contains(name)) is { } unknown)
+        if (
+            ask.ExcludeModels.FirstOrDefault(name => !ModelFamilies.Keys.Contains(name)) is
+            { } unknown
+        )
             throw new InvalidInputException(
                 $"search: exclude_models: expected one of {string.Join(", ", ModelFamilies.Keys)}, got '{unknown}'."
             );
 
-        var kept = spaces.FindAll(space => !ask.ExcludeModels.Contains(ModelFamilies.KeyOf(space.Family)));
+        var kept = spaces.FindAll(space =>
+            !ask.ExcludeModels.Contains(ModelFamilies.KeyOf(space.Family))
+        );
         return kept.Count > 0
             ? kept
             : throw new InvalidInputException(

@@ -28,7 +28,10 @@ internal sealed class EnsembleChoice
             .Range(0, truths.Length)
             .Where(row => answers.Any(answer => !float.IsNaN(answer[row * classes])))
             .ToArray();
-        _outcomes = [.. answers.Select(answer => Array.ConvertAll(rows, row => Outcome(answer, row)))];
+        _outcomes =
+        [
+            .. answers.Select(answer => Array.ConvertAll(rows, row => Outcome(answer, row))),
+        ];
 
         double Outcome(float[] answer, int row)
         {

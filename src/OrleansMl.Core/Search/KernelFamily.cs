@@ -44,12 +44,20 @@ internal sealed class KernelFamily(string head, TableCost cost)
         if (cost.Rows > 2 * QuickCenters)
             quick["combiner.centers"] = $"{QuickCenters}";
         return (
-            new(ModelFamilies.Kernel, space, [quick, Values(0.5, 2, 0.02), Values(1, 2, 0.4), Values(0.3, 0, 0.1)]),
+            new(
+                ModelFamilies.Kernel,
+                space,
+                [quick, Values(0.5, 2, 0.02), Values(1, 2, 0.4), Values(0.3, 0, 0.1)]
+            ),
             0.05 + (cost.Rows * QuickCenters * (2e-8 + (QuickCenters * PairSeconds)))
         );
     }
 
-    private static Dictionary<string, string> Values(double lengthScale, int iterations, double penalty) =>
+    private static Dictionary<string, string> Values(
+        double lengthScale,
+        int iterations,
+        double penalty
+    ) =>
         new()
         {
             ["combiner.length_scale"] = lengthScale.ToString(CultureInfo.InvariantCulture),

@@ -35,7 +35,7 @@ internal sealed class ModelFamilies(string head, TableCost cost)
 
     /// <summary>The families as <c>exclude_models</c> spells them.</summary>
     public static IReadOnlyList<string> Keys { get; } =
-        [.. new[] { Trees, ExtraTrees, Linear, Kernel, Network }.Select(KeyOf)];
+    [.. new[] { Trees, ExtraTrees, Linear, Kernel, Network }.Select(KeyOf)];
 
     /// <summary>Returns a family's name in <see cref="Keys"/>.</summary>
     public static string KeyOf(string family) => family.Replace(' ', '_');
@@ -60,7 +60,9 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     public List<NamedSpace> CheapestFirst(TimeSpan budget, int folds)
     {
         var secondsPerFold =
-            TableCost.NominalSeconds(budget) / folds * (cost.Rows < TableCost.FewRows ? FewRowsFraction : 1);
+            TableCost.NominalSeconds(budget)
+            / folds
+            * (cost.Rows < TableCost.FewRows ? FewRowsFraction : 1);
         var iterations = IterationsIn(secondsPerFold);
         var quickIterations = Math.Min(QuickIterations, iterations);
         var treeSeconds = quickIterations * cost.IterationSeconds;
@@ -75,14 +77,21 @@ internal sealed class ModelFamilies(string head, TableCost cost)
             // Trees are the safest single trial, so a cheaper linear model still comes after them.
             var linear = LinearModels();
             var isSlow = cost.LinearSeconds > LinearFraction * secondsPerFold;
-            families.Add((isSlow ? linear with { First = [linear.First[0]] } : linear, Math.Max(treeSeconds, cost.LinearSeconds)));
+            families.Add(
+                (
+                    isSlow ? linear with { First = [linear.First[0]] } : linear,
+                    Math.Max(treeSeconds, cost.LinearSeconds)
+                )
+            );
         }
 
         var withTorch = new NetworkFamily(head, cost).Create(secondsPerFold);
         if (cost.Features <= KernelFamily.MaxFeatures)
             withTorch = withTorch.Append(new KernelFamily(head, cost).Create(secondsPerFold));
         families.AddRange(
-            withTorch.Select(family => (family.Space, family.Seconds + (TableCost.TorchLoadSeconds / folds)))
+            withTorch.Select(family =>
+                (family.Space, family.Seconds + (TableCost.TorchLoadSeconds / folds))
+            )
         );
 
         // A family's second space, such as wide networks, waits until every family has had a turn.

@@ -76,8 +76,11 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
         {
             FeatureType.Number or FeatureType.Binary => 1,
             FeatureType.Date => DateFeatures,
-            FeatureType.Category => 2 + (SearchFolds.CountValues(dataset, input.Column) ?? ManyFeatures),
-            FeatureType.Vector => dataset.Schema.Single(column => column.Name == input.Column).Shape[0],
+            FeatureType.Category => 2
+                + (SearchFolds.CountValues(dataset, input.Column) ?? ManyFeatures),
+            FeatureType.Vector => dataset
+                .Schema.Single(column => column.Name == input.Column)
+                .Shape[0],
             _ => ManyFeatures,
         };
 }

@@ -129,13 +129,20 @@ internal sealed class LayerExporter(GraphWriter graph, Func<string, NamedParamet
         );
 
         var decay = graph.Node("Exp", [graph.Node("Neg", [distances])]);
-        var similarities = graph.Node("Mul", [graph.Node("Add", [distances, graph.Double(1)]), decay]);
+        var similarities = graph.Node(
+            "Mul",
+            [graph.Node("Add", [distances, graph.Double(1)]), decay]
+        );
         var scores = graph.Node(
             "Gemm",
             [similarities, Wide(ParameterNames.Weight)],
             [Integer("transB", 1)]
         );
-        return graph.Node("Cast", [scores], [Integer("to", (long)TensorProto.Types.DataType.Float)]);
+        return graph.Node(
+            "Cast",
+            [scores],
+            [Integer("to", (long)TensorProto.Types.DataType.Float)]
+        );
 
         string Wide(string name) => Widen(Parameter(prefix, name));
 

@@ -35,7 +35,8 @@ internal sealed class NetworkTrainer(
 
     /// <summary>Returns whether <see cref="Learn"/> uses LibTorch for a model. Other models can train on any thread.</summary>
     public static bool NeedsTorch(TrainingPlan plan) =>
-        plan.Model.IsKernel() || (plan.Model.Trees is null && plan.Trainer.Optimizer.Kind is not OptimizerKind.Newton);
+        plan.Model.IsKernel()
+        || (plan.Model.Trees is null && plan.Trainer.Optimizer.Kind is not OptimizerKind.Newton);
 
     /// <summary>Returns whether a table is too small for several threads to share one model's training.</summary>
     public static bool IsSmall(SplitTable rows) =>

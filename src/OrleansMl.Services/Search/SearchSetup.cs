@@ -94,7 +94,11 @@ public sealed class SearchSetup(
                 cancellationToken
             );
         if (config.HasKernel)
-            await upgrade.RequireAsync(IClusterUpgrade.Since020, "Kernel models", cancellationToken);
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Kernel models",
+                cancellationToken
+            );
         if (config.HasExtraTreesKey)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,

@@ -345,7 +345,11 @@ public sealed class RunSubmission(
             );
 
         if (config.HasKernel)
-            await upgrade.RequireAsync(IClusterUpgrade.Since020, "Kernel models", cancellationToken);
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Kernel models",
+                cancellationToken
+            );
 
         if (config.HasExtraTreesKey)
             await upgrade.RequireAsync(

@@ -35,16 +35,24 @@ internal static class AutoBench
             .FindAll(table => options.Only?.Split(',').Contains(table["name"]) ?? true);
         var peer = await AutoGluon.FindAsync(options.Python, cancellationToken);
         if (peer is null)
-            await Console.Out.WriteLineAsync($"The comparison is skipped: {options.Python} has no AutoGluon.");
+            await Console.Out.WriteLineAsync(
+                $"The comparison is skipped: {options.Python} has no AutoGluon."
+            );
 
         List<BenchRow> rows = [];
         var defaults = options.IsSmokeTest ? "5" : DefaultBudgets;
         var budgets = (options.More.Length == 0 ? defaults : options.More).Split(' ');
-        foreach (var budget in budgets.Select(text => int.Parse(text, CultureInfo.InvariantCulture)).Order())
+        foreach (
+            var budget in budgets
+                .Select(text => int.Parse(text, CultureInfo.InvariantCulture))
+                .Order()
+        )
         {
             List<Match> matches = [];
             foreach (var split in TablesBench.Seeds(options))
-                matches.AddRange(await MeasureAsync(tables, split, budget, peer, cancellationToken));
+                matches.AddRange(
+                    await MeasureAsync(tables, split, budget, peer, cancellationToken)
+                );
             rows.AddRange(ScoreRows(matches, budget));
             rows.AddRange(CostRows(matches, budget));
         }
@@ -60,12 +68,20 @@ internal static class AutoBench
     )
     {
         // A new silo has no cached trials of these tables, and no earlier search of them to start from.
-        await using var silo = await BenchSilo.StartAsync(["gateway", "serve", "train"], cancellationToken);
+        await using var silo = await BenchSilo.StartAsync(
+            ["gateway", "serve", "train"],
+            cancellationToken
+        );
         List<Match> matches = [];
         foreach (var columns in tables)
         {
             var name = columns["name"];
-            var table = new AutoTable(name, Path.GetFullPath(Path.Combine(split, name)), columns["target"], columns["kind"]);
+            var table = new AutoTable(
+                name,
+                Path.GetFullPath(Path.Combine(split, name)),
+                columns["target"],
+                columns["kind"]
+            );
             var ours = await OmlAuto.RunAsync(silo, table, budget, cancellationToken);
             var other = peer is null ? null : await peer.RunAsync(table, budget, cancellationToken);
             matches.Add(new Match(name, ours, other));
@@ -91,7 +107,15 @@ internal static class AutoBench
 
             var hasGoal = budget >= FullBudget && peer is not null;
             rows.Add(
-                new BenchRow($"{table.Key}, {budget} s", "accuracy or R²", ours, peer, null, hasGoal ? $"≥ peer − {MaxDeficit}" : "", !hasGoal || ours >= peer - MaxDeficit)
+                new BenchRow(
+                    $"{table.Key}, {budget} s",
+                    "accuracy or R²",
+                    ours,
+                    peer,
+                    null,
+                    hasGoal ? $"≥ peer − {MaxDeficit}" : "",
+                    !hasGoal || ours >= peer - MaxDeficit
+                )
                 {
                     Rounds = table.Count(),
                 }
@@ -99,22 +123,52 @@ internal static class AutoBench
         }
 
         if (ranks.Count > 0)
-            rows.Add(new BenchRow($"mean rank, {budget} s", "rank", ranks.Average(), 3 - ranks.Average(), null, "< peer", ranks.Average() < 1.5));
+            rows.Add(
+                new BenchRow(
+                    $"mean rank, {budget} s",
+                    "rank",
+                    ranks.Average(),
+                    3 - ranks.Average(),
+                    null,
+                    "< peer",
+                    ranks.Average() < 1.5
+                )
+            );
         return rows;
     }
 
     private static IEnumerable<BenchRow> CostRows(List<Match> matches, int budget)
     {
-        yield return BenchRow.AtMost($"longest search, {budget} s", "× budget", matches.Max(match => match.Ours.Seconds) / budget, 1.1);
+        yield return BenchRow.AtMost(
+            $"longest search, {budget} s",
+            "× budget",
+            matches.Max(match => match.Ours.Seconds) / budget,
+            1.1
+        );
         if (matches.Max(match => match.Ours.Latency / match.Peer?.Latency) is { } latency)
-            yield return BenchRow.AtMost($"one row, worst table, {budget} s", "× peer", latency, 0.1);
+            yield return BenchRow.AtMost(
+                $"one row, worst table, {budget} s",
+                "× peer",
+                latency,
+                0.1
+            );
         if (budget != FullBudget)
             yield break;
 
         var small = matches.Where(match => match.Ours.Rows <= 1_100);
         if (small.Min(match => (int?)match.Ours.Trials) is { } trials)
-            yield return BenchRow.AtLeast("fewest trials on up to 1,100 rows", "trials", trials, 30);
-        yield return BenchRow.AtMost("most untried families", "families", matches.Max(match => match.Ours.UntriedFamilies), 0);
+            yield return BenchRow.AtLeast(
+                "fewest trials on up to 1,100 rows",
+                "trials",
+                trials,
+                30
+            );
+        yield return BenchRow.AtMost(
+            "most untried families",
+            "families",
+            matches.Max(match => match.Ours.UntriedFamilies),
+            0
+        );
     }
 
     private sealed record Match(string Table, AutoResult Ours, AutoResult? Peer);

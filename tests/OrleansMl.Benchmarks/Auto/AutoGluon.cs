@@ -10,7 +10,10 @@ internal sealed class AutoGluon(string python)
     private readonly Dictionary<AutoTable, AutoResult> _complete = [];
 
     /// <summary>Returns the peer, or null if this Python lacks it.</summary>
-    public static async Task<AutoGluon?> FindAsync(string python, CancellationToken cancellationToken)
+    public static async Task<AutoGluon?> FindAsync(
+        string python,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -22,14 +25,19 @@ internal sealed class AutoGluon(string python)
             );
             return new AutoGluon(python);
         }
-        catch (Exception e) when (e is InvalidOperationException or System.ComponentModel.Win32Exception)
+        catch (Exception e)
+            when (e is InvalidOperationException or System.ComponentModel.Win32Exception)
         {
             return null;
         }
     }
 
     /// <summary>Fits and scores one table. Budgets must not fall from call to call.</summary>
-    public async Task<AutoResult> RunAsync(AutoTable table, int budget, CancellationToken cancellationToken)
+    public async Task<AutoResult> RunAsync(
+        AutoTable table,
+        int budget,
+        CancellationToken cancellationToken
+    )
     {
         if (_complete.TryGetValue(table, out var known))
             return known;

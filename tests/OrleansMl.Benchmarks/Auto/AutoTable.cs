@@ -33,10 +33,15 @@ internal sealed record AutoTable(string Name, string Stem, string Target, string
     public double Score(IReadOnlyList<string> predictions, IReadOnlyList<string> truths)
     {
         if (Kind != "number")
-            return predictions.Zip(truths, (ours, truth) => AreEqual(ours, truth) ? 1.0 : 0).Average();
+            return predictions
+                .Zip(truths, (ours, truth) => AreEqual(ours, truth) ? 1.0 : 0)
+                .Average();
 
         var mean = truths.Average(Number);
-        var errors = predictions.Zip(truths, (ours, truth) => Math.Pow(Number(ours) - Number(truth), 2));
+        var errors = predictions.Zip(
+            truths,
+            (ours, truth) => Math.Pow(Number(ours) - Number(truth), 2)
+        );
         return 1 - (errors.Sum() / truths.Sum(truth => Math.Pow(Number(truth) - mean, 2)));
     }
 

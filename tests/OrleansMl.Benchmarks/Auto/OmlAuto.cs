@@ -23,21 +23,37 @@ internal static class OmlAuto
     {
         var started = Stopwatch.GetTimestamp();
         var output = await silo.OmlAsync(
-            ["auto", $"{table.Stem}.train.csv", "--target", table.Target, "--budget", $"{budget}s", "--name", $"auto-{table.Name}", "--json"],
+            [
+                "auto",
+                $"{table.Stem}.train.csv",
+                "--target",
+                table.Target,
+                "--budget",
+                $"{budget}s",
+                "--name",
+                $"auto-{table.Name}",
+                "--json",
+            ],
             cancellationToken
         );
         var seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
         var work = JsonSerializer.Deserialize<WorkSnapshot>(output, ContractsJson.Options)!;
         var search = JsonSerializer.Deserialize<SearchState>(work.Result!, ContractsJson.Options)!;
 
-        using var client = new OrleansMlClient(new OrleansMlClientOptions { Endpoints = [silo.Url] });
+        using var client = new OrleansMlClient(
+            new OrleansMlClientOptions { Endpoints = [silo.Url] }
+        );
         var model = client.Model(search.Model);
         var (rows, truths) = table.ReadTest();
         List<string> predictions = [];
         foreach (var chunk in rows.Chunk(RowsPerRequest))
         {
             var response = await model.PredictAsync(chunk, cancellationToken);
-            predictions.AddRange(response.Predictions.Select(row => row.Label ?? FormattableString.Invariant($"{row.Value}")));
+            predictions.AddRange(
+                response.Predictions.Select(row =>
+                    row.Label ?? FormattableString.Invariant($"{row.Value}")
+                )
+            );
         }
 
         List<double> latencies = [];
@@ -53,7 +69,12 @@ internal static class OmlAuto
             Trials = search.Trials.Count(trial => trial.Folds > 0),
             UntriedFamilies = search.UntriedFamilies.Count,
             Rows = search.Rows,
-            Members = string.Join(", ", search.Chosen.Select(member => $"{member.Value} {search.Trials[member.Key - 1].Space}")),
+            Members = string.Join(
+                ", ",
+                search.Chosen.Select(member =>
+                    $"{member.Value} {search.Trials[member.Key - 1].Space}"
+                )
+            ),
         };
     }
 }

@@ -28,7 +28,12 @@ public sealed class CombinationTests(CasesSilo silo)
             $"input_features: {{ except: [at, city, km, note, late, wet, rushed] }}, {Network}"
         ),
         new("trees", ["km", "вес"], [Late], $"{Numbers}, {Trees}"),
-        new("kernel", ["km", "вес"], [Late], $"{Numbers}, combiner: {{ type: kernel, centers: 100 }}"),
+        new(
+            "kernel",
+            ["km", "вес"],
+            [Late],
+            $"{Numbers}, combiner: {{ type: kernel, centers: 100 }}"
+        ),
         new(
             "ensemble",
             ["km", "вес"],

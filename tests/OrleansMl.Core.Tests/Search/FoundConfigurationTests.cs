@@ -104,7 +104,14 @@ public sealed class FoundConfigurationTests
     public void A_weaker_model_joins_with_a_small_weight()
     {
         // The errors are opposite, so that a weight of 4 to 1 cancels them. An equal weight is worse than the first model alone.
-        var choice = new EnsembleChoice([[1f, -1f], [-4f, 4f]], [0, 0], isNumber: true);
+        var choice = new EnsembleChoice(
+            [
+                [1f, -1f],
+                [-4f, 4f],
+            ],
+            [0, 0],
+            isNumber: true
+        );
 
         Assert.Equal([4, 1], choice.Choose(2));
     }

@@ -29,7 +29,11 @@ public sealed class KernelTrainerTests : IDisposable
             .Number("b", B)
             .Number("y", row => (A(row) * B(row)) + (0.1 * Math.Sin(11.3 * row)));
 
-        var scores = Train(data, "number", $"centers: {centers}, length_scale: 0.5, metric_iterations: 0");
+        var scores = Train(
+            data,
+            "number",
+            $"centers: {centers}, length_scale: 0.5, metric_iterations: 0"
+        );
 
         Assert.Equal(rmse, scores["rmse"], 1e-4);
     }
@@ -99,10 +103,18 @@ public sealed class KernelTrainerTests : IDisposable
         var data = new MemoryDataset(50).Number("a", A).Number("y", B);
 
         var error = Assert.Throws<InvalidInputException>(() =>
-            _bench.Train(data, Head("number") + $"combiner: {{ type: kernel }}\n{setting}", _observer)
+            _bench.Train(
+                data,
+                Head("number") + $"combiner: {{ type: kernel }}\n{setting}",
+                _observer
+            )
         );
 
-        Assert.Contains($"{key}: a kernel model is solved in closed form", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"{key}: a kernel model is solved in closed form",
+            error.Message,
+            StringComparison.Ordinal
+        );
     }
 
     private static double A(int row) => Math.Sin(row);
@@ -114,7 +126,11 @@ public sealed class KernelTrainerTests : IDisposable
 
     private IReadOnlyDictionary<string, double> Train(MemoryDataset data, string type, string keys)
     {
-        var outcome = _bench.Train(data, Head(type) + $"combiner: {{ type: kernel, {keys} }}", _observer);
+        var outcome = _bench.Train(
+            data,
+            Head(type) + $"combiner: {{ type: kernel, {keys} }}",
+            _observer
+        );
         TrainingBench.CheckExport(outcome);
         return outcome.Evaluations[^1].Metrics;
     }

@@ -6,7 +6,10 @@ namespace OrleansMl.Core.Training.Configuration;
 public sealed record CombinerConfig : DenseConfig
 {
     /// <summary>Which.</summary>
-    [Key("How the encoded inputs are combined: by dense layers (concat), by a weighted sum (linear), or by kernel ridge regression (kernel).", Name = "type")]
+    [Key(
+        "How the encoded inputs are combined: by dense layers (concat), by a weighted sum (linear), or by kernel ridge regression (kernel).",
+        Name = "type"
+    )]
     public CombinerKind Kind { get; init; }
 
     /// <inheritdoc/>

@@ -84,7 +84,10 @@ internal sealed record KernelFit(
                 .sum(dim: 0)
                 .clamp_max(1 - MinPenalty)
                 .unsqueeze(1);
-            return (solution, (ofChecked.mm(solution) - (leverages * centered[checkedRows])) / (1 - leverages));
+            return (
+                solution,
+                (ofChecked.mm(solution) - (leverages * centered[checkedRows])) / (1 - leverages)
+            );
         }
     }
 
@@ -98,7 +101,12 @@ internal sealed record KernelFit(
             var (start, end) = (size * block / Blocks, size * (block + 1) / Blocks);
             sum.narrow(0, start, end - start)
                 .narrow(1, 0, end)
-                .addmm_(x.narrow(1, start, end - start).t(), x.narrow(1, 0, end), beta: 1, alpha: 1);
+                .addmm_(
+                    x.narrow(1, start, end - start).t(),
+                    x.narrow(1, 0, end),
+                    beta: 1,
+                    alpha: 1
+                );
         }
     }
 }

@@ -80,7 +80,8 @@ internal static class KernelMetric
             var chosen = (torch.arange(perOutput) * (rows / perOutput) + output).remainder(rows);
             var pulls = slopes.index_select(0, chosen).mul_(weights.select(1, output));
             var gradients =
-                pulls.mm(projected) - (pulls.sum(1, keepdim: true) * projected.index_select(0, chosen));
+                pulls.mm(projected)
+                - (pulls.sum(1, keepdim: true) * projected.index_select(0, chosen));
             sum.addmm_(gradients.t(), gradients, beta: 1, alpha: 1);
         }
         return projection.mm(sum).mm(projection.t());

@@ -57,7 +57,12 @@ internal sealed class KernelRows(SplitTable table, ModelPlan plan)
         {
             var width = ((LinearLayer)head.Layers[0]).Outputs;
             for (var row = 0; row < part.Rows; row++)
-                WriteTarget(head, target, row, values.AsSpan((row * _layer.Outputs) + offset, width));
+                WriteTarget(
+                    head,
+                    target,
+                    row,
+                    values.AsSpan((row * _layer.Outputs) + offset, width)
+                );
             offset += width;
         }
         return values;

@@ -55,7 +55,9 @@ internal sealed class KernelTrainer(
         {
             var width = ((LinearLayer)head.Layers[0]).Outputs;
             var (slope, biases) = Calibrate(head, fit, offset, width);
-            arrays.Add(torch.eye(layer.Outputs, dtype: torch.float64).narrow(0, offset, width) * slope);
+            arrays.Add(
+                torch.eye(layer.Outputs, dtype: torch.float64).narrow(0, offset, width) * slope
+            );
             arrays.Add(torch.tensor(biases));
             offset += width;
         }
