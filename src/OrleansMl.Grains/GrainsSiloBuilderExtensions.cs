@@ -81,6 +81,7 @@ public static class GrainsSiloBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var services = builder.Services;
         services.AddSingleton<LongPoll>();
+        services.AddSingleton(CachedInterfaceTypes.CreateResolver);
 
         services.AddCheckedOptions<DatasetOptions>(DatasetOptions.Section);
         services.AddCheckedOptions<ModelOptions>(ModelOptions.Section);

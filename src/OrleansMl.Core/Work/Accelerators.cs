@@ -30,13 +30,17 @@ public static class Accelerators
     internal static string OfKind(string slotKind) => slotKind == SpareCores ? Cpu : slotKind;
 
     /// <summary>Returns whether a task can run on slots of a kind.</summary>
-    internal static bool Accepts(PooledWork work, string slotKind)
+    internal static bool Accepts(PooledWork work, string slotKind) =>
+        Accepts(work.Accelerator, work.Or, slotKind);
+
+    /// <summary>Returns whether slots of a kind satisfy a request for an accelerator or for an alternative kind of slots.</summary>
+    internal static bool Accepts(string accelerator, string? alternative, string slotKind)
     {
-        if (slotKind == work.Accelerator)
+        if (slotKind == accelerator)
             return true;
-        if (slotKind == work.Or)
-            return !(work.Accelerator == Cuda && slotKind == SpareCores);
-        return work.Accelerator == Auto && slotKind is Cpu or Cuda;
+        if (slotKind == alternative)
+            return !(accelerator == Cuda && slotKind == SpareCores);
+        return accelerator == Auto && slotKind is Cpu or Cuda;
     }
 
     /// <summary>Orders slot kinds so that GPUs are offered first, then CPU slots, then the task kinds' own slots.</summary>

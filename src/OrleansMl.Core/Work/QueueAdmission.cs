@@ -13,18 +13,22 @@ internal static class QueueAdmission
     public static string? FindRejection(
         PooledWork work,
         int limit,
-        IEnumerable<QueuedWork> queue,
+        IReadOnlyCollection<QueuedWork> queue,
         IProjects projects
     )
     {
         var project = projects.OwnerOf(work.Work.Id);
+        var quota = projects.QuotasOf(project).QueuedTasks;
+        if (queue.Count < Math.Min(limit, quota ?? int.MaxValue))
+            return null;
+
         var queued = queue.Where(other => projects.OwnerOf(other.Work.Id) == project).ToList();
 
         var sameType = queued.Count(other => other.Work.Type == work.Work.Type);
         if (sameType >= limit)
             return $"The queue is full: '{work.Work.Id}' was rejected because {sameType} tasks of the same type are waiting (limit: {limit}); submit it again later.";
 
-        if (projects.QuotasOf(project).QueuedTasks is not { } quota || IsChild(work))
+        if (quota is null || IsChild(work))
             return null;
         return queued.Count < quota
             ? null

@@ -12,6 +12,10 @@ public sealed partial class SlotLeasing
     private readonly SlotLeasingRules _rules;
     private readonly SortedDictionary<long, QueuedWork> _queue = [];
     private readonly Dictionary<WorkKey, long> _tickets = [];
+    private readonly Dictionary<WorkKey, QueuedWork> _interrupted = [];
+
+    // How many queued tasks request each pair of slot kinds. It saves a pass over the queue for every kind that no task wants.
+    private readonly Dictionary<(string Accelerator, string? Or), int> _requests = [];
     private readonly HashSet<string> _leased = [];
     private readonly Dictionary<WorkKey, SlotLease> _leasesByWork = [];
     private readonly Dictionary<string, SlotLeaseTimes> _times = [];
@@ -51,6 +55,9 @@ public sealed partial class SlotLeasing
 
     /// <summary>What waits, in the order in which it came; to be kept.</summary>
     public IReadOnlyCollection<QueuedWork> Queue => _queue.Values;
+
+    /// <summary>The queued tasks that have not been notified of their lost attempt yet.</summary>
+    public IReadOnlyCollection<QueuedWork> Interrupted => _interrupted.Values;
 
     /// <summary>Leases; to be kept.</summary>
     public IReadOnlyCollection<SlotLease> Leases => _leasesByWork.Values;
@@ -217,9 +224,12 @@ public sealed partial class SlotLeasing
     public IReadOnlyList<SlotLease> Grant(DateTimeOffset now)
     {
         MeterUsage(now);
+        if (!HasRequestedFreeSlot(now))
+            return [];
+
         var usable = LiveSlots(now).Where(slot => slot.Problem is null).ToList();
         var kinds = usable
-            .Where(slot => IsFree(slot.Slot, now))
+            .Where(slot => IsRequested(slot.Kind) && IsFree(slot.Slot, now))
             .GroupBy(slot => slot.Kind)
             .OrderBy(kind => Accelerators.Preference(kind.Key))
             .Select(kind => kind.ToList());
@@ -337,6 +347,24 @@ public sealed partial class SlotLeasing
         orderby slot.Slot
         select new LiveSlot(silo.Report, slot);
 
+    private bool HasRequestedFreeSlot(DateTimeOffset now) =>
+        _requests.Count > 0
+        && _silos.Values.Any(silo =>
+            silo.Report.Slots.Concat(silo.Report.WorkSlots)
+                .Concat(silo.Report.UnavailableSlots)
+                .Any(slot => IsRequested(slot.Accelerator) && IsFree(slot, now))
+        );
+
+    private bool IsRequested(string slotKind)
+    {
+        foreach (var (accelerator, or) in _requests.Keys)
+        {
+            if (Accelerators.Accepts(accelerator, or, slotKind))
+                return true;
+        }
+        return false;
+    }
+
     private bool IsFree(SlotReport slot, DateTimeOffset now) =>
         WorkKey.Of(slot) is null
         && !_leased.Contains(slot.Slot)
@@ -367,6 +395,13 @@ public sealed partial class SlotLeasing
 
     private void AddToQueue(QueuedWork waiting)
     {
+        if (_queue.TryGetValue(waiting.Ticket, out var replaced))
+            TakeFromQueue(replaced);
+
+        var request = (waiting.Accelerator, waiting.Or);
+        _requests[request] = _requests.GetValueOrDefault(request) + 1;
+        if (waiting.LostAttempt > 0)
+            _interrupted[waiting.Work] = waiting;
         _queue[waiting.Ticket] = waiting;
         _tickets[waiting.Work] = waiting.Ticket;
         Revision++;
@@ -374,6 +409,10 @@ public sealed partial class SlotLeasing
 
     private void TakeFromQueue(QueuedWork waiting)
     {
+        var request = (waiting.Accelerator, waiting.Or);
+        if (--_requests[request] == 0)
+            _requests.Remove(request);
+        _interrupted.Remove(waiting.Work);
         _queue.Remove(waiting.Ticket);
         _tickets.Remove(waiting.Work);
         Revision++;

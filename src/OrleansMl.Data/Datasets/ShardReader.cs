@@ -45,7 +45,8 @@ internal sealed class ShardReader : IDatasetReader
         var lines = withLines ? FindLines(file) : null;
         var rowBytes = 16L * columns.Count + columns.Sum(c => (long)ShardSchema.FixedLength(c));
         var rows = (int)Math.Clamp(BatchBytes / Math.Max(1, rowBytes), 1, BatchRows);
-        var buffers = new ShardReadBuffers(rows);
+        // Buffers for a full batch go on the large object heap, which costs more than reading a small file.
+        var buffers = new ShardReadBuffers((int)Math.Clamp(file.FileMetaData.NumRows, 1, rows));
         for (var g = 0; g < file.FileMetaData.NumRowGroups && take > 0; g++)
         {
             using var group = file.RowGroup(g);

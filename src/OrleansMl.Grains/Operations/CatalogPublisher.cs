@@ -21,6 +21,9 @@ internal sealed partial class CatalogPublisher(
     public CatalogPublisher(IGrainBase grain, ICatalog catalog, ILogger logger)
         : this(grain.GrainContext, catalog, logger) { }
 
+    /// <summary>Whether every change published so far has been written.</summary>
+    public bool IsCurrent => _pending is null;
+
     /// <summary>
     /// Writes the row, building it at write time. A failure is retried and not thrown, because the caller's state is
     /// already durable.

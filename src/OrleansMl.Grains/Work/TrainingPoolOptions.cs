@@ -10,8 +10,7 @@ public sealed class TrainingPoolOptions
     public const string Section = "OrleansMl:TrainingPool";
 
     /// <summary>
-    /// Maximum queued runs per project; further ones are rejected. Each adds about 200 bytes to the pool's state, which is written on every change.
-    /// Default 1,000.
+    /// Maximum queued runs per project; further ones are rejected. Default 1,000.
     /// </summary>
     [Range(1, 10_000)]
     public int QueueLimit { get; set; } = 1_000;

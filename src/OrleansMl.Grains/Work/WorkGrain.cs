@@ -46,6 +46,10 @@ internal sealed partial class WorkGrain(
 
     private (WorkSpec? Spec, string? Result, TaskDescription Description)? _described;
 
+    protected override bool WritesRowInBackground => true;
+
+    protected override bool HasInputs => State.Spec!.Inputs.Count > 0;
+
     protected override int QueueLimit => Kind(State.Spec!).QueueLimit;
 
     protected override WorkLimits Limits => new(Kind(State.Spec!).MaxAttempts);
@@ -106,18 +110,20 @@ internal sealed partial class WorkGrain(
             );
 
         await PublishAndEnqueueAsync(cancellationToken);
+        await RowWritten;
         return Snapshot();
     }
 
     protected override async Task<WorkSnapshot> DescribeAsync(CancellationToken cancellationToken)
     {
         var snapshot = Snapshot();
+        await RowWritten;
         if (
             ImportTasks.DatasetOf(snapshot) is { } dataset
             && await privateDatasets.ContainsAsync(dataset, cancellationToken)
         )
             snapshot = ImportTasks.Conceal(snapshot);
-        if (State.Course.Phase is not WorkPhase.Queued)
+        if (snapshot.Phase is not WorkPhase.Queued)
             return snapshot;
         return snapshot with
         {
@@ -245,13 +251,17 @@ internal sealed partial class WorkGrain(
         return Task.FromResult<WorkState?>(next);
     }
 
-    protected override async Task<WorkState> ApplyResultAsync(string result)
+    protected override Task<WorkState> ApplyResultAsync(string result)
     {
         RequireSize(result, "result");
-        if (State.Derivation is { } derivation)
-            await derivations.RecordAsync(derivation with { At = Now }, CancellationToken.None);
-        return State with { Result = result, Checkpoint = null };
+        return Task.FromResult(State with { Result = result, Checkpoint = null });
     }
+
+    // A task that reuses an earlier result ends before it has a state, and so records no lineage of its own.
+    protected override Task PrepareEndAsync(WorkStateMachine course) =>
+        course.Phase is WorkPhase.Succeeded && State.Derivation is { } derivation
+            ? derivations.RecordAsync(derivation with { At = Now }, CancellationToken.None)
+            : Task.CompletedTask;
 
     protected override async Task ForgetAsync()
     {

@@ -29,6 +29,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     private TaskCompletionSource _changed = new();
     private DateTimeOffset _writtenAt;
 
+    // The last committed state, while its successor is being written. Long polls interleave with the write.
+    private TState? _committed;
+
     protected WorkItemGrain(
         IPersistentState<TState> state,
         WorkItemServices services,
@@ -46,7 +49,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
     protected WorkKey Key => new(this.GetGrainId().Type.ToString()!, Id);
 
-    protected TState State => _state.Current;
+    protected TState State => _committed ?? _state.Current;
 
     protected bool Exists => State.Course.SubmittedAt != default;
 
@@ -69,6 +72,18 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
     /// <summary>The phase after a successful attempt: Registering if the subclass still has to publish the result.</summary>
     protected virtual WorkPhase PhaseAfterSuccess => WorkPhase.Succeeded;
+
+    /// <summary>The latest write of the catalogue row. Never fails.</summary>
+    protected Task RowWritten { get; private set; } = Task.CompletedTask;
+
+    /// <summary>
+    /// Whether a transition continues while its catalogue row is being written, so that a slot never waits for the row. The subclass
+    /// must then await <see cref="RowWritten"/> before it returns a snapshot, so that lists agree with what a caller has seen.
+    /// </summary>
+    protected virtual bool WritesRowInBackground => false;
+
+    /// <summary>Whether <see cref="ReleaseInputsAsync"/> has anything to release when the task ends.</summary>
+    protected virtual bool HasInputs => true;
 
     /// <summary>Maximum queued tasks of this type.</summary>
     protected abstract int QueueLimit { get; }
@@ -102,6 +117,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     /// <summary>Returns the state with the result applied.</summary>
     protected abstract Task<TState> ApplyResultAsync(string result);
 
+    /// <summary>Writes whatever must be durable before the task's end is. Must be idempotent.</summary>
+    protected virtual Task PrepareEndAsync(WorkStateMachine course) => Task.CompletedTask;
+
     /// <summary>Protects the task's inputs from deletion. Must be idempotent.</summary>
     protected virtual Task HoldAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -122,7 +140,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     {
         Revision = State.Revision;
         if (Exists)
-            await _catalog.PublishAsync(BuildCatalogChange);
+            await PublishRowAsync();
     }
 
     public override Task OnDeactivateAsync(
@@ -131,7 +149,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     )
     {
         DisconnectWaiters();
-        return Task.CompletedTask;
+        return RowWritten.WaitAsync(cancellationToken);
     }
 
     public async Task<TSnapshot?> GetAsync(CancellationToken cancellationToken)
@@ -285,7 +303,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     public virtual async Task<WorkStanding?> RepairAsync(CancellationToken cancellationToken)
     {
         // Also removes an orphaned row, left if a submission was rejected and the silo failed during cleanup.
-        await _catalog.PublishAsync(BuildCatalogChange);
+        await PublishRowAsync();
         return Exists ? new WorkStanding(State.Course.Phase, State.Course.Attempt, Needs) : null;
     }
 
@@ -317,7 +335,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         if (State.Course.Phase is not WorkPhase.Queued)
             return;
 
-        await _services.Catalog.UpsertAsync(Row(), cancellationToken);
+        await RowWritten;
+        if (!_catalog.IsCurrent)
+            await _services.Catalog.UpsertAsync(Row(), cancellationToken);
         try
         {
             await Pool.EnqueueAsync(Needs, QueueLimit, cancellationToken);
@@ -335,21 +355,22 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     protected virtual async Task CommitAsync(TState next, WorkStateMachine course)
     {
         var isEnding = course.IsEnded && !State.Course.IsEnded;
-        if (isEnding && KeepFor(next) is { } retention)
-            // Register the reminder before persisting the end, so that no ended task is left without one.
-            await this.RegisterOrUpdateReminder(ExpiryReminder, retention, ExpiryPeriod);
+        if (isEnding)
+            await Task.WhenAll(ScheduleExpiryAsync(next), PrepareEndAsync(course));
 
         var expiresAt = course.IsEnded ? State.ExpiresAt ?? Now + KeepFor(next) : null;
-        await _state.CommitAsync(next.With(course, Revision + 1, Progress, expiresAt));
-        _writtenAt = Now;
+        await WriteAsync(next.With(course, Revision + 1, Progress, expiresAt));
 
-        await _catalog.PublishAsync(BuildCatalogChange);
+        var published = PublishRowAsync();
+        if (!WritesRowInBackground)
+            await published;
         NotifyChanged();
 
         if (!isEnding)
             return;
         LogEnded(_services.Logger, Key, course.Phase, course.Error ?? "");
-        await TryReleaseInputsAsync();
+        if (HasInputs)
+            await TryReleaseInputsAsync();
     }
 
     /// <summary>Releases the task's inputs, and only logs a failure.</summary>
@@ -367,6 +388,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
     protected virtual async Task ForgetAsync()
     {
+        await RowWritten;
         await _services.Catalog.RemoveAsync(_names.CatalogKind, Id, CancellationToken.None);
         await _state.ClearAsync();
     }
@@ -394,6 +416,38 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
             Pool.EndLeaseAsync(needs, attempt, leaseId, requeue, CancellationToken.None),
             Key
         );
+    }
+
+    /// <summary>Runs before the end is persisted, so that no ended task is left without a reminder.</summary>
+    private Task ScheduleExpiryAsync(TState next) =>
+        KeepFor(next) is { } retention
+            ? this.RegisterOrUpdateReminder(ExpiryReminder, retention, ExpiryPeriod)
+            : Task.CompletedTask;
+
+    private async Task WriteAsync(TState next)
+    {
+        _committed = State;
+        try
+        {
+            await _state.CommitAsync(next);
+            _writtenAt = Now;
+        }
+        finally
+        {
+            _committed = null;
+        }
+    }
+
+    /// <summary>Writes the catalogue row after the previous one, which could otherwise be retried and overwrite it.</summary>
+    private Task PublishRowAsync()
+    {
+        return RowWritten = _services.TryAsync(PublishAfterAsync(RowWritten), Key);
+
+        async Task PublishAfterAsync(Task previous)
+        {
+            await previous;
+            await _catalog.PublishAsync(BuildCatalogChange);
+        }
     }
 
     private CatalogChange BuildCatalogChange() =>

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Orleans.Concurrency;
 using Orleans.Placement;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
@@ -17,13 +18,18 @@ namespace OrleansMl.Grains.Work;
 /// <remarks>
 /// Tasks and the pool call each other, so to avoid deadlocks a request to the pool never awaits a task or a slot: it updates the queue
 /// and leases, waits until they are persisted, and returns. Tasks and slots are called from a background loop
-/// (<see cref="RequestDispatch"/>), and only after the relevant lease has been persisted.
+/// (<see cref="RequestDispatch"/>), and only after the relevant lease has been persisted. Each request makes its change before its
+/// first await, so requests can interleave and share a write.
 /// </remarks>
 [GrainType("training-pool")]
 [Immovable]
+[Reentrant]
 internal sealed partial class WorkPoolGrain(
     [PersistentState("training-pool", GrainStorageNames.Default)]
         IPersistentState<WorkPoolState> storage,
+    [PersistentState("training-pool-backlog", GrainStorageNames.Default)]
+        IPersistentState<QueueBacklog> backlog,
+    IClusterUpgrade upgrade,
     ICatalog catalog,
     IProjects projects,
     KeyRing keys,
@@ -35,6 +41,7 @@ internal sealed partial class WorkPoolGrain(
 ) : Grain, ITrainingPoolGrain, ITrainingPoolLeases, IWorkPool, IDisposable
 {
     private readonly DurableState<WorkPoolState> _state = new(storage, context, logger);
+    private readonly DurableState<QueueBacklog> _backlog = new(backlog, context, logger);
     private readonly TrainingPoolOptions _options = options.Value;
     private readonly HashSet<string> _startingLeases = [];
     private readonly HashSet<WorkKey> _notifyingOfLoss = [];
@@ -42,6 +49,7 @@ internal sealed partial class WorkPoolGrain(
     private CancellationToken _stopped;
     private SlotLeasing _leasing = null!;
     private long _savedRevision;
+    private long _entriesWritten;
     private Task? _write;
     private bool _isDispatching;
     private bool _dispatchRequested;
@@ -56,7 +64,7 @@ internal sealed partial class WorkPoolGrain(
             new SlotLeasingRules(_options.LeaseExpiry, _options.IdleGrace),
             state.LastTicket,
             state.LastLease,
-            state.Queue.Concat(state.WorkQueue),
+            state.Queue.Concat(state.WorkQueue).Concat(_backlog.Current.Select(state.Backlog)),
             state.Leases.Concat(state.WorkLeases),
             now
         )
@@ -98,8 +106,9 @@ internal sealed partial class WorkPoolGrain(
         if (!_leasing.Enqueue(work, limit ?? int.MaxValue))
             throw new OverloadedException(_leasing.FindRejection(work, limit!.Value)!);
 
-        await SaveAsync();
+        // Dispatch first: if a slot is free, one write persists both the task and its lease.
         RequestDispatch();
+        await SaveAsync();
     }
 
     public async Task RemoveAsync(WorkKey work, CancellationToken cancellationToken)
@@ -124,25 +133,33 @@ internal sealed partial class WorkPoolGrain(
         _leasing.End(work.Work, attempt, leaseId, requeue);
         // The queue limit applies only to new tasks: an accepted task is always requeued.
         if (requeue)
+        {
             _leasing.Enqueue(work, int.MaxValue);
-        await SaveAsync();
+            await SaveAsync();
+        }
+
+        // The end of a finished task's lease is persisted with the slot's next report. If it is lost, the lease expires and the task declines a new one.
         RequestDispatch();
     }
 
     public Task<int?> GetPositionAsync(WorkKey work, CancellationToken cancellationToken) =>
         Task.FromResult(_leasing.Position(work));
 
-    public async Task ReportSlotsAsync(SiloSlotsReport report, CancellationToken cancellationToken)
+    public Task ReportSlotsAsync(SiloSlotsReport report, CancellationToken cancellationToken)
     {
         SlotReports.Check(report);
         RecordLostLeases(_leasing.Observe(report, time.GetUtcNow()));
-        await SaveAsync();
+
+        // A silo sends one report at a time, so waiting for the write would delay the report that frees its next slot.
         RequestDispatch();
+        _ = TrySaveAsync();
+        return Task.CompletedTask;
     }
 
     private Task OnTickAsync(CancellationToken cancellationToken)
     {
         RequestDispatch();
+        _ = TrySaveAsync();
         RecordDemand(_leasing.Demand);
         _ = SaveUsageAsync();
         if (!_reconciling && time.GetUtcNow() >= _reconcileAt)
@@ -170,18 +187,21 @@ internal sealed partial class WorkPoolGrain(
                 RecordLostLeases(_leasing.Expire(time.GetUtcNow()));
                 foreach (var lease in _leasing.Grant(time.GetUtcNow()))
                     LogGranted(lease.Work, lease.Slot, lease.LeaseId);
+
+                if (FindUnstarted().Count + FindUnnotified().Count == 0)
+                    continue;
                 await SaveAsync();
 
-                foreach (var lease in _leasing.Leases.ToList())
+                foreach (var lease in FindUnstarted())
                 {
-                    if (lease.Attempt == 0 && _startingLeases.Add(lease.LeaseId))
-                        _ = StartAsync(lease);
+                    _startingLeases.Add(lease.LeaseId);
+                    _ = StartAsync(lease);
                 }
 
-                foreach (var waiting in _leasing.Queue.ToList())
+                foreach (var waiting in FindUnnotified())
                 {
-                    if (waiting.LostAttempt > 0 && _notifyingOfLoss.Add(waiting.Work))
-                        _ = NotifyLostAttemptAsync(waiting);
+                    _notifyingOfLoss.Add(waiting.Work);
+                    _ = NotifyLostAttemptAsync(waiting);
                 }
             }
         }
@@ -195,6 +215,16 @@ internal sealed partial class WorkPoolGrain(
             _isDispatching = false;
         }
     }
+
+    private List<SlotLease> FindUnstarted() =>
+        [
+            .. _leasing.Leases.Where(lease =>
+                lease.Attempt == 0 && !_startingLeases.Contains(lease.LeaseId)
+            ),
+        ];
+
+    private List<QueuedWork> FindUnnotified() =>
+        [.. _leasing.Interrupted.Where(waiting => !_notifyingOfLoss.Contains(waiting.Work))];
 
     /// <summary>Starts an attempt under a newly granted lease. Runs in the background, so failures are only logged.</summary>
     private async Task StartAsync(SlotLease lease)
@@ -310,22 +340,52 @@ internal sealed partial class WorkPoolGrain(
         }
     }
 
+    /// <summary>Persists changes that no request waits for.</summary>
+    private async Task TrySaveAsync()
+    {
+        try
+        {
+            await SaveAsync();
+        }
+        catch (UnavailableException error)
+        {
+            LogSaveFailed(error);
+        }
+    }
+
     private async Task WriteAsync()
     {
         var revision = _leasing.Revision;
+        var (unchanged, others) = _backlog.Current.Split(_leasing.Queue);
+        _entriesWritten += others.Count;
+        var copy = QueueBacklog.IsDue(_entriesWritten, _leasing.Queue.Count)
+            ? new QueueBacklog { Queue = [.. _leasing.Queue] }
+            : null;
+
         _writtenAt = time.GetUtcNow();
         await _state.CommitAsync(
             new WorkPoolState
             {
                 LastTicket = _leasing.LastTicket,
                 LastLease = _leasing.LastLease,
-                Queue = [.. _leasing.Queue],
+                Queue = others,
+                Backlog = unchanged,
                 Leases = [.. _leasing.Leases],
                 Usage = [.. _leasing.Usage.Entries],
             }
         );
         _savedRevision = revision;
         RecordGauges(_leasing.Queue.Count, _leasing.Leases.Count);
+
+        // A pool of release 0.2.0 would not read the copy.
+        if (
+            copy is not null
+            && await upgrade.KnowsAsync(IClusterUpgrade.Since020, CancellationToken.None)
+        )
+        {
+            await _backlog.CommitAsync(copy);
+            _entriesWritten = 0;
+        }
     }
 
     private static void RecordGauges(int queue, int leases)

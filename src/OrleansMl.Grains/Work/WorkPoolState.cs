@@ -9,7 +9,11 @@ internal sealed record WorkPoolState
 
     public long LastLease { get; init; }
 
+    /// <summary>The queued tasks, except those in <see cref="Backlog"/>.</summary>
     public IReadOnlyList<QueuedWork> Queue { get; init; } = [];
+
+    /// <summary>The queued tasks whose entries are in <see cref="QueueBacklog"/>. Empty until silos of release 0.2.0 can no longer run.</summary>
+    public IReadOnlyList<TicketRange> Backlog { get; init; } = [];
 
     public IReadOnlyList<SlotLease> Leases { get; init; } = [];
 

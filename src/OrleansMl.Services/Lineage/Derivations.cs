@@ -18,6 +18,8 @@ public sealed class Derivations(ICatalog catalog)
     /// <summary>The most steps of one answer.</summary>
     public const int MaxSteps = 500;
 
+    private const int ConcurrentRows = 16;
+
     /// <summary>The hash of an operation: each part counts, and so does their order.</summary>
     public static string HashOf(params IEnumerable<string> parts)
     {
@@ -36,17 +38,18 @@ public sealed class Derivations(ICatalog catalog)
     {
         ArgumentNullException.ThrowIfNull(derivation);
         var json = JsonSerializer.Serialize(derivation, ContractsJson.Options);
-        foreach (var key in KeysOf(derivation))
-            await catalog.UpsertAsync(
-                new CatalogEntry(
-                    CatalogKinds.Derivation,
-                    key,
-                    derivation.Operation,
-                    derivation.At,
-                    json
-                ),
-                cancellationToken
-            );
+        var rows = KeysOf(derivation)
+            .Select(key => new CatalogEntry(
+                CatalogKinds.Derivation,
+                key,
+                derivation.Operation,
+                derivation.At,
+                json
+            ));
+
+        // Concurrent rows share a commit.
+        foreach (var batch in rows.Chunk(ConcurrentRows))
+            await Task.WhenAll(batch.Select(row => catalog.UpsertAsync(row, cancellationToken)));
     }
 
     /// <summary>Forgets how a thing was made that is gone.</summary>

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Dashboard;
 using Orleans.Runtime.MembershipService.SiloMetadata;
+using Orleans.Storage;
 using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
 
@@ -11,6 +12,7 @@ namespace OrleansMl.Silo.Operations;
 /// <summary>Sets Orleans up: who this silo is, where membership, state and reminders are, and how soon a dead silo is noticed.</summary>
 internal static class SiloClustering
 {
+    private const string AdoNetStorage = "ado-net";
     private static readonly TimeSpan OpenConnectionTimeout = TimeSpan.FromSeconds(2);
 
     // Each silo tells each other one; what it says only chooses between silos for new grains.
@@ -59,6 +61,7 @@ internal static class SiloClustering
             metadata[SiloMetadataKeys.RunsCode] = "true";
         silo.UseSiloMetadata(metadata);
         silo.UseDatabase();
+        silo.Services.GroupWrites(options.ServiceId);
         silo.UseFailureDetection(configuration.Membership);
         silo.AddActivityPropagation();
         if (options.Dashboard)
@@ -77,7 +80,7 @@ internal static class SiloClustering
             )
         );
         silo.AddAdoNetGrainStorage(
-            GrainStorageNames.Default,
+            AdoNetStorage,
             builder =>
                 builder.Configure<IOrleansDatabase, ContractsGrainStorageSerializer>(
                     (options, database, serializer) =>
@@ -101,6 +104,31 @@ internal static class SiloClustering
                     )
             )
         );
+    }
+
+    /// <summary>Routes the writes of grain state and new reminders through the database's group commit.</summary>
+    private static void GroupWrites(this IServiceCollection services, string serviceId)
+    {
+        services.AddKeyedSingleton(
+            GrainStorageNames.Default,
+            (provider, _) =>
+                provider
+                    .GetRequiredService<IOrleansDatabase>()
+                    .GroupWrites(
+                        provider.GetRequiredKeyedService<IGrainStorage>(AdoNetStorage),
+                        provider.GetRequiredService<ContractsGrainStorageSerializer>(),
+                        serviceId
+                    )
+        );
+
+        // Orleans' table is an internal class, so only its registration names it.
+        var table = services.Last(service => service.ServiceType == typeof(IReminderTable));
+        services.Remove(table);
+        services.AddSingleton<IReminderTable>(provider => new GroupedReminderTable(
+            (IReminderTable)ActivatorUtilities.CreateInstance(provider, table.ImplementationType!),
+            provider.GetRequiredService<IOrleansDatabase>(),
+            serviceId
+        ));
     }
 
     private static void UseFailureDetection(this ISiloBuilder silo, MembershipOptions membership)

@@ -38,7 +38,7 @@ internal sealed class SqlArtifactReferences(Database database) : IArtifactRefere
         );
 
     public Task ReleaseAsync(string owner, CancellationToken cancellationToken) =>
-        database.RunAsync(
+        database.RunGroupedAsync(
             "release artifact references",
             "DELETE FROM oml_artifact_reference WHERE owner = @owner",
             cancellationToken,
@@ -90,14 +90,18 @@ internal sealed class SqlArtifactReferences(Database database) : IArtifactRefere
             ("artifact", artifact.Hex)
         );
 
-    private Task<int> ForEachBatchAsync(
+    private async Task ForEachBatchAsync(
         string what,
         string sql,
         string owner,
         IReadOnlyCollection<ArtifactId> artifacts,
         CancellationToken cancellationToken
-    ) =>
-        database.TransactAsync(
+    )
+    {
+        if (artifacts.Count == 0)
+            return;
+
+        await database.TransactAsync(
             what,
             async (connection, token) =>
             {
@@ -114,6 +118,7 @@ internal sealed class SqlArtifactReferences(Database database) : IArtifactRefere
             },
             cancellationToken
         );
+    }
 
     private static string ToJson(IEnumerable<ArtifactId> artifacts) =>
         JsonSerializer.Serialize(artifacts.Select(id => id.Hex));

@@ -11,6 +11,12 @@ namespace OrleansMl.Storage.Operations;
 /// </summary>
 internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
 {
+    private GroupCommit? _grouped;
+
+    /// <summary>Commits the small writes of concurrent callers together.</summary>
+    public GroupCommit Grouped =>
+        _grouped ?? LazyInitializer.EnsureInitialized(ref _grouped, () => new GroupCommit(this));
+
     /// <summary>The invariant that Orleans' providers know the driver by.</summary>
     public abstract string Invariant { get; }
 
@@ -123,6 +129,17 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
             cancellationToken
         );
 
+    /// <summary>Runs one repeatable statement like <see cref="RunAsync"/>, but in a transaction that it shares with concurrent callers.</summary>
+    /// <remarks>Only for statements that change few rows and whose SQL is a constant.</remarks>
+    public async Task<int> RunGroupedAsync(
+        string what,
+        string sql,
+        CancellationToken cancellationToken,
+        params (string Name, object? Value)[] parameters
+    ) =>
+        await Grouped.TryRunAsync(sql, cancellationToken, parameters)
+        ?? await RunAsync(what, sql, cancellationToken, parameters);
+
     /// <summary>Reads the rows of one SELECT.</summary>
     public Task<List<T>> QueryAsync<T>(
         string what,
@@ -200,6 +217,7 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     /// <summary>Closes pooled connections.</summary>
     public virtual async ValueTask DisposeAsync()
     {
+        await Grouped.DisposeAsync();
         await DataSource.DisposeAsync();
         GC.SuppressFinalize(this);
     }

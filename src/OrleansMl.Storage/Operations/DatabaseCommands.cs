@@ -16,9 +16,35 @@ internal static class DatabaseCommands
 #pragma warning disable CA2100 // The text is this assembly's own; values go through parameters.
         command.CommandText = sql;
 #pragma warning restore CA2100
+        command.SetParameters(parameters);
+        return command;
+    }
+
+    /// <summary>Replaces a command's parameters.</summary>
+    public static void SetParameters(
+        this DbCommand command,
+        ReadOnlySpan<(string Name, object? Value)> parameters
+    )
+    {
+        command.Parameters.Clear();
         foreach (var (name, value) in parameters)
             Bind(command.Parameters, command.CreateParameter(), name, value);
-        return command;
+    }
+
+    /// <summary>Appends a statement to a batch.</summary>
+    public static void Add(
+        this DbBatch batch,
+        string sql,
+        ReadOnlySpan<(string Name, object? Value)> parameters
+    )
+    {
+        var command = batch.CreateBatchCommand();
+#pragma warning disable CA2100 // The text is this assembly's own; values go through parameters.
+        command.CommandText = sql;
+#pragma warning restore CA2100
+        foreach (var (name, value) in parameters)
+            Bind(command.Parameters, command.CreateParameter(), name, value);
+        batch.BatchCommands.Add(command);
     }
 
     /// <summary>Adds a parameter; a null is a null text, because PostgreSQL wants every parameter typed.</summary>
@@ -73,24 +99,14 @@ internal static class DatabaseCommands
             await using var command = connection.CreateCommand(sql);
             foreach (var row in rows)
             {
-                command.Parameters.Clear();
-                foreach (var (name, value) in row)
-                    Bind(command.Parameters, command.CreateParameter(), name, value);
+                command.SetParameters(row);
                 changed.Add(await command.ExecuteNonQueryAsync(cancellationToken));
             }
             return [.. changed];
         }
         await using var batch = connection.CreateBatch();
         foreach (var row in rows)
-        {
-            var command = batch.CreateBatchCommand();
-#pragma warning disable CA2100 // The text is this assembly's own; values go through parameters.
-            command.CommandText = sql;
-#pragma warning restore CA2100
-            foreach (var (name, value) in row)
-                Bind(command.Parameters, command.CreateParameter(), name, value);
-            batch.BatchCommands.Add(command);
-        }
+            batch.Add(sql, row);
         await batch.ExecuteNonQueryAsync(cancellationToken);
         return [.. batch.BatchCommands.Select(command => command.RecordsAffected)];
     }

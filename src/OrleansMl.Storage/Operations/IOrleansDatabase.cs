@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Orleans.Storage;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -10,4 +11,21 @@ public interface IOrleansDatabase
 
     /// <summary>Opens connections, waiting out a short absence of the database. Owned by the container.</summary>
     DbDataSource DataSource { get; }
+
+    /// <summary>Wraps Orleans' ADO.NET grain storage so that the writes of concurrent grains are committed together. The rows stay the same.</summary>
+    IGrainStorage GroupWrites(
+        IGrainStorage provider,
+        IGrainStorageSerializer serializer,
+        string serviceId
+    );
+
+    /// <summary>Adds a row to Orleans' reminder table, committed together with concurrent writes.</summary>
+    /// <returns>The row's ETag; null if the reminder exists or the write failed, in which case Orleans' provider must write it.</returns>
+    Task<string?> TryAddReminderAsync(
+        string serviceId,
+        GrainId grain,
+        string name,
+        DateTime start,
+        TimeSpan period
+    );
 }

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Orleans.Storage;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -10,6 +11,33 @@ internal sealed class OrleansDatabase(Database database, DatabaseRetry retry)
     public string Invariant => database.Invariant;
 
     public DbDataSource DataSource { get; } = new RetryingDataSource(database, retry);
+
+    public IGrainStorage GroupWrites(
+        IGrainStorage provider,
+        IGrainStorageSerializer serializer,
+        string serviceId
+    ) => new GroupedGrainStorage(provider, database, serializer, serviceId);
+
+    public async Task<string?> TryAddReminderAsync(
+        string serviceId,
+        GrainId grain,
+        string name,
+        DateTime start,
+        TimeSpan period
+    )
+    {
+        var added = await database.Grouped.TryRunAsync(
+            "INSERT INTO OrleansRemindersTable (ServiceId, GrainId, ReminderName, GrainHash, StartTime, Period, Version) VALUES (@service, @grain, @name, @hash, @start, @period, 0) ON CONFLICT DO NOTHING",
+            CancellationToken.None,
+            ("service", serviceId),
+            ("grain", grain.ToString()),
+            ("name", name),
+            ("hash", (int)grain.GetUniformHashCode()),
+            ("start", DateTime.SpecifyKind(start, DateTimeKind.Utc)),
+            ("period", (long)period.TotalMilliseconds)
+        );
+        return added == 1 ? "0" : null;
+    }
 
     public void Dispose() => DataSource.Dispose();
 }

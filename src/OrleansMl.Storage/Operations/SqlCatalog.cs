@@ -20,7 +20,7 @@ internal sealed class SqlCatalog(Database database) : ICatalog
             throw new InvalidInputException(
                 $"The catalogue summary of {entry.Kind} '{entry.Key}' has {bytes} bytes, which exceeds the limit of {MaxSummaryBytes}. Omit fields that are not shown in lists."
             );
-        return database.RunAsync(
+        return database.RunGroupedAsync(
             "write the catalogue",
             "INSERT INTO oml_catalogue (kind, key, status, created_ticks, summary) VALUES (@kind, @key, @status, @created, @summary) ON CONFLICT (kind, key) DO UPDATE SET status = excluded.status, created_ticks = excluded.created_ticks, summary = excluded.summary",
             cancellationToken,
@@ -33,7 +33,7 @@ internal sealed class SqlCatalog(Database database) : ICatalog
     }
 
     public Task RemoveAsync(string kind, string key, CancellationToken cancellationToken) =>
-        database.RunAsync(
+        database.RunGroupedAsync(
             "write the catalogue",
             "DELETE FROM oml_catalogue WHERE kind = @kind AND key = @key",
             cancellationToken,

@@ -44,7 +44,7 @@ internal sealed class MemoryGrainStorage(FaultPlan faults) : IGrainStorage
     {
         if (faults.Down)
             throw new IOException("injected: the storage is down");
-        if (_rows.TryGetValue(grainId.ToString(), out var row))
+        if (_rows.TryGetValue(KeyOf(stateName, grainId), out var row))
         {
             grainState.State = JsonSerializer.Deserialize<T>(row.Json, ContractsJson.Options)!;
             grainState.ETag = row.Version.ToString(CultureInfo.InvariantCulture);
@@ -61,10 +61,10 @@ internal sealed class MemoryGrainStorage(FaultPlan faults) : IGrainStorage
 
     public Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
         faults.ApplyAsync(
-            $"state {grainId}",
+            $"state {KeyOf(stateName, grainId)}",
             () =>
             {
-                var key = grainId.ToString();
+                var key = KeyOf(stateName, grainId);
                 var version = Check(key, grainState.ETag) + 1;
                 _rows[key] = (
                     JsonSerializer.SerializeToUtf8Bytes(grainState.State, ContractsJson.Options),
@@ -82,7 +82,7 @@ internal sealed class MemoryGrainStorage(FaultPlan faults) : IGrainStorage
             $"clear {grainId}",
             () =>
             {
-                var key = grainId.ToString();
+                var key = KeyOf(stateName, grainId);
                 Check(key, grainState.ETag);
                 _rows.TryRemove(key, out _);
                 grainState.ETag = null;
@@ -90,6 +90,12 @@ internal sealed class MemoryGrainStorage(FaultPlan faults) : IGrainStorage
                 return Task.CompletedTask;
             }
         );
+
+    // A grain's main state is named after its type; any other state has its own row.
+    private static string KeyOf(string stateName, GrainId grainId) =>
+        stateName.StartsWith($"{grainId.Type}-", StringComparison.Ordinal)
+            ? $"{stateName}/{grainId.Key}"
+            : grainId.ToString();
 
     private int Check(string key, string? etag)
     {

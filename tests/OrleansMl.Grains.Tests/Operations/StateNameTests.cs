@@ -20,7 +20,7 @@ public sealed class StateNameTests
             where state is not null
             select (type, state.StateName);
 
-        Assert.All(states, s => Assert.Equal(TypeName(s.type), s.StateName));
+        Assert.All(states, s => Assert.Matches($"^{TypeName(s.type)}(-backlog)?$", s.StateName));
         Assert.True(states.Count() >= 6);
     }
 

@@ -113,6 +113,72 @@ public abstract class OrleansContract(DatabaseProvider provider, PostgresServer 
     }
 
     [Fact]
+    public async Task Grouped_writes_produce_the_rows_of_the_providers_of_Orleans()
+    {
+        await using var silo = await StartAsync("a");
+        var services = silo.Host.Services;
+        var orleans = services.GetRequiredKeyedService<IGrainStorage>("ado-net");
+        var database = services.GetRequiredService<IOrleansDatabase>();
+        // Without a provider to fall back on, a write succeeds only in a group.
+        var alone = database.GroupWrites(null!, new ContractsGrainStorageSerializer(), "test");
+        var withFallback = services.GetRequiredKeyedService<IGrainStorage>("oml");
+
+        await Task.WhenAll([
+            .. ((string[])["shop.orders@3", "größe/😀", "k+b", "x"]).Select(key =>
+                WriteAsync(alone, key)
+            ),
+            .. ((string[])["17", "beef", "a+b", "-1", $"{Guid.NewGuid():N}"]).Select(key =>
+                WriteAsync(withFallback, key)
+            ),
+        ]);
+
+        var grain = GrainId.Create("probe", "reminded");
+        var (start, period) = (Today.AddDays(9).AddMilliseconds(125), TimeSpan.FromDays(40));
+        var etag = await database.TryAddReminderAsync("test", grain, "probe", start, period);
+        Assert.Null(await database.TryAddReminderAsync("test", grain, "probe", Today, period));
+        var table = services.GetRequiredService<IReminderTable>();
+        var hash = grain.GetUniformHashCode();
+        var row = Assert.Single((await table.ReadRows(hash - 1, hash, Token)).Reminders);
+        Assert.Equal(
+            (grain, start, period, etag),
+            (row.GrainId, row.StartAt, row.Period, row.ETag)
+        );
+
+        async Task WriteAsync(IGrainStorage grouped, string key)
+        {
+            var id = GrainId.Create("probe", key);
+            var state = new GrainState<ProbeState>(new ProbeState("first"));
+            await grouped.WriteStateAsync("probe", id, state, Token);
+            await orleans.WriteStateAsync("probe", id, state, Token);
+            state.State = new ProbeState(key);
+            await grouped.WriteStateAsync("probe", id, state, Token);
+
+            var read = new GrainState<ProbeState>();
+            await orleans.ReadStateAsync("probe", id, read, Token);
+            Assert.Equal((key, "3", "3"), (read.State?.Value, read.ETag, state.ETag));
+        }
+    }
+
+    [Fact]
+    public async Task A_grouped_statement_that_fails_does_not_fail_or_repeat_the_others()
+    {
+        await RunAsync("CREATE TABLE numbers (n integer NOT NULL CHECK (n <> 13))");
+
+        var writes = Enumerable
+            .Range(0, 40)
+            .Select(n =>
+                Db.Get<Database>()
+                    .RunGroupedAsync("test", "INSERT INTO numbers (n) VALUES (@n)", Token, ("n", n))
+            )
+            .ToList();
+
+        await Assert.ThrowsAnyAsync<System.Data.Common.DbException>(() => writes[13]);
+        writes.RemoveAt(13);
+        Assert.All(await Task.WhenAll(writes), changed => Assert.Equal(1, changed));
+        Assert.Equal(39L, await ScalarAsync("SELECT count(*) FROM numbers"));
+    }
+
+    [Fact]
     public async Task Two_silos_find_each_other_and_a_stopped_one_leaves_the_view()
     {
         await using var first = await StartAsync("a");

@@ -43,7 +43,7 @@ public sealed class TestSilo : IAsyncDisposable
                 )
             );
             silo.AddAdoNetGrainStorage(
-                "oml",
+                "ado-net",
                 o =>
                     o.Configure<IOrleansDatabase, ContractsGrainStorageSerializer>(
                         (o, db, serializer) =>
@@ -53,6 +53,17 @@ public sealed class TestSilo : IAsyncDisposable
                                 serializer
                             )
                     )
+            );
+            silo.Services.AddKeyedSingleton(
+                "oml",
+                (services, _) =>
+                    services
+                        .GetRequiredService<IOrleansDatabase>()
+                        .GroupWrites(
+                            services.GetRequiredKeyedService<IGrainStorage>("ado-net"),
+                            services.GetRequiredService<ContractsGrainStorageSerializer>(),
+                            "test"
+                        )
             );
             silo.UseAdoNetReminderService(o =>
                 o.Configure<IOrleansDatabase>(
